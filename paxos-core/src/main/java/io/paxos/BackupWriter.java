@@ -101,17 +101,17 @@ final class BackupWriter {
 
     /** Lists the directory for each attempt, because a running node replaces its snapshots. */
     private BackupInfo copyNewest(CopyAttempt attempt) throws IOException {
-        List<Long> damaged = new ArrayList<>();
+        List<Long> damagedSlots = new ArrayList<>();
         while (true) {
-            long slot = newestExcept(damaged);
+            long slot = newestExcept(damagedSlots);
             try (SnapshotSource source = SnapshotSource.open(storage, SnapshotSource.fileOf(slot))) {
                 BackupInfo info = attempt.run(source);
-                damaged.forEach(each -> listener.warning(
+                damagedSlots.forEach(each -> listener.warning(
                         "the snapshot of slot " + each + " is damaged; copied the one of slot " + slot));
                 return info;
             } catch (SnapshotException failed) {
                 if (failed.kind() == SnapshotException.Kind.DAMAGED) {
-                    damaged.add(slot);
+                    damagedSlots.add(slot);
                 } else if (!(failed.getCause() instanceof NoSuchFileException)
                         || SnapshotSource.slotsIn(storage).contains(slot)) {
                     throw failed;
@@ -120,14 +120,14 @@ final class BackupWriter {
         }
     }
 
-    private long newestExcept(List<Long> damaged) throws IOException {
+    private long newestExcept(List<Long> damagedSlots) throws IOException {
         for (long slot : SnapshotSource.slotsIn(storage)) {
-            if (!damaged.contains(slot)) {
+            if (!damagedSlots.contains(slot)) {
                 return slot;
             }
         }
         throw new IOException(
-                directory + (damaged.isEmpty() ? " holds no snapshot yet" : " holds only damaged snapshots")
+                directory + (damagedSlots.isEmpty() ? " holds no snapshot yet" : " holds only damaged snapshots")
                         + "; take one with --server or PaxosNode.snapshot()");
     }
 }

@@ -35,8 +35,8 @@ final class CommandSubmitter {
             return CompletableFuture.failedFuture(invalid);
         }
         CompletableFuture<byte[]> future = new CompletableFuture<>();
-        var refused = runtime.submit(copy, timeoutMillis, outcome -> outcomeMapper.complete(future, outcome));
-        return refused == null ? future : CompletableFuture.failedFuture(outcomeMapper.exceptionOf(refused, false));
+        var refusal = runtime.submit(copy, timeoutMillis, outcome -> outcomeMapper.complete(future, outcome));
+        return refusal == null ? future : CompletableFuture.failedFuture(outcomeMapper.exceptionOf(refusal, false));
     }
 
     CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
@@ -54,9 +54,9 @@ final class CommandSubmitter {
                     new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(invalid.getMessage())));
         }
         CompletableFuture<Outcome> future = new CompletableFuture<>();
-        var refused =
+        var refusal =
                 runtime.submit(copy, timeoutMillis, outcome -> future.complete(outcomeMapper.outcomeOf(outcome, true)));
-        return refused == null ? future : CompletableFuture.completedFuture(outcomeMapper.outcomeOf(refused, false));
+        return refusal == null ? future : CompletableFuture.completedFuture(outcomeMapper.outcomeOf(refusal, false));
     }
 
     CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {

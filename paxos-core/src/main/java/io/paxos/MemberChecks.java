@@ -43,8 +43,8 @@ record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
     }
 
     private List<NodeId> withoutAddress(FoundingPlan effectivePlan) {
-        Optional<Set<NodeId>> addressed = transport.addressedNodes();
-        if (addressed.isEmpty()) {
+        Optional<Set<NodeId>> nodesWithAddress = transport.addressedNodes();
+        if (nodesWithAddress.isEmpty()) {
             return List.of();
         }
         List<NodeId> needed = new ArrayList<>(effectivePlan.voters());
@@ -52,7 +52,7 @@ record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
             needed.addAll(effectivePlan.learners());
         }
         needed.remove(self);
-        needed.removeAll(addressed.get());
+        needed.removeAll(nodesWithAddress.get());
         return needed;
     }
 

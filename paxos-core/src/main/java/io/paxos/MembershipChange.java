@@ -175,10 +175,10 @@ public final class MembershipChange {
                 throw new IllegalArgumentException("the change has an address for " + node + ", but does not edit it");
             }
         });
-        List<Edit> addressed = edits.stream()
+        List<Edit> editsWithAddresses = edits.stream()
                 .map(edit -> new Edit(edit.kind(), edit.node(), addresses.getOrDefault(edit.node(), "")))
                 .toList();
-        return new MembershipEdits(baseVersion, addressed, quorums, force);
+        return new MembershipEdits(baseVersion, editsWithAddresses, quorums, force);
     }
 
     @Override

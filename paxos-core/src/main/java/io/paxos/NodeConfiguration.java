@@ -140,11 +140,11 @@ public final class NodeConfiguration {
 
     /** Checks the limits that depend on each other first, so that the messages name both settings. */
     private static ProtocolLimits limits(NodeBuilder builder) {
-        long batch = require("batchBytesMax", builder.batchBytesMax, 1_024, 64 << 20);
-        long inFlight = require("inFlightSlotsMax", builder.inFlightSlotsMax, 1, 65_536);
-        requireAtLeast("pageBytesMax", builder.pageBytesMax, "batchBytesMax", batch);
-        requireBuffer("leaderPendingBytesMax", builder.leaderPendingBytesMax, "batchBytesMax", batch);
-        requireAtLeast("openVotesMax", builder.openVotesMax, "inFlightSlotsMax", inFlight);
+        long batchBytes = require("batchBytesMax", builder.batchBytesMax, 1_024, 64 << 20);
+        long inFlightSlots = require("inFlightSlotsMax", builder.inFlightSlotsMax, 1, 65_536);
+        requireAtLeast("pageBytesMax", builder.pageBytesMax, "batchBytesMax", batchBytes);
+        requireBuffer("leaderPendingBytesMax", builder.leaderPendingBytesMax, "batchBytesMax", batchBytes);
+        requireAtLeast("openVotesMax", builder.openVotesMax, "inFlightSlotsMax", inFlightSlots);
         // A leader may have alpha undecided slots. After a change of leader, a node may hold votes for the slots of
         // both the old and the new leader.
         requireAtLeast("openVotesMax", builder.openVotesMax, "twice alpha", 2L * builder.alpha);
@@ -180,16 +180,16 @@ public final class NodeConfiguration {
 
     /** Checks that a page fits into a frame. Otherwise a large batch would never arrive, and would block the log. */
     private static void requirePageFitsFrame(ProtocolLimits limits, int frameBytesMax) {
-        long pageMax = frameBytesMax - FRAME_OVERHEAD_BYTES - (long) SLOT_OVERHEAD_BYTES * limits.pageSlotsMax();
+        long bytesMax = frameBytesMax - FRAME_OVERHEAD_BYTES - (long) SLOT_OVERHEAD_BYTES * limits.pageSlotsMax();
         long slotsMax = ((long) frameBytesMax - FRAME_OVERHEAD_BYTES - limits.batchBytesMax()) / SLOT_OVERHEAD_BYTES;
         if (slotsMax >= 1 && limits.pageSlotsMax() > slotsMax) {
             throw new IllegalArgumentException("pageSlotsMax: " + limits.pageSlotsMax()
                     + " is outside the allowed range 1.." + slotsMax + ", since the transport carries frames of up to "
                     + frameBytesMax + " bytes (its frameBytesMax), and batchBytesMax is " + limits.batchBytesMax());
         }
-        if (limits.pageBytesMax() > pageMax) {
+        if (limits.pageBytesMax() > bytesMax) {
             throw new IllegalArgumentException("pageBytesMax: " + limits.pageBytesMax()
-                    + " is outside the allowed range 1.." + pageMax + ", since the transport carries frames of up to "
+                    + " is outside the allowed range 1.." + bytesMax + ", since the transport carries frames of up to "
                     + frameBytesMax + " bytes (its frameBytesMax), and pageSlotsMax is " + limits.pageSlotsMax());
         }
     }

@@ -41,17 +41,17 @@ final class NodeMBean implements DynamicMBean {
 
     /** Registers the MBean of a node with the platform's server. Returns an idempotent action that removes it. */
     static Runnable register(PaxosNode node) {
-        String text = "io.paxos:type=Node,cluster=" + node.cluster() + ",node="
+        String nameText = "io.paxos:type=Node,cluster=" + node.cluster() + ",node="
                 + node.status().node();
         NodeMBean bean = new NodeMBean(node.metrics());
         ObjectName name;
         try {
-            name = new ObjectName(text);
+            name = new ObjectName(nameText);
             ManagementFactory.getPlatformMBeanServer().registerMBean(bean, name);
         } catch (InstanceAlreadyExistsException e) {
-            throw new IllegalStateException("the MBean " + text + " is already registered", e);
+            throw new IllegalStateException("the MBean " + nameText + " is already registered", e);
         } catch (JMException e) {
-            throw new IllegalStateException("cannot register the MBean " + text + ": " + e, e);
+            throw new IllegalStateException("cannot register the MBean " + nameText + ": " + e, e);
         }
         Runnable stopObserving = node.observe(TimerMetric.observer(bean::record));
         AtomicBoolean registered = new AtomicBoolean(true);

@@ -92,12 +92,12 @@ public final class NodeMetrics {
     }
 
     private List<Metric> commands() {
-        String ended = "Commands submitted through this node, by outcome";
+        String description = "Commands submitted through this node, by outcome";
         return List.of(
-                counter("paxos.commands", ended, () -> counts().commandsDone()).withTag("outcome", "done"),
-                counter("paxos.commands", ended, () -> counts().commandsRefused())
+                counter("paxos.commands", description, () -> counts().commandsDone()).withTag("outcome", "done"),
+                counter("paxos.commands", description, () -> counts().commandsRefused())
                         .withTag("outcome", "refused"),
-                counter("paxos.commands", ended, () -> counts().commandsUnknown())
+                counter("paxos.commands", description, () -> counts().commandsUnknown())
                         .withTag("outcome", "unknown"),
                 counter("paxos.commands.applied", "Applied commands of all nodes", () -> counts().commandsApplied()),
                 gauge("paxos.commands.pending", "Commands that wait for an outcome", () -> counts().commandsWaiting()),

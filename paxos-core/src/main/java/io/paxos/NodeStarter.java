@@ -58,10 +58,10 @@ final class NodeStarter {
         MemberChecks checks = MemberChecks.of(configuration);
         Founding founding = recovered.founding();
         String obstacle = checks.firstStartObstacle(configuration.join(), configuration.rejoin());
-        boolean mustRenounce = founding != null
+        boolean rejoinsAsFoundingVoter = founding != null
                 && configuration.rejoin()
                 && founding.membership().isVoter(recovered.self());
-        if (obstacle != null && (founding == null || mustRenounce)) {
+        if (obstacle != null && (founding == null || rejoinsAsFoundingVoter)) {
             throw new IllegalArgumentException(obstacle);
         }
         if (recovered.history() != null || (founding != null && configuration.join())) {
@@ -114,8 +114,8 @@ final class NodeStarter {
     private static void closeQuietly(Journal journal) {
         try {
             journal.close();
-        } catch (IOException alsoFailed) {
-            LoggerFactory.getLogger(PaxosNode.class).warn("the journal cannot be closed", alsoFailed);
+        } catch (IOException closeFailure) {
+            LoggerFactory.getLogger(PaxosNode.class).warn("the journal cannot be closed", closeFailure);
         }
     }
 

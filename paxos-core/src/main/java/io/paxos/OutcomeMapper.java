@@ -50,10 +50,10 @@ final class OutcomeMapper {
             return new ResultGoneException();
         }
         if (outcome instanceof CommandOutcome.Unknown unknown) {
-            String sent = "the command was sent as " + unknown.session() + ", boot " + unknown.boot() + ", sequence "
+            String message = "the command was sent as " + unknown.session() + ", boot " + unknown.boot() + ", sequence "
                     + unknown.sequence() + ", and " + unknown.detail();
             return new UnknownOutcomeException(
-                    unknown.detail().equals(NodeOutcomes.DEADLINE_PASSED) ? withHealth(sent) : sent,
+                    unknown.detail().equals(NodeOutcomes.DEADLINE_PASSED) ? withHealth(message) : message,
                     unknown.session(),
                     unknown.boot(),
                     unknown.sequence());
@@ -110,8 +110,8 @@ final class OutcomeMapper {
     }
 
     /** Returns the exception that describes a stopped node without reference to a command. */
-    static PaxosException stoppedBy(CommandOutcome end) {
-        return end instanceof CommandOutcome.Failed failed
+    static PaxosException stoppedBy(CommandOutcome stopOutcome) {
+        return stopOutcome instanceof CommandOutcome.Failed failed
                 ? failureOf(failed, false)
                 : new NodeClosedException("the node was closed");
     }

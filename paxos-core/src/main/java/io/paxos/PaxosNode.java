@@ -307,9 +307,9 @@ public final class PaxosNode implements AutoCloseable {
             Thread.currentThread().interrupt();
             interrupted = true;
         }
-        var end = runtime.stopOutcome();
-        if (end != null) {
-            throw OutcomeMapper.stoppedBy(end);
+        var stopOutcome = runtime.stopOutcome();
+        if (stopOutcome != null) {
+            throw OutcomeMapper.stoppedBy(stopOutcome);
         }
         throw new NoLeaderException(outcomeMapper.withHealth(
                 interrupted ? "interrupted before the node was ready" : "not ready within " + timeout));
@@ -324,11 +324,11 @@ public final class PaxosNode implements AutoCloseable {
      * @throws IllegalStateException if the caller is a thread of this node
      */
     public NodeEnd awaitEnd() throws InterruptedException {
-        PaxosException end = OutcomeMapper.stoppedBy(runtime.awaitEnd());
+        PaxosException stopReason = OutcomeMapper.stoppedBy(runtime.awaitEnd());
         return new NodeEnd(
-                end instanceof NodeFailedException,
-                String.valueOf(end.getMessage()),
-                Optional.ofNullable(end.getCause()));
+                stopReason instanceof NodeFailedException,
+                String.valueOf(stopReason.getMessage()),
+                Optional.ofNullable(stopReason.getCause()));
     }
 
     /**
@@ -463,8 +463,10 @@ public final class PaxosNode implements AutoCloseable {
      * machine has not returned for 10 seconds, or its protocol logic has not run for 2 seconds.
      */
     public NodeHealth health() {
-        var end = runtime.stopOutcome();
-        return end == null ? NodeHealth.of(status(), configuration) : NodeHealth.ended(OutcomeMapper.stoppedBy(end));
+        var stopOutcome = runtime.stopOutcome();
+        return stopOutcome == null
+                ? NodeHealth.of(status(), configuration)
+                : NodeHealth.ended(OutcomeMapper.stoppedBy(stopOutcome));
     }
 
     /**

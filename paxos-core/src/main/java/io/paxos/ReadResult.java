@@ -21,7 +21,7 @@ public record ReadResult<R extends @Nullable Object>(R value, long slot, Optiona
 
     @Override
     public String toString() {
-        String shown = value instanceof byte[] bytes ? BytesPreview.of(bytes) : String.valueOf(value);
-        return "ReadResult[value=" + shown + ", slot=" + slot + ", age=" + age + "]";
+        String valueText = value instanceof byte[] bytes ? BytesPreview.of(bytes) : String.valueOf(value);
+        return "ReadResult[value=" + valueText + ", slot=" + slot + ", age=" + age + "]";
     }
 }

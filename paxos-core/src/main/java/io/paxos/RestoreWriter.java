@@ -60,6 +60,7 @@ final class RestoreWriter {
             Storage target, ClusterId cluster, NodeId node, Random random, long epochMicros, BackupListener listener) {
         this.target = target;
         this.cluster = cluster;
+        // Setting the lowest bit avoids 0, which means NONE for both ids.
         this.voter = new MemberId(node, new Incarnation(random.nextLong() | 1));
         this.foundingId = new FoundingId(random.nextLong(), random.nextLong() | 1);
         this.epochMicros = epochMicros;
@@ -81,7 +82,7 @@ final class RestoreWriter {
         if (SurvivingLog.isInUse(source)) {
             throw new IOException(source + " is in use by a running node; stop it first");
         }
-        Founding old = foundingOf(source);
+        Founding oldFounding = foundingOf(source);
         RestoreDirectory.requireEmpty(target);
         List<Long> snapshots = SnapshotSource.slotsIn(source);
         FileStatus newest = snapshots.isEmpty() ? null : source.status(SnapshotSource.fileOf(snapshots.get(0)));
@@ -91,11 +92,11 @@ final class RestoreWriter {
         LongConsumer progress = bytes -> listener.progress(Math.min(logBytes + bytes, total), total);
         for (long slot : snapshots) {
             try (SnapshotSource snapshot = SnapshotSource.open(source, SnapshotSource.fileOf(slot))) {
-                if (!snapshot.meta().founding().equals(old.id())) {
+                if (!snapshot.meta().founding().equals(oldFounding.id())) {
                     throw new IOException("the snapshot of slot " + slot + " in " + source
                             + " belongs to another cluster than the log; move it away");
                 }
-                return write(old.membership(), snapshot, log, progress);
+                return write(oldFounding.membership(), snapshot, log, progress);
             } catch (SnapshotException failed) {
                 if (failed.kind() != SnapshotException.Kind.DAMAGED) {
                     throw failed;
@@ -107,7 +108,7 @@ final class RestoreWriter {
             throw new IOException(source
                     + " holds neither an intact snapshot nor the start of the log; use another survivor or a backup");
         }
-        return write(old.membership(), null, log, progress);
+        return write(oldFounding.membership(), null, log, progress);
     }
 
     private Founding foundingOf(Storage source) throws IOException {
@@ -130,10 +131,10 @@ final class RestoreWriter {
         return founding;
     }
 
-    private void requireNewName(ClusterId old) {
-        if (old.equals(cluster)) {
+    private void requireNewName(ClusterId oldCluster) {
+        if (oldCluster.equals(cluster)) {
             throw new IllegalArgumentException(
-                    "choose another cluster name than '" + old + "', so that old members cannot interfere");
+                    "choose another cluster name than '" + oldCluster + "', so that old members cannot interfere");
         }
     }
 

@@ -83,22 +83,22 @@ public sealed interface ApplyTask {
         /**
          * Runs the reads in order.
          *
-         * @param applied the last applied slot
+         * @param appliedSlot the last applied slot
          * @param clock reads the driver's clock directly, not the cached time of an iteration
          */
-        public ReadBatchResult readAll(long applied, LongSupplier clock) {
-            List<ReadTask> again = new ArrayList<>();
+        public ReadBatchResult readAll(long appliedSlot, LongSupplier clock) {
+            List<ReadTask> readsToRepeat = new ArrayList<>();
             for (Ready each : ready) {
                 ReadTask.Reader reader = each.read.reader();
                 reader.read();
                 long nowMillis = clock.getAsLong();
                 if (each.leaseEndMillis != 0 && nowMillis >= each.leaseEndMillis) {
-                    again.add(each.read); // another member may lead, or the state may be too old
+                    readsToRepeat.add(each.read); // another member may lead, or the state may be too old
                 } else {
-                    reader.answered(applied, ageOf(each, nowMillis));
+                    reader.answered(appliedSlot, ageOf(each, nowMillis));
                 }
             }
-            return new ReadBatchResult(id, again);
+            return new ReadBatchResult(id, readsToRepeat);
         }
 
         private static long ageOf(Ready each, long nowMillis) {

@@ -66,7 +66,10 @@ public final class LogApplier {
     private long applied;
     private long appliedCommands;
     private long agreedTimeMillis;
+
+    /** Set while the state changes. It stays set after an exception, so that nothing more is applied. */
     private boolean broken;
+
     private boolean superseded;
     private List<StateDigest> digests = new ArrayList<>();
 
@@ -284,9 +287,9 @@ public final class LogApplier {
 
     /** Sends the receiver the session's current state, and then all later outcomes. Replaces any earlier receiver. */
     public void attach(SessionId session, long boot, SessionReceiver receiver) {
-        AttachedSession fresh = new AttachedSession(session, boot, receiver);
-        attached.put(fresh);
-        reportSessionState(fresh, receiver);
+        AttachedSession attachedSession = new AttachedSession(session, boot, receiver);
+        attached.put(attachedSession);
+        reportSessionState(attachedSession, receiver);
     }
 
     /** Detaches the receiver. Does nothing if another receiver has replaced it. */
@@ -305,9 +308,9 @@ public final class LogApplier {
         if (fate != SessionTable.Fate.TOOK_EFFECT) {
             return new CommandStatus(fate, null);
         }
-        for (SessionResult kept : sessions.resultsOf(session, boot)) {
-            if (kept.sequence() == sequence) {
-                return new CommandStatus(fate, kept);
+        for (SessionResult result : sessions.resultsOf(session, boot)) {
+            if (result.sequence() == sequence) {
+                return new CommandStatus(fate, result);
             }
         }
         return new CommandStatus(fate, new SessionResult(sequence, Status.RESULT_GONE, null, NO_RESULT));
@@ -411,10 +414,10 @@ public final class LogApplier {
         processes = NodeProcesses.readFrom(tables);
     }
 
-    private InstallResult installResult(SnapshotId id, boolean older) {
+    private InstallResult installResult(SnapshotId id, boolean skipped) {
         return new InstallResult(
                 id,
-                older,
+                skipped,
                 new RestorePoint(applied, agreedTimeMillis, id.bytes(), members),
                 sessions.nextSequence(ownSession, ownBoot),
                 sessions.resultsOf(ownSession, ownBoot),

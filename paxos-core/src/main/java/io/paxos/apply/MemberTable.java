@@ -59,18 +59,18 @@ public record MemberTable(
         if (next.current().version() == history.current().version()) {
             return next.equals(history) ? this : new MemberTable(next, versions, addresses);
         }
-        List<ChosenMembership> kept = new ArrayList<>(versions);
-        kept.add(new ChosenMembership(slot, next.effectiveFrom(), next.current()));
-        if (kept.size() > VERSIONS_MAX) {
-            kept.remove(0);
+        List<ChosenMembership> keptVersions = new ArrayList<>(versions);
+        keptVersions.add(new ChosenMembership(slot, next.effectiveFrom(), next.current()));
+        if (keptVersions.size() > VERSIONS_MAX) {
+            keptVersions.remove(0);
         }
-        Set<NodeId> addressed = new TreeSet<>();
-        kept.forEach(version -> addressed.addAll(nodesOf(version.membership())));
+        Set<NodeId> keptNodes = new TreeSet<>();
+        keptVersions.forEach(version -> keptNodes.addAll(nodesOf(version.membership())));
         // A node that returns after its removal may run elsewhere, so it starts without an address.
-        nodesOf(next.current()).stream().filter(node -> !isMember(node)).forEach(addressed::remove);
+        nodesOf(next.current()).stream().filter(node -> !isMember(node)).forEach(keptNodes::remove);
         Map<NodeId, NodeAddress> keptAddresses = new TreeMap<>(addresses);
-        keptAddresses.keySet().retainAll(addressed);
-        return new MemberTable(next, kept, keptAddresses);
+        keptAddresses.keySet().retainAll(keptNodes);
+        return new MemberTable(next, keptVersions, keptAddresses);
     }
 
     /** Returns the table with updated addresses. Ignores nodes that are not members. */

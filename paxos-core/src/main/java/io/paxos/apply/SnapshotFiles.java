@@ -88,10 +88,10 @@ public final class SnapshotFiles {
 
     /** Protects the snapshot from deletion, if it exists, and releases the previously protected one. */
     public void hold(SnapshotId id) {
-        SnapshotId before = held;
+        SnapshotId previouslyHeld = held;
         held = store.hold(id) ? id : SnapshotId.NONE;
-        if (!before.isNone()) {
-            store.release(before);
+        if (!previouslyHeld.isNone()) {
+            store.release(previouslyHeld);
         }
     }
 

@@ -68,8 +68,8 @@ final class StateHashChain {
     }
 
     /** Adds a number to a hash, with the SplitMix64 function (Steele, Lea and Flood, 2014). */
-    private static long mix(long hash, long more) {
-        long z = (hash ^ more) + 0x9e3779b97f4a7c15L;
+    private static long mix(long hash, long input) {
+        long z = (hash ^ input) + 0x9e3779b97f4a7c15L;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
         z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
         return z ^ (z >>> 31);

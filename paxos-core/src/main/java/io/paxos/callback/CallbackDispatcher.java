@@ -37,22 +37,22 @@ public final class CallbackDispatcher implements Executor {
      * Creates a dispatcher. It starts threads on demand.
      *
      * @param name the prefix of thread names and log lines
-     * @param application the application's executor, {@link #INLINE}, or null to use only the library's threads
+     * @param executor the application's executor, {@link #INLINE}, or null to use only the library's threads
      * @param onError receives an {@link Error} of the executor, anything that a task throws on the library's threads,
      *     and the failure to start the first thread. It must not block. No task is lost in these cases
      */
-    public CallbackDispatcher(String name, @Nullable Executor application, Consumer<Throwable> onError) {
-        this(name, application, onError, Thread::new, TakeoverPool.BLOCKED_MAX);
+    public CallbackDispatcher(String name, @Nullable Executor executor, Consumer<Throwable> onError) {
+        this(name, executor, onError, Thread::new, TakeoverPool.BLOCKED_MAX);
     }
 
     CallbackDispatcher(
             String name,
-            @Nullable Executor application,
+            @Nullable Executor executor,
             Consumer<Throwable> onError,
             ThreadFactory threads,
             int blockedMax) {
-        this.inline = application instanceof Inline;
-        ExecutorRelay relay = application == null || inline ? null : new ExecutorRelay(name, application, onError);
+        this.inline = executor instanceof Inline;
+        ExecutorRelay relay = executor == null || inline ? null : new ExecutorRelay(name, executor, onError);
         this.pool = new TakeoverPool(name, relay, onError, threads, blockedMax);
     }
 

@@ -213,10 +213,10 @@ final class TakeoverPool {
 
     /** Waits until a task is queued, the pool is closed, or the idle time is over. */
     private void awaitTask() {
-        long leftNanos = IDLE_NANOS;
-        while (queue.isEmpty() && !closed && leftNanos > 0) {
+        long remainingNanos = IDLE_NANOS;
+        while (queue.isEmpty() && !closed && remainingNanos > 0) {
             try {
-                leftNanos = workerWakeup.awaitNanos(leftNanos);
+                remainingNanos = workerWakeup.awaitNanos(remainingNanos);
             } catch (InterruptedException ignored) {
                 // The interrupt was meant for a callback that has returned.
             }
@@ -297,11 +297,11 @@ final class TakeoverPool {
                     blocked--;
                     active.add(this);
                 }
-                boolean alone = active.size() == 1;
-                if (alone) {
+                boolean isOnlyActive = active.size() == 1;
+                if (isOnlyActive) {
                     awaitTask();
                 }
-                Runnable task = alone || blocked >= MANY_BLOCKED ? queue.poll() : null;
+                Runnable task = isOnlyActive || blocked >= MANY_BLOCKED ? queue.poll() : null;
                 if (task == null) {
                     active.remove(this);
                     saturated = workers() > blockedMax;

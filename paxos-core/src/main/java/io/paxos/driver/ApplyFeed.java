@@ -36,13 +36,13 @@ final class ApplyFeed {
     private long readAgainAtMillis = Long.MIN_VALUE;
 
     /**
-     * @param restored the last slot that the restored state includes
+     * @param restoredSlot the last slot that the restored state includes
      * @param knownChosen the commit index recovered from the journal
      */
-    ApplyFeed(long restored, long knownChosen, long backlogBytesMax, int pageBytesMax, int pageSlotsMax) {
-        this.next = restored + 1;
-        this.applied = restored;
-        this.knownChosen = Math.max(restored, knownChosen);
+    ApplyFeed(long restoredSlot, long knownChosen, long backlogBytesMax, int pageBytesMax, int pageSlotsMax) {
+        this.next = restoredSlot + 1;
+        this.applied = restoredSlot;
+        this.knownChosen = Math.max(restoredSlot, knownChosen);
         this.backlogBytesMax = backlogBytesMax;
         this.pageBytesMax = pageBytesMax;
         this.pageSlotsMax = pageSlotsMax;
@@ -54,7 +54,7 @@ final class ApplyFeed {
      * @throws IllegalStateException if the slots do not continue the previous ones
      */
     List<Proposal> chosen(List<Proposal> chosen) {
-        List<Proposal> fed = new ArrayList<>(chosen.size());
+        List<Proposal> toApply = new ArrayList<>(chosen.size());
         for (Proposal proposal : chosen) {
             if (proposal.slot() != knownChosen + 1) {
                 throw new IllegalStateException(
@@ -62,20 +62,20 @@ final class ApplyFeed {
             }
             knownChosen++;
             if (proposal.slot() == next && !reading && !suspended && hasCapacityFor(proposal)) {
-                feed(proposal, fed);
+                feed(proposal, toApply);
             }
         }
-        return fed;
+        return toApply;
     }
 
     private boolean hasCapacityFor(Proposal proposal) {
         return backlogBytes == 0 || backlogBytes + proposal.value().length() <= backlogBytesMax;
     }
 
-    private void feed(Proposal proposal, List<Proposal> fed) {
+    private void feed(Proposal proposal, List<Proposal> toApply) {
         next++;
         backlogBytes += proposal.value().length();
-        fed.add(proposal);
+        toApply.add(proposal);
     }
 
     /** Returns the next journal read, or null. Reads one page at a time, when the backlog is at most half full. */
@@ -103,15 +103,15 @@ final class ApplyFeed {
             return List.of();
         }
         this.readAgainAtMillis = page.isEmpty() ? readAgainAtMillis : Long.MIN_VALUE;
-        List<Proposal> fed = new ArrayList<>(page.size());
+        List<Proposal> toApply = new ArrayList<>(page.size());
         for (Proposal proposal : page) {
             if (proposal.slot() != next || proposal.slot() > knownChosen) {
                 throw new IllegalStateException("the journal returned slot " + proposal.slot() + " where slot " + next
                         + " was wanted, with " + knownChosen + " known chosen");
             }
-            feed(proposal, fed);
+            feed(proposal, toApply);
         }
-        return fed;
+        return toApply;
     }
 
     /** Records that all slots up to the given one are applied. */

@@ -130,12 +130,12 @@ final class ChangeMessages {
         };
     }
 
-    /** @param silent a voter that the leader does not reach, although this node may reach it */
-    private static Open noQuorum(Membership next, NodeId silent, ProgressReports reports) {
+    /** @param unreachableVoter a voter that the leader does not reach, although this node may reach it */
+    private static Open noQuorum(Membership next, NodeId unreachableVoter, ProgressReports reports) {
         List<NodeId> reachable = next.voters().stream()
                 .filter(reports::isReachable)
                 .map(MemberId::node)
-                .filter(node -> !node.equals(silent))
+                .filter(node -> !node.equals(unreachableVoter))
                 .toList();
         String subject = reachable.isEmpty() ? "none" : "only " + names(reachable);
         return new Open(

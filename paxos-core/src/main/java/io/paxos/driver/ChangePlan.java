@@ -41,12 +41,12 @@ final class ChangePlan {
         request.edits().forEach(this::apply);
         validate();
 
-        Set<NodeId> catchingUp = new TreeSet<>(joiningVoters());
-        catchingUp.addAll(base.learners());
-        this.learnerStep = catchingUp.size() == base.learners().size()
+        Set<NodeId> stepLearners = new TreeSet<>(joiningVoters());
+        stepLearners.addAll(base.learners());
+        this.learnerStep = stepLearners.size() == base.learners().size()
                 ? null
                 : new Membership(
-                        base.version() + 1, base.voters(), List.copyOf(catchingUp), base.quorums(), base.alpha());
+                        base.version() + 1, base.voters(), List.copyOf(stepLearners), base.quorums(), base.alpha());
     }
 
     private void apply(MembershipEdits.Edit edit) {

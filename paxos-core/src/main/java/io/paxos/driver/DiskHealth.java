@@ -21,7 +21,10 @@ final class DiskHealth {
     private boolean slow;
     private long oldestMillis;
     private long worstMillis;
+
+    /** When the slow disk last had a write older than half of {@code resignAfterMillis}. */
     private long lastOldMillis;
+
     private long observedMillis;
     private @Nullable String fullReason;
 

@@ -51,8 +51,8 @@ public record DiskTimeouts(long resignAfterMillis, long healthyAfterMillis, long
      * limit.
      */
     public static long healthyAfterMillis(Timing timing, long resignAfterMillis) {
-        long elections = HEALTHY_AFTER_ELECTIONS * timing.electionTimeoutMaxMillis();
-        return Math.min(DAY_MILLIS, Math.max(elections, 2 * resignAfterMillis));
+        long electionsMillis = HEALTHY_AFTER_ELECTIONS * timing.electionTimeoutMaxMillis();
+        return Math.min(DAY_MILLIS, Math.max(electionsMillis, 2 * resignAfterMillis));
     }
 
     private static void require(String field, long value, long min, long max) {

@@ -33,7 +33,7 @@ public record Divergence(Subject subject, long slot, long here, MemberId member,
     /**
      * Returns the error message for a member that stops because a majority disagrees with its hash.
      *
-     * @param voters the number of voters that reported the hash {@code there}
+     * @param voters the number of voters that reported the hash {@link #there}
      */
     String reasonToStop(int voters) {
         return "this member's state differs from the majority's: " + subject.label + " " + Long.toHexString(here)

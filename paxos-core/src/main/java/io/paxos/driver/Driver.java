@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * One thread at a time runs the driver, in iterations:
  * <pre>{@code
  * driver.beginIteration(now);
- * driver.receive(…); driver.forced(…); driver.applied(…); driver.chosenRead(…); driver.submit(…);   // the input
+ * driver.receive(…); driver.onForced(…); driver.onApplied(…); driver.onChosenRead(…); driver.submit(…);   // the input
  * driver.endIteration();
  * }</pre>
  *
@@ -92,7 +92,7 @@ public final class Driver {
     private long nextExpiryMillis = Long.MAX_VALUE;
 
     /**
-     * @param replica a replica created from {@code remembered}
+     * @param replica a replica created from {@code recovered}
      * @param restored the position of the state machine; if later slots are already trimmed from the journal, the
      *     driver fetches a snapshot from another member
      * @param limiter limits the submitted commands in flight
@@ -100,27 +100,27 @@ public final class Driver {
      */
     public Driver(
             Replica replica,
-            DurableState remembered,
+            DurableState recovered,
             RestorePoint restored,
             DriverOptions options,
             SubmissionLimiter limiter,
             DriverPorts ports,
             long seed) {
         this.replica = replica;
-        this.self = remembered.self();
-        this.boot = remembered.boot();
+        this.self = recovered.self();
+        this.boot = recovered.boot();
         this.ports = ports;
         this.limiter = limiter;
         long heartbeatMillis = options.timing().heartbeatMillis();
         this.clock = new PauseAwareClock(options.timing().electionTimeoutMinMillis(), heartbeatMillis);
         this.filter = new FrameFilter(self.node(), peer -> ports.frameVersion(peer) >= FrameCodec.MEMBERSHIP_VERSION);
         this.disk = new DiskMonitor(options, clock);
-        this.outbox = new FrameSender(remembered, ports);
+        this.outbox = new FrameSender(recovered, ports);
         this.core = new EffectExecutor(replica, self, outbox, disk, ports, new Host());
         this.leader = new LeaderMonitor(self, clock, heartbeatMillis);
         this.feed = new ApplyFeed(
                 restored.slot(),
-                remembered.knownChosen(),
+                recovered.knownChosen(),
                 options.applyBacklogBytesMax(),
                 options.limits().pageBytesMax(),
                 options.limits().pageSlotsMax());
@@ -147,7 +147,7 @@ public final class Driver {
                 new HashComparison(self, ports::diverged, reason -> divergedReason = reason));
         divergenceDetector.onRestored(restored.slot());
         this.snapshots = new SnapshotCoordinator(
-                remembered,
+                recovered,
                 restored,
                 options,
                 ports.snapshots(),
@@ -162,7 +162,7 @@ public final class Driver {
         this.members = new KnownMembers(self, ports, filter, snapshots, divergenceDetector, reports);
         this.changes = new PendingChanges(members, core, outbox, session, feed, clock, options.timing());
         outbox.reportSnapshotsOf(snapshots::report);
-        members.recover(remembered, restored);
+        members.recover(recovered, restored);
     }
 
     // ---- input ----------------------------------------------------------------------------------------------
@@ -358,16 +358,16 @@ public final class Driver {
      * Registers a caller that waits for a lookup on the applying thread.
      *
      * @param completion called once, by {@link #completeLookup} or at the timeout
-     * @param otherwise the outcome at the timeout
+     * @param timeoutOutcome the outcome at the timeout
      * @return the id of the lookup
      */
-    public long lookUp(long timeoutMillis, SubmittedCommand.Completion completion, CommandOutcome otherwise) {
-        return outcomeQueries.begin(clock.iterationMillis() + timeoutMillis, completion, otherwise);
+    public long lookUp(long timeoutMillis, SubmittedCommand.Completion completion, CommandOutcome timeoutOutcome) {
+        return outcomeQueries.begin(clock.iterationMillis() + timeoutMillis, completion, timeoutOutcome);
     }
 
     /** Completes the lookup with this id. */
-    public void completeLookup(long lookup, CommandOutcome outcome) {
-        outcomeQueries.onLookedUp(lookup, outcome);
+    public void completeLookup(long lookupId, CommandOutcome outcome) {
+        outcomeQueries.onLookedUp(lookupId, outcome);
     }
 
     /**

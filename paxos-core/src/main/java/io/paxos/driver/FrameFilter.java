@@ -136,8 +136,8 @@ final class FrameFilter {
         if ((known == null && boots.size() < MEMBERS_MAX) || (known != null && frame.boot() > known)) {
             boots.put(frame.sender(), frame.boot());
         }
-        boolean writes = bringsValues(frame.message()) || frame.message() instanceof Message.Prepare;
-        if (journalFull && writes) {
+        boolean needsWrite = bringsValues(frame.message()) || frame.message() instanceof Message.Prepare;
+        if (journalFull && needsWrite) {
             return DropReason.JOURNAL_FULL;
         }
         return journalBehind && bringsValues(frame.message()) ? DropReason.JOURNAL_BEHIND : null;

@@ -31,10 +31,10 @@ final class FrameSender {
     private long foundingWrite;
     private @Nullable Supplier<SnapshotStatus> snapshots;
 
-    FrameSender(DurableState remembered, DriverPorts ports) {
-        this.self = remembered.self();
-        this.boot = remembered.boot();
-        this.founding = remembered.founding();
+    FrameSender(DurableState recovered, DriverPorts ports) {
+        this.self = recovered.self();
+        this.boot = recovered.boot();
+        this.founding = recovered.founding();
         this.ports = ports;
     }
 

@@ -76,16 +76,16 @@ final class HashComparison {
     private boolean compare(
             Finding finding, Membership membership, StateDigest own, Map<MemberId, StateDigest> others) {
         Subject subject = finding.subject;
-        long here = hashOf(own, subject).getAsLong();
+        long ownHash = hashOf(own, subject).getAsLong();
         int majority = membership.voters().size() / 2 + 1;
         Map<MemberId, Long> hashes = comparableHashes(subject, own, others);
-        Divergence found = null;
+        Divergence difference = null;
         for (Map.Entry<MemberId, Long> other : hashes.entrySet()) {
-            if (other.getValue() != here) {
-                found = new Divergence(subject, own.slot(), here, other.getKey(), other.getValue());
+            if (other.getValue() != ownHash) {
+                difference = new Divergence(subject, own.slot(), ownHash, other.getKey(), other.getValue());
                 int voters = Collections.frequency(hashes.values(), other.getValue());
                 if (voters >= majority && (subject != Subject.RESULTS || own.release() > 0)) {
-                    stop.accept(found.reasonToStop(voters));
+                    stop.accept(difference.reasonToStop(voters));
                     return false;
                 }
             } else if (subject != Subject.LOG && own.slot() >= finding.slot) {
@@ -93,10 +93,10 @@ final class HashComparison {
             }
         }
         if (subject != Subject.LOG) {
-            int agreeing = Collections.frequency(hashes.values(), here) + (membership.isVoter(self) ? 1 : 0);
-            update(finding, own.slot(), found, agreeing >= majority, others.keySet());
-        } else if (found != null) {
-            open(finding, found);
+            int agreeing = Collections.frequency(hashes.values(), ownHash) + (membership.isVoter(self) ? 1 : 0);
+            update(finding, own.slot(), difference, agreeing >= majority, others.keySet());
+        } else if (difference != null) {
+            open(finding, difference);
         }
         return true;
     }
@@ -113,25 +113,29 @@ final class HashComparison {
     }
 
     private void update(
-            Finding finding, long slot, @Nullable Divergence found, boolean majorityAgrees, Set<MemberId> senders) {
+            Finding finding,
+            long slot,
+            @Nullable Divergence difference,
+            boolean majorityAgrees,
+            Set<MemberId> senders) {
         if (slot < finding.slot) {
             return;
         }
-        boolean differenceEnded = found == null && finding.open != null && senders.contains(finding.open.member());
+        boolean differenceEnded = difference == null && finding.open != null && senders.contains(finding.open.member());
         if (majorityAgrees || differenceEnded) {
             finding.slot = slot;
             finding.open = null;
-        } else if (found != null) {
+        } else if (difference != null) {
             finding.slot = slot;
-            open(finding, found);
+            open(finding, difference);
         }
     }
 
-    private void open(Finding finding, Divergence found) {
-        boolean isNew = finding.reported.add(found.member()) && finding.open == null;
-        finding.open = found;
+    private void open(Finding finding, Divergence difference) {
+        boolean isNew = finding.reported.add(difference.member()) && finding.open == null;
+        finding.open = difference;
         if (isNew) {
-            report.accept(found);
+            report.accept(difference);
         }
     }
 

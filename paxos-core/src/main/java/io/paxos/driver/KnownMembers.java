@@ -61,10 +61,10 @@ final class KnownMembers {
         this.reports = reports;
     }
 
-    void recover(DurableState remembered, RestorePoint restored) {
-        if (remembered.founding() != null) {
-            onFounded(remembered.founding().membership());
-            onChosen(remembered.history());
+    void recover(DurableState recovered, RestorePoint restored) {
+        if (recovered.founding() != null) {
+            onFounded(recovered.founding().membership());
+            onChosen(recovered.history());
             onApplied(restored.members());
         }
     }

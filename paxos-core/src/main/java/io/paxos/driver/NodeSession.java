@@ -104,9 +104,9 @@ final class NodeSession {
     /** Submits a {@code NODE_ADDRESS} command, which has no caller and no deadline, unless an equal one is pending. */
     void submitAddress(NodeId node, NodeAddress address) {
         byte[] payload = MemberTableCodec.encodeAddress(node, address);
-        Predicate<Pending> equal =
+        Predicate<Pending> isSameCommand =
                 other -> other.kind == Command.Kind.NODE_ADDRESS && Arrays.equals(other.payload, payload);
-        if (waiting.stream().noneMatch(equal) && sent.stream().noneMatch(equal)) {
+        if (waiting.stream().noneMatch(isSameCommand) && sent.stream().noneMatch(isSameCommand)) {
             waiting.addLast(new Pending(Command.Kind.NODE_ADDRESS, payload, null, Long.MAX_VALUE));
         }
     }
@@ -187,8 +187,8 @@ final class NodeSession {
     /** Records that the core accepted the chunk. The chunk can still be lost in transit. */
     void chunkAccepted(List<Command> chunk, long nowMillis) {
         long last = chunk.get(chunk.size() - 1).sequence();
-        for (Iterator<Pending> newest = sent.descendingIterator(); newest.hasNext(); ) {
-            Pending pending = newest.next();
+        for (Iterator<Pending> newestFirst = sent.descendingIterator(); newestFirst.hasNext(); ) {
+            Pending pending = newestFirst.next();
             if (pending.wasForwarded) {
                 break;
             }
@@ -304,13 +304,13 @@ final class NodeSession {
     /**
      * Completes the commands that an installed snapshot includes, using its session table.
      *
-     * @param due the next sequence number in the restored table
-     * @param kept the table's cached results in sequence order, all below {@code due}
+     * @param restoredNextSequence the next sequence number in the restored table
+     * @param cachedResults the table's cached results in sequence order, all below {@code restoredNextSequence}
      */
-    void restored(long due, List<SessionResult> kept, long nowMillis) {
-        Iterator<SessionResult> results = kept.iterator();
+    void restored(long restoredNextSequence, List<SessionResult> cachedResults, long nowMillis) {
+        Iterator<SessionResult> results = cachedResults.iterator();
         SessionResult next = results.hasNext() ? results.next() : null;
-        while (!sent.isEmpty() && firstUnapplied() < due) {
+        while (!sent.isEmpty() && firstUnapplied() < restoredNextSequence) {
             Pending pending = sent.removeFirst();
             while (next != null && next.sequence() < pending.sequence) {
                 next = results.hasNext() ? results.next() : null;
@@ -322,7 +322,7 @@ final class NodeSession {
                             ? CommandOutcome.of(next)
                             : new CommandOutcome.ResultGone(null));
         }
-        open = due > 1;
+        open = restoredNextSequence > 1;
         cursor = Math.max(cursor, firstUnapplied());
         cursorAfterProbe = 0;
         lastResentGap = 0;
@@ -341,10 +341,10 @@ final class NodeSession {
             }
             noteDeadline(pending);
         }
-        for (Iterator<Pending> all = waiting.iterator(); all.hasNext(); ) {
-            Pending pending = all.next();
+        for (Iterator<Pending> iterator = waiting.iterator(); iterator.hasNext(); ) {
+            Pending pending = iterator.next();
             if (nowMillis >= pending.deadlineMillis) {
-                all.remove();
+                iterator.remove();
                 release(pending);
                 finish(pending, leaderWasFull ? NodeOutcomes.OVERLOADED : NodeOutcomes.NO_LEADER);
             } else {
@@ -366,10 +366,10 @@ final class NodeSession {
                 finish(pending, new CommandOutcome.Unknown(id, boot, pending.sequence, NodeOutcomes.NODE_REMOVED));
             }
         }
-        for (Iterator<Pending> all = waiting.iterator(); all.hasNext(); ) {
-            Pending pending = all.next();
+        for (Iterator<Pending> iterator = waiting.iterator(); iterator.hasNext(); ) {
+            Pending pending = iterator.next();
             if (pending.kind == Command.Kind.COMMAND) {
-                all.remove();
+                iterator.remove();
                 release(pending);
                 finish(pending, NodeOutcomes.REMOVED);
             }
@@ -458,7 +458,7 @@ final class NodeSession {
         private final Command.Kind kind;
         private final byte[] payload;
         private long deadlineMillis;
-        /** Null once the caller has an outcome, and for the opening of the session. */
+        /** Null once the caller has an outcome, and for commands without a caller. */
         private SubmittedCommand.@Nullable Completion completion;
 
         /** Whether the caller received an unknown outcome and may ask again. */

@@ -21,8 +21,8 @@ final class OutcomeQueries {
     private long nextDeadlineMillis = Long.MAX_VALUE;
 
     /** Registers a caller and returns the id for {@link #onLookedUp}. */
-    long begin(long deadlineMillis, SubmittedCommand.Completion completion, CommandOutcome otherwise) {
-        waiting.put(++lastId, new Waiting(deadlineMillis, completion, otherwise));
+    long begin(long deadlineMillis, SubmittedCommand.Completion completion, CommandOutcome timeoutOutcome) {
+        waiting.put(++lastId, new Waiting(deadlineMillis, completion, timeoutOutcome));
         nextDeadlineMillis = Math.min(nextDeadlineMillis, deadlineMillis);
         return lastId;
     }
@@ -41,10 +41,10 @@ final class OutcomeQueries {
             return;
         }
         nextDeadlineMillis = Long.MAX_VALUE;
-        for (Iterator<Waiting> all = waiting.values().iterator(); all.hasNext(); ) {
-            Waiting each = all.next();
+        for (Iterator<Waiting> iterator = waiting.values().iterator(); iterator.hasNext(); ) {
+            Waiting each = iterator.next();
             if (nowMillis >= each.deadlineMillis) {
-                all.remove();
+                iterator.remove();
                 each.completion.complete(each.otherwise);
             } else {
                 nextDeadlineMillis = Math.min(nextDeadlineMillis, each.deadlineMillis);

@@ -38,15 +38,15 @@ final class PauseAwareClock {
             coreMillis = nowMillis;
             return true;
         }
-        long passed = nowMillis - iterationMillis;
-        if (passed < 0) {
-            throw new IllegalArgumentException("time went back by " + -passed + " ms");
+        long elapsedMillis = nowMillis - iterationMillis;
+        if (elapsedMillis < 0) {
+            throw new IllegalArgumentException("time went back by " + -elapsedMillis + " ms");
         }
-        paused = passed > pauseMillis;
+        paused = elapsedMillis > pauseMillis;
         lastIterationMillis = iterationMillis;
         iterationMillis = nowMillis;
-        coreMillis += paused ? countedMillis : passed;
-        return passed > 0;
+        coreMillis += paused ? countedMillis : elapsedMillis;
+        return elapsedMillis > 0;
     }
 
     /** Whether a pause preceded this iteration. */

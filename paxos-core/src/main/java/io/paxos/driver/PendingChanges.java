@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   base version ──▶ learner step ──▶ addresses ──▶ new voters ──▶ final step ──▶ complete: Done
  *   applied          chosen           stored        answer         chosen
- *        └────────────────┴───────────────┴─────────────┴──▶ another change takes a version: Refused
+ *        └────────────────┴───────────────┴─────────────┴──▶ another change is chosen first: Refused
  * </pre>
  *
  * <p>A request does not record which step it has reached. Each attempt derives the next step from the applied
@@ -181,11 +181,11 @@ final class PendingChanges {
         Membership current = table.history().current();
         Membership learnerStep = plan.learnerStep();
         if (learnerStep != null) {
-            ChosenMembership taken = table.version(learnerStep.version());
-            if (taken == null) {
+            ChosenMembership chosenStep = table.version(learnerStep.version());
+            if (chosenStep == null) {
                 return request(change, learnerStep, table);
             }
-            if (!taken.membership().equals(learnerStep)) {
+            if (!chosenStep.membership().equals(learnerStep)) {
                 return ChangeMessages.stale(change.request, current, List.of());
             }
         }

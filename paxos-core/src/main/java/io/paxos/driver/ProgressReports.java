@@ -42,12 +42,12 @@ final class ProgressReports {
 
     /** Returns the member id under which the node last answered, or null if it has not answered since that time. */
     @Nullable
-    MemberId answeredSince(NodeId node, long millis) {
+    MemberId answeredSince(NodeId node, long sinceMillis) {
         if (node.equals(self.node())) {
             return self;
         }
         Received report = reports.get(node);
-        return report != null && report.atMillis >= millis ? report.sender : null;
+        return report != null && report.atMillis >= sinceMillis ? report.sender : null;
     }
 
     boolean isReachable(MemberId member) {
@@ -76,12 +76,12 @@ final class ProgressReports {
      * Merges recent reports into the progress that the core knows. A follower's core lacks the progress of voters,
      * because they report to a follower only on request.
      */
-    List<MemberProgress> addTo(List<MemberProgress> known) {
+    List<MemberProgress> addTo(List<MemberProgress> coreProgress) {
         if (reports.isEmpty()) {
-            return known;
+            return coreProgress;
         }
         Map<NodeId, MemberProgress> all = new TreeMap<>();
-        known.forEach(progress -> all.put(progress.node(), progress));
+        coreProgress.forEach(progress -> all.put(progress.node(), progress));
         reports.forEach((node, report) -> {
             long ageMillis = clock.iterationMillis() - report.atMillis;
             MemberProgress other = all.get(node);

@@ -59,5 +59,6 @@ final class ReleaseQueue {
         return first.messages;
     }
 
+    /** @param after the sequence number of the last write that the messages wait for */
     private record Held(long after, List<Envelope> messages) {}
 }

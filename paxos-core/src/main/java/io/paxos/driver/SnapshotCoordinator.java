@@ -60,7 +60,7 @@ public final class SnapshotCoordinator {
     private long nowMillis;
 
     SnapshotCoordinator(
-            DurableState remembered,
+            DurableState recovered,
             RestorePoint restored,
             DriverOptions options,
             SnapshotPorts ports,
@@ -70,7 +70,7 @@ public final class SnapshotCoordinator {
             ApplyFeed feed,
             NodeSession session,
             long seed) {
-        this.self = remembered.self();
+        this.self = recovered.self();
         this.restored = restored;
         this.ports = ports;
         this.core = core;
@@ -78,8 +78,8 @@ public final class SnapshotCoordinator {
         this.onInstalled = onInstalled;
         this.feed = feed;
         this.session = session;
-        this.floor = remembered.floor();
-        this.knownChosenAtStart = Math.max(remembered.floor(), remembered.knownChosen());
+        this.floor = recovered.floor();
+        this.knownChosenAtStart = Math.max(recovered.floor(), recovered.knownChosen());
         this.schedule = new SnapshotSchedule(options.snapshots(), seed + 1);
         this.server = new SnapshotServer(options.snapshots().pieceBytes());
         this.fetch = new SnapshotFetch(
@@ -90,7 +90,7 @@ public final class SnapshotCoordinator {
         if (restored.slot() < floor) {
             feed.suspend(); // The log cannot be applied until a snapshot provides the earlier state.
         }
-        Founding adopted = remembered.founding();
+        Founding adopted = recovered.founding();
         if (adopted != null) {
             adopted(adopted);
         }

@@ -70,7 +70,9 @@ final class SnapshotFetch {
     /** Number of members asked for {@link #id} since the transfer last started or resumed. */
     private int sourcesTried;
 
+    /** The slot that the fetched snapshot must cover, or 0 if no snapshot is needed. */
     private long floor;
+
     private long nonce;
     private long askedMillis;
 
@@ -92,12 +94,10 @@ final class SnapshotFetch {
 
     private final TreeMap<Long, Value> arrived = new TreeMap<>();
 
-    /**
-     * Offset of the next request. {@link #storing} is the next offset to write, and {@link #stored} the written size.
-     */
     private long nextOffset;
-
     private long storing;
+
+    /** The number of bytes whose write has completed. */
     private long stored;
 
     SnapshotFetch(
@@ -129,15 +129,15 @@ final class SnapshotFetch {
     }
 
     /**
-     * Starts fetching a snapshot that covers slot {@code atLeast}, which {@code from} has trimmed from its log.
+     * Starts fetching a snapshot that covers {@code trimmedSlot}, which {@code from} has trimmed from its log.
      *
      * @param applied the last slot applied on this node
      */
-    void needed(NodeId from, long atLeast, long applied, long nowMillis) {
-        if (atLeast <= applied || state == State.INSTALLING) {
+    void needed(NodeId from, long trimmedSlot, long applied, long nowMillis) {
+        if (trimmedSlot <= applied || state == State.INSTALLING) {
             return;
         }
-        floor = Math.max(floor, atLeast);
+        floor = Math.max(floor, trimmedSlot);
         if (state == State.NONE && nowMillis >= notBeforeMillis) {
             ask(from.isNone() || from.equals(leader) ? nextSource(from) : from, nowMillis);
         }
@@ -226,9 +226,9 @@ final class SnapshotFetch {
                 askForLost(request.atMillis(), nowMillis);
             }
             arrived.put(piece.offset(), piece.piece());
-            int missing = request.length() - piece.piece().length();
-            if (missing > 0) {
-                request(piece.offset() + piece.piece().length(), missing, nowMillis);
+            int missingBytes = request.length() - piece.piece().length();
+            if (missingBytes > 0) {
+                request(piece.offset() + piece.piece().length(), missingBytes, nowMillis);
             }
             store();
         }
@@ -265,8 +265,8 @@ final class SnapshotFetch {
     }
 
     private void request(long offset, int length, long nowMillis) {
-        Asked before = requests.get(offset);
-        List<Long> nonces = new ArrayList<>(before == null ? List.of() : before.nonces());
+        Asked previous = requests.get(offset);
+        List<Long> nonces = new ArrayList<>(previous == null ? List.of() : previous.nonces());
         if (nonces.size() == NONCES_MAX) {
             nonces.remove(0);
         }
@@ -301,12 +301,12 @@ final class SnapshotFetch {
             budgetBytes = Long.MAX_VALUE;
             return;
         }
-        long passed = Math.min(1_000, nowMillis - budgetMillis);
+        long elapsedMillis = Math.min(1_000, nowMillis - budgetMillis);
         budgetMillis = nowMillis;
         long burstBytesMax = Math.max(options.pieceBytes(), options.bytesPerSecond() / 10);
-        long earned = budgetFraction + passed * options.bytesPerSecond();
-        budgetFraction = earned % 1_000;
-        budgetBytes = Math.min(burstBytesMax, budgetBytes + earned / 1_000);
+        long earnedThousandths = budgetFraction + elapsedMillis * options.bytesPerSecond();
+        budgetFraction = earnedThousandths % 1_000;
+        budgetBytes = Math.min(burstBytesMax, budgetBytes + earnedThousandths / 1_000);
     }
 
     private void store() {

@@ -78,11 +78,11 @@ final class LatencySample {
     /** Estimates how many added latencies do not exceed the limit. The result is exact if all were kept. */
     private double countUpTo(long limitMicros) {
         int size = size();
-        int found = 0;
+        int keptUpToLimit = 0;
         for (int i = 0; i < size; i++) {
-            found += micros[i] <= limitMicros ? 1 : 0;
+            keptUpToLimit += micros[i] <= limitMicros ? 1 : 0;
         }
-        return size == 0 ? 0 : (double) found * count / size;
+        return size == 0 ? 0 : (double) keptUpToLimit * count / size;
     }
 
     private int size() {

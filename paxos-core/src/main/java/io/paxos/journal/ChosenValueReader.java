@@ -128,9 +128,9 @@ final class ChosenValueReader {
         }
 
         void add(ValueLocation location) {
-            long at = location.header.slot() - first;
-            if (at >= 0 && at < best.length && location.isBetterThan(best[(int) at])) {
-                best[(int) at] = location;
+            long position = location.header.slot() - first;
+            if (position >= 0 && position < best.length && location.isBetterThan(best[(int) position])) {
+                best[(int) position] = location;
             }
         }
 

@@ -88,8 +88,8 @@ final class DurableStateBuilder {
     }
 
     /** Continues from a checkpoint. */
-    void raiseTo(Checkpoint before) {
-        summary.raiseTo(before);
+    void raiseTo(Checkpoint checkpoint) {
+        summary.raiseTo(checkpoint);
         unknownSlots.trimmed(summary.floor());
         forgetChosen();
     }
@@ -119,7 +119,7 @@ final class DurableStateBuilder {
                 : mark;
     }
 
-    DurableState toState(Identity identity, long lastChosenTimeMillis) {
+    DurableState toState(Identity identity, long knownChosenTimeMillis) {
         return new DurableState(
                 identity.self(),
                 identity.boot(),
@@ -129,7 +129,7 @@ final class DurableStateBuilder {
                 summary.attempt(),
                 summary.floor(),
                 knownChosen(),
-                lastChosenTimeMillis,
+                knownChosenTimeMillis,
                 withoutUnknown(votes),
                 List.copyOf(chosen.values()),
                 unknownSlots.ranges(),
