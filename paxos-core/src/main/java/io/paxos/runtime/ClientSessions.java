@@ -145,7 +145,7 @@ public final class ClientSessions {
         }
     }
 
-    /** Returns the leader, or {@link NodeId#NONE}. A removed node returns the last leader that it knew. */
+    /** Returns the leader, or {@link NodeId#NONE}. A removed node falls back to the last other leader that it knew. */
     public NodeId leader() {
         NodeId current = leader;
         return removed && current.isNone() ? lastOtherLeader : current;

@@ -141,8 +141,8 @@ public final class CommandMeter {
         reportAnswers(submittedNanos, commands);
     }
 
-    void onRemoteFailed(boolean certainly, int commands) {
-        (certainly ? refused : unknown).add(commands);
+    void onRemoteFailed(boolean wasRefused, int commands) {
+        (wasRefused ? refused : unknown).add(commands);
         remoteWaiting.add(-commands);
     }
 

@@ -85,8 +85,8 @@ final class CoreInbox implements Transport.Receiver {
                 return null;
             }
             int length = FrameCodec.encodedLength(frame);
-            long waiting = queuedFrameBytes.getAndAdd(length);
-            if (waiting > 0 && waiting + length > bytesMax) {
+            long waitingBytes = queuedFrameBytes.getAndAdd(length);
+            if (waitingBytes > 0 && waitingBytes + length > bytesMax) {
                 queuedFrameBytes.addAndGet(-length);
                 dropped.incrementAndGet();
                 return null;

@@ -44,7 +44,7 @@ final class DutyCycleThrottle implements WriteThrottle {
 
     /** Returns the pause after a step of the given duration. */
     static long pauseNanos(int percent, long workedNanos) {
-        long worked = Math.max(0, Math.min(workedNanos, STEP_NANOS_MAX));
-        return worked * (100 - percent) / percent;
+        long countedNanos = Math.max(0, Math.min(workedNanos, STEP_NANOS_MAX));
+        return countedNanos * (100 - percent) / percent;
     }
 }

@@ -157,10 +157,10 @@ final class EventReporter {
             leaderChanged(changed.leader(), changed.leadsHere());
         } else if (notice instanceof Notice.FoundingActivated activated) {
             LOG.info("{}: founding {} is activated; this node votes from now on", node, activated.id());
-        } else if (notice instanceof Notice.FollowsWithoutVote follows) {
-            LOG.info("{}: joins founding {} and catches up without a vote", node, follows.id());
-        } else if (notice instanceof Notice.FollowsAsLearner learns) {
-            LOG.info("{}: is a learner of founding {}: applies chosen values and has no vote", node, learns.id());
+        } else if (notice instanceof Notice.FollowsWithoutVote withoutVote) {
+            LOG.info("{}: joins founding {} and catches up without a vote", node, withoutVote.id());
+        } else if (notice instanceof Notice.FollowsAsLearner asLearner) {
+            LOG.info("{}: is a learner of founding {}: applies chosen values and has no vote", node, asLearner.id());
         } else if (notice instanceof Notice.ValueRepaired repaired) {
             LOG.warn(
                     "{}: repaired the damaged value of slot {} with a copy from {}",
@@ -169,20 +169,20 @@ final class EventReporter {
                     repaired.from());
         } else if (notice instanceof Notice.Refused refused) {
             refused(refused);
-        } else if (notice instanceof Notice.TransferFinished ended) {
-            onTransferFinished(ended);
+        } else if (notice instanceof Notice.TransferFinished finished) {
+            onTransferFinished(finished);
         }
     }
 
-    private void onTransferFinished(Notice.TransferFinished ended) {
-        switch (ended.result()) {
-            case TAKEN -> LOG.info("{}: leadership was transferred after an offer to {}", node, ended.target());
+    private void onTransferFinished(Notice.TransferFinished finished) {
+        switch (finished.result()) {
+            case TAKEN -> LOG.info("{}: leadership was transferred after an offer to {}", node, finished.target());
             case NOT_TAKEN ->
                 LOG.atLevel(closing ? Level.INFO : Level.WARN)
                         .log(
                                 "{}: resigns, because the leadership transfer to {} did not complete",
                                 node,
-                                ended.target());
+                                finished.target());
             case NO_SUCCESSOR ->
                 LOG.atLevel(closing ? Level.INFO : Level.WARN)
                         .log("{}: cannot transfer leadership: no suitable successor is available", node);

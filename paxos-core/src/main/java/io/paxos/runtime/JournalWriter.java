@@ -147,8 +147,8 @@ final class JournalWriter {
     }
 
     private static CoreInbox.Input forcedReport(List<Write> writes) {
-        long last = writes.get(writes.size() - 1).sequence();
-        return driver -> driver.forced(last);
+        long lastSequence = writes.get(writes.size() - 1).sequence();
+        return driver -> driver.forced(lastSequence);
     }
 
     /** Returns whether all writes are forced. Otherwise the remaining records are deferred. */
@@ -163,20 +163,20 @@ final class JournalWriter {
         long startNanos = System.nanoTime();
         checkOwnershipIfDue(startNanos);
         FlightEvents.ForceEvent event = instruments.events().beginForce();
-        int count = journal.tryAppend(records);
+        int appendedCount = journal.tryAppend(records);
         appendedNanos = System.nanoTime();
         latency.record(appendedNanos - startNanos);
-        if (count > 0 && instruments.observers().isActive()) {
+        if (appendedCount > 0 && instruments.observers().isActive()) {
             instruments
                     .observers()
                     .report(TimingObservers.Measurement.FORCED, appendedNanos - startNanos, bytesOf(writes));
         }
-        if (count > 0 && event != null) {
+        if (appendedCount > 0 && event != null) {
             event.finish(bytesOf(writes));
         }
-        idleMarkWritten &= count == 0;
-        if (count < records.size()) {
-            defer(writes, records.subList(count, records.size()));
+        idleMarkWritten &= appendedCount == 0;
+        if (appendedCount < records.size()) {
+            defer(writes, records.subList(appendedCount, records.size()));
         }
         return deferred == null;
     }

@@ -106,7 +106,7 @@ public final class NodeRuntime {
                 new DutyCycleThrottle(components.snapshotWritePercentMax(), stop),
                 instruments);
         StartupState startupState = StartupState.find(components.snapshots(), recovered);
-        RestorePoint restored =
+        RestorePoint restorePoint =
                 StartupRestore.restore(logApplier, node, startupState, snapshotWorker.files(), recovered);
         JournalWriter writer = new JournalWriter(components.journal(), inbox, stop, instruments);
         this.applyWorker = new ApplyWorker(
@@ -135,7 +135,7 @@ public final class NodeRuntime {
                 instruments,
                 tickMillis);
         Driver driver =
-                new Driver(replica, recovered, restored, components.options(), limiter, loop, random.nextLong());
+                new Driver(replica, recovered, restorePoint, components.options(), limiter, loop, random.nextLong());
         driver.snapshots().resumeFrom(startupState.partial());
         this.publisher = new StatusPublisher(driver.status(), tickMillis);
         this.coreLock = loop.coreLock(driver, publisher);
@@ -266,9 +266,9 @@ public final class NodeRuntime {
         }
         OpenReads.Ticket ticket = reads.open(reader, onExecutor);
         if (ticket == null) {
-            String full = "too many reads (readsMax is " + components.readsMax()
+            String detail = "too many reads (readsMax is " + components.readsMax()
                     + ") or callbacks are in progress; try again later";
-            reader.failed(new ReadFailure(ReadFailure.Kind.OVERLOADED, full, null));
+            reader.failed(new ReadFailure(ReadFailure.Kind.OVERLOADED, detail, null));
             return;
         }
         inbox.put(driver -> driver.read(new ReadTask(kind, slot, ageMillisMax, timeoutMillis, ticket)));
@@ -313,13 +313,13 @@ public final class NodeRuntime {
         boolean submittedHere = session.equals(SessionId.ofNode(recovered.self())) && boot == recovered.boot();
         inbox.put(driver -> {
             if (!submittedHere || !driver.ask(sequence, timeoutMillis, ticket)) {
-                long lookup = driver.lookUp(timeoutMillis, ticket, unknown);
+                long lookupId = driver.lookUp(timeoutMillis, ticket, unknown);
                 applyWorker.put(new ApplyTask.StatusLookup(
                         session,
                         boot,
                         sequence,
                         commandStatus -> inbox.put(
-                                sameDriver -> sameDriver.completeLookup(lookup, outcomeOf(commandStatus, unknown)))));
+                                sameDriver -> sameDriver.completeLookup(lookupId, outcomeOf(commandStatus, unknown)))));
             }
         });
         shutdown.completeIfMissed(ticket);

@@ -76,13 +76,13 @@ final class NodeShutdown {
     private void watchCore(LongSupplier iterations, NodeThreads.Body periodicWork) {
         long checksMax = Math.max(2, components.options().disk().stopAfterMillis() / CHECK_MILLIS);
         long previous = -1;
-        long idleChecks = 0;
+        long stalledChecks = 0;
         while (!awaitStopRequest()) {
             attempt(periodicWork);
             long current = iterations.getAsLong();
-            idleChecks = current == previous ? idleChecks + 1 : 0;
+            stalledChecks = current == previous ? stalledChecks + 1 : 0;
             previous = current;
-            if (idleChecks >= checksMax) {
+            if (stalledChecks >= checksMax) {
                 stop.fail("the core thread hangs: it completed no iteration for " + checksMax * CHECK_MILLIS + " ms");
             }
         }
@@ -113,11 +113,11 @@ final class NodeShutdown {
         queueClosers.forEach(this::attempt);
         long deadline = System.nanoTime() + JOIN_TIMEOUT_NANOS;
         coreEnded = threads.awaitEnd(ThreadRole.CORE, deadline);
-        CommandOutcome remaining = coreEnded
+        CommandOutcome remainingOutcome = coreEnded
                 ? NodeOutcomes.CLOSED
                 : new CommandOutcome.Failed(
                         "the core thread did not end within " + JOIN_TIMEOUT_NANOS / 1_000_000 + " ms", null);
-        attempt(() -> requests.submissions().completeAll(remaining));
+        attempt(() -> requests.submissions().completeAll(remainingOutcome));
         attempt(requests.transfers()::end);
         attempt(requests.changes()::end);
         attempt(() -> requests.reads().failAll(StopSignal.CLOSED.readFailure()));

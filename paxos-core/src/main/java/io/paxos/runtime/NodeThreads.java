@@ -84,12 +84,12 @@ final class NodeThreads {
         boolean interrupted = false;
         try {
             while (thread.isAlive()) {
-                long left = deadlineNanos - System.nanoTime();
-                if (left <= 0) {
+                long remainingNanos = deadlineNanos - System.nanoTime();
+                if (remainingNanos <= 0) {
                     return false;
                 }
                 try {
-                    TimeUnit.NANOSECONDS.timedJoin(thread, Math.max(left, 1_000_000));
+                    TimeUnit.NANOSECONDS.timedJoin(thread, Math.max(remainingNanos, 1_000_000));
                 } catch (InterruptedException remembered) {
                     interrupted = true;
                 }

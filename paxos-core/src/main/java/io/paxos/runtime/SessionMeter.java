@@ -72,17 +72,17 @@ final class SessionMeter {
 
     /** Records results, which are in log order. */
     synchronized void onResults(List<SessionResult> results) {
-        long applied = 0;
+        long highestApplied = 0;
         boolean expired = false;
         for (int i = 0; i < results.size(); i++) {
             SessionResult result = results.get(i);
             if (result.status() == SessionResult.Status.APPLIED
                     || result.status() == SessionResult.Status.RESULT_GONE) {
-                applied = Math.max(applied, result.sequence());
+                highestApplied = Math.max(highestApplied, result.sequence());
             }
             expired |= result.status() == SessionResult.Status.EXPIRED;
         }
-        onAppliedUpTo(applied);
+        onAppliedUpTo(highestApplied);
         if (expired) {
             failAll(true);
         }
@@ -108,9 +108,9 @@ final class SessionMeter {
         failAll(false);
     }
 
-    private void failAll(boolean certainly) {
+    private void failAll(boolean wasRefused) {
         for (CommandRun run = runs.poll(); run != null; run = runs.poll()) {
-            meter.onRemoteFailed(certainly, run.commands);
+            meter.onRemoteFailed(wasRefused, run.commands);
         }
     }
 }

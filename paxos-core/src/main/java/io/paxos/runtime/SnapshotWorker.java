@@ -106,17 +106,17 @@ final class SnapshotWorker {
      * Returns true if a new snapshot is pointless, because no slot was applied after the newest one. The waiting
      * callers then get that snapshot's slot, or a failure if there is none.
      */
-    boolean completeIfCurrent(long applied) {
-        long newest = files.newest().slot();
-        if (applied > newest) {
+    boolean completeIfCurrent(long appliedSlot) {
+        long newestSlot = files.newest().slot();
+        if (appliedSlot > newestSlot) {
             return false;
         }
-        if (newest == 0) {
+        if (newestSlot == 0) {
             reportFailure(noSnapshot());
         } else {
             inbox.put(driver -> {
                 driver.snapshots().notTaken(true);
-                callers.complete(newest);
+                callers.complete(newestSlot);
             });
         }
         return true;
@@ -198,11 +198,11 @@ final class SnapshotWorker {
         SnapshotFiles.Piece piece = SnapshotFiles.Piece.NONE;
         try {
             piece = files.read(read);
-        } catch (IOException failed) {
-            LOG.warn("{}: snapshot {} cannot be read for another member: {}", node, read.wanted(), failed.toString());
+        } catch (IOException failure) {
+            LOG.warn("{}: snapshot {} cannot be read for another member: {}", node, read.wanted(), failure.toString());
         }
-        SnapshotFiles.Piece found = piece;
-        inbox.put(driver -> driver.snapshots().read(read, found.id(), found.bytes()));
+        SnapshotFiles.Piece result = piece;
+        inbox.put(driver -> driver.snapshots().read(read, result.id(), result.bytes()));
     }
 
     /** Retains the snapshot that another member is fetching, and releases the previously retained one. */
@@ -234,11 +234,11 @@ final class SnapshotWorker {
     }
 
     /** Verifies the received snapshot, makes it durable, and queues its installation for the apply thread. */
-    void finish(SnapshotId id, Consumer<ApplyTask> apply) {
+    void finish(SnapshotId id, Consumer<ApplyTask> applyQueue) {
         enqueueReceiveStep(id, () -> {
             if (files.finish(id)) {
                 instruments.onSnapshotStored();
-                apply.accept(new ApplyTask.Install(id));
+                applyQueue.accept(new ApplyTask.Install(id));
             }
         });
     }
@@ -247,9 +247,9 @@ final class SnapshotWorker {
         tasks.put(() -> {
             try {
                 task.run();
-            } catch (IOException failed) {
+            } catch (IOException failure) {
                 files.stopReceiving();
-                LOG.warn("{}: snapshot {} could not be received; fetching it again: {}", node, id, failed.toString());
+                LOG.warn("{}: snapshot {} could not be received; fetching it again: {}", node, id, failure.toString());
                 inbox.put(driver -> driver.snapshots().notStored(id));
             }
         });

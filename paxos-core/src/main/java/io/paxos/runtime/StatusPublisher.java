@@ -21,8 +21,8 @@ final class StatusPublisher {
     /** The number of waiting threads. While it is 0, publishing needs no lock. */
     private final AtomicInteger waiting = new AtomicInteger();
 
-    StatusPublisher(DriverStatus first, long intervalMillis) {
-        this.status = first;
+    StatusPublisher(DriverStatus initialStatus, long intervalMillis) {
+        this.status = initialStatus;
         this.intervalMillis = intervalMillis;
     }
 

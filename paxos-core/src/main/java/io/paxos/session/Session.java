@@ -28,7 +28,7 @@ final class Session {
 
     long lastBefore;
 
-    /** The parameters of a client session. Unused for a node's session. */
+    /** The parameters of a client session, whose id has the owner 0. Unused for a node's session. */
     SessionOpening opening = NONE;
 
     /** The log's timestamp (agreed time) at the session's last command. */
@@ -59,10 +59,10 @@ final class Session {
         return boot == 0;
     }
 
-    void begin(long atBoot) {
+    void begin(long newBoot) {
         bootBefore = boot;
         lastBefore = last;
-        boot = atBoot;
+        boot = newBoot;
         last = 1;
     }
 

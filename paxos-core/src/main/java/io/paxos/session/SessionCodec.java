@@ -69,14 +69,14 @@ final class SessionCodec {
         }
     }
 
-    /** @param into receives each session, and returns false for a duplicate */
-    static void read(DataInput in, Predicate<Session> into) throws IOException {
-        int first = in.readInt();
-        int level = first < 0 ? -first : 1;
+    /** @param sink receives each session, and returns false for a duplicate */
+    static void read(DataInput in, Predicate<Session> sink) throws IOException {
+        int countOrNegatedLevel = in.readInt();
+        int level = countOrNegatedLevel < 0 ? -countOrNegatedLevel : 1;
         if (level > LEVEL) {
             throw new IOException("session table: level " + level + " is unknown to this version");
         }
-        int count = level == 1 ? first : in.readInt();
+        int count = level == 1 ? countOrNegatedLevel : in.readInt();
         if (count < 0) {
             throw new IOException("session table: " + count + " sessions");
         }
@@ -88,7 +88,7 @@ final class SessionCodec {
                 readRest(session, in);
             }
             boolean valid = session.boot >= 1 && session.last >= 1 && !session.id.isNone();
-            if (!valid || !into.test(session)) {
+            if (!valid || !sink.test(session)) {
                 throw new IOException("session table: entry " + i + " of " + count + ", session " + session.id
                         + " at boot " + session.boot + " with sequence " + session.last + " is invalid");
             }
@@ -105,13 +105,13 @@ final class SessionCodec {
             in.readFully(opening);
             session.opening = SessionOpening.decode(opening);
         }
-        int results = in.readInt();
-        if (results < 0 || results > SessionTable.SESSION_RESULTS_MAX || results > session.last) {
-            throw new IOException("session table: " + results + " results of session " + session.id
+        int resultCount = in.readInt();
+        if (resultCount < 0 || resultCount > SessionTable.SESSION_RESULTS_MAX || resultCount > session.last) {
+            throw new IOException("session table: " + resultCount + " results of session " + session.id
                     + ", whose last sequence is " + session.last);
         }
-        for (int i = 0; i < results; i++) {
-            session.results.addLast(readResult(session.last - results + 1 + i, in));
+        for (int i = 0; i < resultCount; i++) {
+            session.results.addLast(readResult(session.last - resultCount + 1 + i, in));
             session.resultBytes += SessionTable.RESULT_OVERHEAD_BYTES
                     + (long) session.results.getLast().result().length;
             if (session.resultBytes > SessionTable.SESSION_RESULT_BYTES_MAX) {

@@ -17,17 +17,17 @@ public interface SessionReceiver {
     /**
      * Reports the current state of the session.
      *
-     * @param due the next expected sequence number; 1 if the session is not open
-     * @param cached the cached results in sequence order. Other commands below {@code due} also took effect, but their
-     *     results are no longer available
+     * @param nextSequence the next expected sequence number; 1 if the session is not open
+     * @param cached the cached results in sequence order. Other commands below {@code nextSequence} also took effect,
+     *     but their results are no longer available
      */
-    void attached(long due, List<SessionResult> cached);
+    void attached(long nextSequence, List<SessionResult> cached);
 
     /** Reports commands that were applied or that the session table refused, in log order. */
     void results(List<SessionResult> results);
 
-    /** Reports that commands were skipped as out of order. Resend them in order, starting at {@code due}. */
-    void gap(long due);
+    /** Reports that commands were skipped as out of order. Resend them in order, starting at {@code nextSequence}. */
+    void gap(long nextSequence);
 
     /** Why commands were refused before they entered the log. */
     enum Refusal {

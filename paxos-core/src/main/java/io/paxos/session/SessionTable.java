@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  *
  * <p>A session's <em>owner</em> is a node or a remote client. Its first command is the <em>opening</em>; for a client,
  * see {@link SessionOpening}. The <em>boot</em> is a node's count of starts, and always 1 for a client.
- * <em>Agreed time</em> is the highest timestamp in the log.
+ * <em>Agreed time</em> is the highest timestamp in the log. The id of a client session has the owner 0.
  * <pre>
  *   absent ── open(boot b, sequence 1) ──▶ open(b, last 1) ── sequence n + 1 ──▶ open(b, last n + 1)
  *
@@ -166,16 +166,16 @@ public final class SessionTable {
     /** Caches and returns the result of the command that was just accepted. */
     public SessionResult applied(Position position, byte[] result) {
         Session session = last;
-        SessionResult full = new SessionResult(session.last, Status.APPLIED, position, result);
+        SessionResult fullResult = new SessionResult(session.last, Status.APPLIED, position, result);
         boolean tooLarge = result.length + RESULT_OVERHEAD_BYTES > SESSION_RESULT_BYTES_MAX;
-        keep(session, tooLarge ? new SessionResult(session.last, Status.RESULT_GONE, position, NO_RESULT) : full);
+        keep(session, tooLarge ? new SessionResult(session.last, Status.RESULT_GONE, position, NO_RESULT) : fullResult);
         while (session.results.size() > SESSION_RESULTS_MAX || session.resultBytes > SESSION_RESULT_BYTES_MAX) {
             evictOldest(session);
         }
         if (resultBytes > RESULT_BYTES_MAX) {
             shrinkCache();
         }
-        return full;
+        return fullResult;
     }
 
     /** Closes the session whose close command was just accepted. */

@@ -16,13 +16,13 @@ record ByteSummary(String text, int checksum) implements Serializable {
     private static final int SHOWN_BYTES_MAX = 48;
 
     static ByteSummary of(byte[] bytes) {
-        int shown = Math.min(bytes.length, SHOWN_BYTES_MAX);
-        String ascii = new String(bytes, 0, shown, StandardCharsets.ISO_8859_1);
+        int shownBytes = Math.min(bytes.length, SHOWN_BYTES_MAX);
+        String ascii = new String(bytes, 0, shownBytes, StandardCharsets.ISO_8859_1);
         String start = ascii.chars().allMatch(c -> c >= ' ' && c <= '~')
                 ? '"' + ascii + '"'
-                : HexFormat.of().formatHex(bytes, 0, shown);
+                : HexFormat.of().formatHex(bytes, 0, shownBytes);
         int checksum = OperationPayload.checksumOf(bytes);
-        String end = shown == bytes.length
+        String end = shownBytes == bytes.length
                 ? " (" + bytes.length + " bytes)"
                 : "... (" + bytes.length + " bytes, checksum " + HexFormat.of().toHexDigits(checksum) + ")";
         return new ByteSummary(start + end, checksum);

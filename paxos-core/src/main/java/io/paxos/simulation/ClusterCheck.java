@@ -25,8 +25,8 @@ final class ClusterCheck {
     }
 
     void run(long seed) {
-        CheckedWorkload<?, ?, ?> checked = new CheckedWorkload<>(subject, workload);
-        Simulation<?, ?, ?> simulation = Simulation.of(checked).with(options);
+        CheckedWorkload<?, ?, ?> checkedWorkload = new CheckedWorkload<>(subject, workload);
+        Simulation<?, ?, ?> simulation = Simulation.of(checkedWorkload).with(options);
         String replay = " | replay: withSeeds(" + seed + "L, 1)";
         SimulationResult result;
         try {
@@ -36,7 +36,7 @@ final class ClusterCheck {
         } catch (RuntimeException thrown) {
             throw new AssertionError("seed " + seed + ": the run ended with " + thrown + replay, thrown);
         }
-        MachineCallException failure = checked.firstFailure();
+        MachineCallException failure = checkedWorkload.firstFailure();
         String details = result.violation() == null ? "" : reduceAndReport(simulation, result);
         if (failure != null) {
             throw new AssertionError(
@@ -52,38 +52,38 @@ final class ClusterCheck {
      * failure message. An exception becomes part of that text, so that it cannot hide the violation.
      */
     private String reduceAndReport(Simulation<?, ?, ?> simulation, SimulationResult failure) {
-        String smaller = "";
+        String reductionText = "";
         try {
             Reduction.Reduced reduced = Reduction.of(simulation, options, failure, Reduction.RUNS_MAX_DEFAULT);
             long seed = reduced.result().seed();
-            smaller = " | smaller: seed " + seed + " with " + reduced.options().toJava();
+            reductionText = " | smaller: seed " + seed + " with " + reduced.options().toJava();
             if (reports == null) {
-                return smaller + " | no report: name a directory with reportingTo";
+                return reductionText + " | no report: name a directory with reportingTo";
             }
             Path file = reports.resolve("seed-" + failure.seed() + ".html");
             Recording recording = new Recording(Recording.EVENTS_MAX_DEFAULT);
-            SimulationResult again = simulation
+            SimulationResult replayResult = simulation
                     .with(reduced.options())
                     .alsoJudging(() -> List.of(recording))
                     .run(seed);
-            RunReport.of(again, recording, reduced.options())
+            RunReport.of(replayResult, recording, reduced.options())
                     .withReplay(replayCall(seed, reduced.options()))
                     .reducedFrom(failure.seed(), replayCall(failure.seed(), options))
                     .writeTo(file);
-            return smaller + " | report: " + file.toAbsolutePath();
+            return reductionText + " | report: " + file.toAbsolutePath();
         } catch (RuntimeException thrown) {
-            return smaller + " | no report: " + thrown;
+            return reductionText + " | no report: " + thrown;
         }
     }
 
-    private String replayCall(long seed, SimulationOptions replayed) {
+    private String replayCall(long seed, SimulationOptions replayOptions) {
         Class<?> machineClass = subject.machines().get().getClass();
-        String machines = needsNoArguments(machineClass) ? machineClass.getSimpleName() + "::new" : "stateMachines";
-        String load = needsNoArguments(workload.getClass())
+        String supplierCode = needsNoArguments(machineClass) ? machineClass.getSimpleName() + "::new" : "stateMachines";
+        String workloadCode = needsNoArguments(workload.getClass())
                 ? "new " + workload.getClass().getSimpleName() + "()"
                 : "workload";
-        return "StateMachineCheck.of(" + machines + ", " + load + ").with(" + replayed.toJava() + ").withSeeds(" + seed
-                + "L, 1).assertGoodInClusters()";
+        return "StateMachineCheck.of(" + supplierCode + ", " + workloadCode + ").with(" + replayOptions.toJava()
+                + ").withSeeds(" + seed + "L, 1).assertGoodInClusters()";
     }
 
     private static boolean needsNoArguments(Class<?> type) {

@@ -88,8 +88,8 @@ final class ComparedSynodNode implements ComparedNode, SynodPorts {
             return;
         }
         completions.put(operation, completion);
-        enqueue(running -> running.submit(operation));
-        schedule(1_000 * timeoutMillis, running -> complete(operation, FAILED));
+        enqueue(runningLog -> runningLog.submit(operation));
+        schedule(1_000 * timeoutMillis, runningLog -> complete(operation, FAILED));
     }
 
     private void complete(long operation, long result) {
@@ -99,8 +99,8 @@ final class ComparedSynodNode implements ComparedNode, SynodPorts {
         }
     }
 
-    private void tick(SynodLog running) {
-        running.tick();
+    private void tick(SynodLog runningLog) {
+        runningLog.tick();
         schedule(cluster.config().tickMicros(), this::tick);
     }
 
@@ -130,7 +130,7 @@ final class ComparedSynodNode implements ComparedNode, SynodPorts {
             forcing.addAll(queued);
             queued.clear();
             int slots = applied.size();
-            schedule(machine.forceMicros(), running -> {
+            schedule(machine.forceMicros(), runningLog -> {
                 durableSlots = slots;
                 forcing.forEach(Runnable::run);
                 forcing.clear();
@@ -146,7 +146,7 @@ final class ComparedSynodNode implements ComparedNode, SynodPorts {
     @Override
     public void send(MemberId to, SlotMessage message) {
         ComparedSynodNode receiver = group.nodes().get(group.membership().indexOf(to));
-        Consumer<SynodLog> input = running -> running.receive(machine.member(), message);
+        Consumer<SynodLog> input = runningLog -> runningLog.receive(machine.member(), message);
         if (receiver == this) {
             enqueue(input);
         } else {
@@ -188,7 +188,7 @@ final class ComparedSynodNode implements ComparedNode, SynodPorts {
             long result = ++counter;
             if (completions.containsKey(operation)) {
                 long applyMicros = machine.random().nextLong(1, cluster.conditions().applyMicrosMax + 1);
-                schedule(applyMicros, running -> complete(operation, result));
+                schedule(applyMicros, runningLog -> complete(operation, result));
             }
         }
     }

@@ -29,12 +29,12 @@ final class CrashPoint {
     private boolean callReached;
 
     /**
-     * @param nth the occurrence of the step, from 1
+     * @param occurrence selects the n-th step of that kind, from 1
      * @param call the disk call within that step, from 1
      */
-    CrashPoint(Step step, int nth, int call) {
+    CrashPoint(Step step, int occurrence, int call) {
         this.step = step;
-        this.stepsLeft = nth;
+        this.stepsLeft = occurrence;
         this.call = call;
     }
 

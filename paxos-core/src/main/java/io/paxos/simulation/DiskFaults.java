@@ -114,9 +114,9 @@ final class DiskFaults implements FaultScheduler.Fault {
 
     private void fillDisk() {
         SimulatedNode node = randomNode();
-        int free = faultScheduler.random().nextInt(FREE_BYTES_MAX);
-        node.disk().limitCapacity(node.disk().bytesUsed() + free);
-        record(node, Harm.FULL, free + " bytes are left");
+        int freeBytes = faultScheduler.random().nextInt(FREE_BYTES_MAX);
+        node.disk().limitCapacity(node.disk().bytesUsed() + freeBytes);
+        record(node, Harm.FULL, freeBytes + " bytes are left");
         cluster.scheduler().after(1_000 * faultScheduler.logUniform(50, 2_000), () -> node.disk()
                 .limitCapacity(Long.MAX_VALUE));
     }

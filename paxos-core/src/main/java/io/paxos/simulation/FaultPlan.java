@@ -165,7 +165,7 @@ public final class FaultPlan {
      */
     Set<FaultClass> draw(SplittableRandom random, SplittableRandom separateRandom) {
         int percent = random.nextInt(5, 60);
-        Set<FaultClass> drawn = EnumSet.noneOf(FaultClass.class);
+        Set<FaultClass> enabled = EnumSet.noneOf(FaultClass.class);
         for (FaultClass each : GENERAL_CLASSES) {
             Choice choice = choices.getOrDefault(each, Choice.OFF);
             if (each == FaultClass.CLOCKS_OUT_OF_BOUND && choice == Choice.OFF) {
@@ -173,24 +173,24 @@ public final class FaultPlan {
             }
             boolean drawnOn = random.nextInt(100) < (each == FaultClass.SNAPSHOTS ? 50 : percent);
             if (isOn(each, drawnOn)) {
-                drawn.add(each);
+                enabled.add(each);
             }
         }
         for (FaultClass each : SNAPSHOT_DAMAGE_CLASSES) {
             boolean drawnOn =
-                    separateRandom.nextInt(100) < SNAPSHOT_DAMAGE_PERCENT && drawn.contains(FaultClass.SNAPSHOTS);
+                    separateRandom.nextInt(100) < SNAPSHOT_DAMAGE_PERCENT && enabled.contains(FaultClass.SNAPSHOTS);
             if (isOn(each, drawnOn)) {
-                drawn.add(FaultClass.SNAPSHOTS);
-                drawn.add(each);
+                enabled.add(FaultClass.SNAPSHOTS);
+                enabled.add(each);
             }
         }
         if (isOn(FaultClass.MEMBERSHIP, separateRandom.nextInt(3) == 0)) {
-            drawn.add(FaultClass.MEMBERSHIP);
+            enabled.add(FaultClass.MEMBERSHIP);
         }
-        if (isOn(FaultClass.BOUNDED_READS, separateRandom.nextBoolean() && drawn.contains(FaultClass.MEMBERSHIP))) {
-            drawn.add(FaultClass.BOUNDED_READS);
+        if (isOn(FaultClass.BOUNDED_READS, separateRandom.nextBoolean() && enabled.contains(FaultClass.MEMBERSHIP))) {
+            enabled.add(FaultClass.BOUNDED_READS);
         }
-        return drawn;
+        return enabled;
     }
 
     private boolean isOn(FaultClass fault, boolean drawnOn) {

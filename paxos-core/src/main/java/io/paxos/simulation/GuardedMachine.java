@@ -85,10 +85,10 @@ final class GuardedMachine {
      */
     byte[] digest() {
         byte[] state = guard("the function of withDigest", stateBytes::get);
-        OptionalLong own = guard("digest", machine::digest);
-        ByteBuffer both = ByteBuffer.allocate(state.length + (own.isPresent() ? Long.BYTES : 0))
+        OptionalLong machineDigest = guard("digest", machine::digest);
+        ByteBuffer both = ByteBuffer.allocate(state.length + (machineDigest.isPresent() ? Long.BYTES : 0))
                 .put(state);
-        own.ifPresent(both::putLong);
+        machineDigest.ifPresent(both::putLong);
         return both.array();
     }
 

@@ -66,11 +66,11 @@ public final class KeyValueWorkload
             int key = in.getInt();
             long value = in.getLong();
             long expected = in.getLong();
-            long before = map.getOrDefault(key, ABSENT);
-            if (kind == WRITE || (kind == SWAP && before == expected)) {
+            long previousValue = map.getOrDefault(key, ABSENT);
+            if (kind == WRITE || (kind == SWAP && previousValue == expected)) {
                 map.put(key, value);
             }
-            return ByteBuffer.allocate(Long.BYTES).putLong(before).array();
+            return ByteBuffer.allocate(Long.BYTES).putLong(previousValue).array();
         }
 
         @Override
@@ -142,12 +142,12 @@ public final class KeyValueWorkload
     @Override
     public CasRegister.@Nullable Output<Long> decode(
             KeyValue.At<Integer, CasRegister.Input<Long>> input, byte[] result) {
-        long before = ByteBuffer.wrap(result).getLong();
+        long previousValue = ByteBuffer.wrap(result).getLong();
         if (input.input() instanceof CasRegister.Read<Long>) {
-            return new CasRegister.Value<>(valueOf(before));
+            return new CasRegister.Value<>(valueOf(previousValue));
         }
         if (input.input() instanceof CasRegister.CompareAndSet<Long> swap) {
-            return new CasRegister.Swapped<>(before == swap.expected().orElse(ABSENT));
+            return new CasRegister.Swapped<>(previousValue == swap.expected().orElse(ABSENT));
         }
         return null;
     }

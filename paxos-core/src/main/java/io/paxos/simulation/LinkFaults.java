@@ -164,14 +164,14 @@ final class LinkFaults implements FaultScheduler.Fault {
         List<SimulatedNode> victims = faultScheduler
                 .shuffled(cluster.nodes())
                 .subList(0, faultScheduler.random().nextInt(1, nodes + 1));
-        List<Long> ids = new ArrayList<>();
+        List<Long> cutIds = new ArrayList<>();
         long atMicros = 0;
         for (SimulatedNode node : victims) {
             atMicros += faultScheduler.microsUpTo(300);
             cluster.scheduler().after(atMicros, () -> {
                 if (!faultScheduler.hasEnded()) {
-                    int alone = node.index();
-                    ids.add(cut("swizzle " + node.id(), linksWhere((a, b) -> a == alone || b == alone)));
+                    int isolated = node.index();
+                    cutIds.add(cut("swizzle " + node.id(), linksWhere((a, b) -> a == isolated || b == isolated)));
                 }
             });
         }
@@ -179,8 +179,8 @@ final class LinkFaults implements FaultScheduler.Fault {
         for (int i = 0; i < victims.size(); i++) {
             atMicros += faultScheduler.microsUpTo(300);
             cluster.scheduler().after(atMicros, () -> {
-                if (!faultScheduler.hasEnded() && !ids.isEmpty()) {
-                    restore(ids.remove(faultScheduler.random().nextInt(ids.size())));
+                if (!faultScheduler.hasEnded() && !cutIds.isEmpty()) {
+                    restore(cutIds.remove(faultScheduler.random().nextInt(cutIds.size())));
                 }
             });
         }

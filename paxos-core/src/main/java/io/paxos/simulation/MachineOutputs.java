@@ -87,10 +87,10 @@ final class MachineOutputs implements Serializable {
             return "produced " + own.size() + " and " + others.size() + " outputs for the same commands";
         }
         for (int i = 0; i < own.size(); i++) {
-            Returned first = own.get(i);
-            if (!first.bytes.equals(others.get(i).bytes)) {
-                return "were given the same " + first.number + " commands, and " + first.source.description + ", "
-                        + first.input + ", differs: " + first.bytes + " and " + others.get(i).bytes;
+            Returned ownOutput = own.get(i);
+            if (!ownOutput.bytes.equals(others.get(i).bytes)) {
+                return "were given the same " + ownOutput.number + " commands, and " + ownOutput.source.description
+                        + ", " + ownOutput.input + ", differs: " + ownOutput.bytes + " and " + others.get(i).bytes;
             }
         }
         return null;

@@ -69,9 +69,9 @@ record MachineRecipe(MethodName target, List<@Nullable Object> arguments) implem
         if (!method.descriptor().startsWith("(")) {
             return false; // this handle refers to a record's field, not to a method
         }
-        Class<?> returned = MethodType.fromMethodDescriptorString(method.descriptor(), loader)
+        Class<?> returnType = MethodType.fromMethodDescriptorString(method.descriptor(), loader)
                 .returnType();
-        return StateMachine.class.isAssignableFrom(returned) && returned.isAssignableFrom(machineClass);
+        return StateMachine.class.isAssignableFrom(returnType) && returnType.isAssignableFrom(machineClass);
     }
 
     /** Returns the value of a field if it is serializable, or else a recipe for a similar object. */

@@ -146,11 +146,11 @@ final class OtherJvmCheck {
                     "the state machine depends on its environment: instances in this JVM and in a new one " + mismatch,
                     "look for static configuration, and for the default locale, charset and time zone");
         }
-        String snapshots = firstDifference(results, other -> first.difference(other, Source.SNAPSHOT));
-        if (snapshots != null && subject.equalSnapshots()) {
+        String snapshotDifference = firstDifference(results, other -> first.difference(other, Source.SNAPSHOT));
+        if (snapshotDifference != null && subject.equalSnapshots()) {
             // Only a warning: a snapshot of Map.copyOf(state) has another order in each JVM and restores correctly.
             subject.warn(
-                    "snapshots differ between JVMs: two instances " + snapshots,
+                    "snapshots differ between JVMs: two instances " + snapshotDifference,
                     CAUSES + "; if only the encoding differs, call withSnapshotBytesUnequal()");
         }
         return null;
@@ -161,10 +161,10 @@ final class OtherJvmCheck {
      * collection of {@link OtherJvmMain#probeOrders} has appeared in both iteration orders.
      */
     private static boolean coversAllOrders(List<ReplayResult> results, boolean countsThisJvm) {
-        List<String> own = OtherJvmMain.probeOrders();
-        Set<String> seen = new HashSet<>(countsThisJvm ? own : List.of());
+        List<String> localOrders = OtherJvmMain.probeOrders();
+        Set<String> seen = new HashSet<>(countsThisJvm ? localOrders : List.of());
         results.forEach(result -> seen.addAll(result.probeOrders()));
-        return seen.size() == 2 * own.size();
+        return seen.size() == 2 * localOrders.size();
     }
 
     private static @Nullable String firstDifference(

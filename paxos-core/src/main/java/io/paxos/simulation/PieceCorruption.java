@@ -30,7 +30,7 @@ final class PieceCorruption {
         if (!(frame.message() instanceof SnapshotPiece piece) || piece.piece().length() == 0) {
             return frame;
         }
-        SnapshotPiece before = seen.put(piece.offset(), piece);
+        SnapshotPiece earlier = seen.put(piece.offset(), piece);
         if (seen.size() > REMEMBERED_MAX) {
             seen.pollFirstEntry();
         }
@@ -39,11 +39,11 @@ final class PieceCorruption {
         }
         byte[] bytes = piece.piece().bytes().clone();
         int kind = random.nextInt(3);
-        if (kind == 0 && before != null && !before.id().equals(piece.id())) {
+        if (kind == 0 && earlier != null && !earlier.id().equals(piece.id())) {
             // A piece cannot reach beyond the end of its snapshot.
             long bytesLeft = piece.id().bytes() - piece.offset();
             bytes = Arrays.copyOf(
-                    before.piece().bytes(), (int) Math.min(before.piece().length(), bytesLeft));
+                    earlier.piece().bytes(), (int) Math.min(earlier.piece().length(), bytesLeft));
         } else if (kind == 1 && bytes.length > 1) {
             bytes = Arrays.copyOf(bytes, random.nextInt(1, bytes.length));
         } else {

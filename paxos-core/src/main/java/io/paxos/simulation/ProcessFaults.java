@@ -22,12 +22,12 @@ final class ProcessFaults implements FaultScheduler.Fault {
         RunConfig config = cluster.config();
         faultScheduler.repeat(OPERATOR_CHECK_INTERVAL_MILLIS, this::restartSomeNodes);
         if (config.has(FaultClass.KILLS)) {
-            long mean = faultScheduler.logUniform(150, 2_000);
-            faultScheduler.repeat(mean, this::kill);
+            long meanMillis = faultScheduler.logUniform(150, 2_000);
+            faultScheduler.repeat(meanMillis, this::kill);
         }
         if (config.has(FaultClass.POWER_LOSS)) {
-            long mean = faultScheduler.logUniform(150, 2_000);
-            faultScheduler.repeat(mean, () -> randomNode().crash(true));
+            long meanMillis = faultScheduler.logUniform(150, 2_000);
+            faultScheduler.repeat(meanMillis, () -> randomNode().crash(true));
         }
         if (config.has(FaultClass.POWER_LOSS_OF_ALL)) {
             faultScheduler.repeat(1_500, () -> cluster.nodes().forEach(node -> node.crash(true)));

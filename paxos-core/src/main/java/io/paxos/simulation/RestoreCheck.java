@@ -126,10 +126,10 @@ final class RestoreCheck {
                     case OTHER -> otherCommands;
                 });
         String circumstances = "when " + prior.description + " restored a snapshot of " + snapshotPoint + " commands";
-        int unread = machine.restore(snapshot, circumstances);
-        if (unread > 0) {
+        int unreadBytes = machine.restore(snapshot, circumstances);
+        if (unreadBytes > 0) {
             throw subject.failure(
-                    "restore left " + unread + " of " + snapshot.length + " bytes unread " + circumstances,
+                    "restore left " + unreadBytes + " of " + snapshot.length + " bytes unread " + circumstances,
                     "restore must read everything that writeTo wrote");
         }
         return machine;

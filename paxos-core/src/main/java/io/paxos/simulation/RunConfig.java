@@ -73,10 +73,11 @@ final class RunConfig {
         int alphaMax = changesMembers && separateRandom.nextInt(8) > 0 ? 4 : 1_024;
         this.alpha = defaults ? 1_024 : pick(random, 1, 2, 8, 64, alphaMax);
         Timing timing = scaledTiming(options, overrides.exactTiming() ? 2 : pick(random, 1, 2, 4));
-        DriverOptions drawn = defaults
+        DriverOptions baseOptions = defaults
                 ? DriverOptions.of(timing, ProtocolLimits.DEFAULT, 16 << 20, 64 << 20, STALL_MILLIS)
                 : drawDriverOptions(random, timing, alpha);
-        this.driverOptions = faults.contains(FaultClass.SNAPSHOTS) ? drawn.with(drawSnapshots(random)) : drawn;
+        this.driverOptions =
+                faults.contains(FaultClass.SNAPSHOTS) ? baseOptions.with(drawSnapshots(random)) : baseOptions;
         this.segmentBytesMax = defaults ? 1 << 20 : pick(random, 8 << 10, 16 << 10, 64 << 20);
         this.encodesFrames = random.nextInt(100) < options.encodedFramesPercent();
         this.drifts = new long[nodes + LEARNERS_MAX + SPARE_NODES_MAX];
@@ -103,11 +104,11 @@ final class RunConfig {
             drawClock(nodes + learners + i, separateRandom);
         }
         this.readers = defaults || random.nextInt(3) == 0 ? 0 : random.nextInt(1, 4);
-        boolean leased = random.nextBoolean() && readers > 0;
+        boolean wantsLeases = random.nextBoolean() && readers > 0;
         boolean outOfBound = faults.contains(FaultClass.CLOCKS_OUT_OF_BOUND);
         // Leases are safe only if clock drift is bounded, so runs with clock jumps do not use them. CLOCKS_OUT_OF_BOUND
         // enables leases regardless, because its purpose is to break them.
-        this.leases = outOfBound || (leased && !faults.contains(FaultClass.CLOCK_JUMPS))
+        this.leases = outOfBound || (wantsLeases && !faults.contains(FaultClass.CLOCK_JUMPS))
                 ? LeaseTerms.of(driverOptions.timing().electionTimeoutMinMillis(), (int) DRIFT_PARTS_PER_MILLION_MAX)
                 : LeaseTerms.OFF;
         if (outOfBound) {
@@ -129,11 +130,11 @@ final class RunConfig {
     }
 
     /** Draws quorums for this number of voters. */
-    static QuorumSystem quorums(SplittableRandom random, int nodes, boolean flexible) {
-        int phase2 = random.nextInt(1, nodes + 1);
-        int phase1 = random.nextInt(nodes + 1 - phase2, nodes + 1);
-        boolean drawn = random.nextInt(4) == 0;
-        return flexible && drawn
+    static QuorumSystem quorums(SplittableRandom random, int voters, boolean flexible) {
+        int phase2 = random.nextInt(1, voters + 1);
+        int phase1 = random.nextInt(voters + 1 - phase2, voters + 1);
+        boolean drawnFlexible = random.nextInt(4) == 0;
+        return flexible && drawnFlexible
                 ? new QuorumSystem.FlexibleSizes(Math.max(1, phase1), phase2)
                 : new QuorumSystem.Majority();
     }
@@ -233,12 +234,12 @@ final class RunConfig {
         return encodesFrames;
     }
 
-    long driftPartsPerMillion(int number) {
-        return drifts[number - 1];
+    long driftPartsPerMillion(int nodeNumber) {
+        return drifts[nodeNumber - 1];
     }
 
-    long clockOriginMicros(int number) {
-        return clockOrigins[number - 1];
+    long clockOriginMicros(int nodeNumber) {
+        return clockOrigins[nodeNumber - 1];
     }
 
     int submittedCommandsMax() {

@@ -75,11 +75,11 @@ final class SimulatedApplyWorker {
         this.machine = cluster.newStateMachine();
         this.logApplier = new LogApplier(
                 new TracingApplication(machine), SessionId.ofNode(recovered.self()), boot, DIGEST_EVERY_SLOTS);
-        StartupState found = StartupState.find(snapshots.files().store(), recovered);
-        this.partialSnapshot = found.partial();
-        this.restored = found.snapshot().isNone()
+        StartupState startupState = StartupState.find(snapshots.files().store(), recovered);
+        this.partialSnapshot = startupState.partial();
+        this.restored = startupState.snapshot().isNone()
                 ? RestorePoint.NOTHING
-                : restore(found.snapshot()).restored();
+                : restore(startupState.snapshot()).restored();
     }
 
     /** Returns the state that the process restored at its start. */
@@ -140,11 +140,11 @@ final class SimulatedApplyWorker {
         List<Proposal> slots = new ArrayList<>();
         while (slots.size() < SLOTS_PER_REPORT && waiting.peekFirst() instanceof ApplyTask.Slots next) {
             waiting.removeFirst();
-            int taken = Math.min(SLOTS_PER_REPORT - slots.size(), next.chosen().size());
-            slots.addAll(next.chosen().subList(0, taken));
-            if (taken < next.chosen().size()) {
+            int count = Math.min(SLOTS_PER_REPORT - slots.size(), next.chosen().size());
+            slots.addAll(next.chosen().subList(0, count));
+            if (count < next.chosen().size()) {
                 waiting.addFirst(new ApplyTask.Slots(
-                        next.chosen().subList(taken, next.chosen().size())));
+                        next.chosen().subList(count, next.chosen().size())));
             }
         }
         return slots;
@@ -186,7 +186,7 @@ final class SimulatedApplyWorker {
         if (task instanceof ApplyTask.Take take) {
             try {
                 snapshots.write(take.founding(), logApplier.capture());
-            } catch (UnsupportedOperationException none) {
+            } catch (UnsupportedOperationException unsupported) {
                 snapshots.unsupported();
             }
         } else if (task instanceof ApplyTask.Reads reads) {
@@ -258,9 +258,9 @@ final class SimulatedApplyWorker {
         @Override
         public CapturedState capture() {
             Snapshot snapshot = machine.snapshot();
-            long captured = appliedHash;
+            long capturedHash = appliedHash;
             return out -> {
-                out.writeLong(captured);
+                out.writeLong(capturedHash);
                 snapshot.writeTo(out);
             };
         }

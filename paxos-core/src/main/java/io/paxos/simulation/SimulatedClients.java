@@ -64,8 +64,8 @@ final class SimulatedClients<I, O> {
 
     void start() {
         for (int client = 1; client <= config.clients(); client++) {
-            int each = client;
-            scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> submitNext(each));
+            int clientNumber = client;
+            scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> submitNext(clientNumber));
         }
     }
 
@@ -154,7 +154,7 @@ final class SimulatedClients<I, O> {
     private void recordOutcome(
             int client, SimulatedNode node, long operation, I input, int historyIndex, CommandOutcome outcome) {
         Answer answer;
-        Object shown;
+        Object traceDetail;
         if (outcome instanceof CommandOutcome.Applied applied) {
             cluster.recorder().seal(OperationPayload.checksumOf(applied.result()));
             O output = workload.decode(input, applied.result());
@@ -163,17 +163,17 @@ final class SimulatedClients<I, O> {
             slotListener.accept(applied.position().slot());
             if (output == null) {
                 history.acknowledge(historyIndex, scheduler.nowMicros());
-                shown = "done";
+                traceDetail = "done";
             } else {
                 history.respond(historyIndex, output, scheduler.nowMicros());
-                shown = output;
+                traceDetail = output;
             }
         } else if (outcome instanceof CommandOutcome.Unknown
                 || outcome instanceof CommandOutcome.ResultGone
                 || outcome instanceof CommandOutcome.Failed) {
             history.leaveOpen(historyIndex);
             answer = Answer.UNKNOWN;
-            shown = outcome.getClass().getSimpleName();
+            traceDetail = outcome.getClass().getSimpleName();
             counts.unknown++;
             // An outcome can be unknown even without faults, if the node skipped the command by installing a snapshot.
             // Submit one more operation, so that the cluster can still show progress.
@@ -181,14 +181,14 @@ final class SimulatedClients<I, O> {
         } else {
             history.neverTookEffect(historyIndex);
             answer = Answer.REFUSED;
-            shown = ((CommandOutcome.Refused) outcome).reason().name();
+            traceDetail = ((CommandOutcome.Refused) outcome).reason().name();
             counts.refused++;
             // A refused operation does not count towards the total.
             operationsLeft++;
         }
         cluster.recorder()
                 .record(new TraceEvent.ClientAnswered(
-                        scheduler.nowMicros(), operation, client, node.id(), answer, shown));
+                        scheduler.nowMicros(), operation, client, node.id(), answer, traceDetail));
     }
 
     /** Returns whether all operations have been submitted, and have their outcomes. */
@@ -207,8 +207,8 @@ final class SimulatedClients<I, O> {
     }
 
     /** Sets the listener that receives the slot of each successful operation. */
-    void setSlotListener(LongConsumer slots) {
-        slotListener = slots;
+    void setSlotListener(LongConsumer listener) {
+        slotListener = listener;
     }
 
     History<I, O> history() {

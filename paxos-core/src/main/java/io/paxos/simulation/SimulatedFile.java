@@ -75,15 +75,15 @@ final class SimulatedFile {
     /** Returns the number of leading bytes that a write leaves unchanged. */
     private int sameBytes(ByteBuffer source, int position, int count) {
         int comparableBytes = forceHasFailed ? 0 : Math.max(0, Math.min(count, length - position));
-        int differs = source.slice(source.position(), comparableBytes)
+        int firstMismatch = source.slice(source.position(), comparableBytes)
                 .mismatch(ByteBuffer.wrap(bytes, position, comparableBytes));
-        return differs < 0 ? comparableBytes : differs;
+        return firstMismatch < 0 ? comparableBytes : firstMismatch;
     }
 
-    private static byte[] grown(byte[] array, int wanted) {
-        return wanted <= array.length
+    private static byte[] grown(byte[] array, int capacityMin) {
+        return capacityMin <= array.length
                 ? array
-                : Arrays.copyOf(array, Math.max(wanted, Math.max(INITIAL_CAPACITY_BYTES, 2 * array.length)));
+                : Arrays.copyOf(array, Math.max(capacityMin, Math.max(INITIAL_CAPACITY_BYTES, 2 * array.length)));
     }
 
     int read(ByteBuffer target, long position) {
@@ -124,9 +124,9 @@ final class SimulatedFile {
         }
         forced = grown(forced, dirtyTo);
         // Vary the probability, so that some writes lose almost all of their sectors and others only one.
-        int keptOf8 = random.nextInt(9);
+        int survivalEighths = random.nextInt(9);
         for (int from = dirtyFrom / SECTOR_BYTES * SECTOR_BYTES; from < dirtyTo; from += SECTOR_BYTES) {
-            if (random.nextInt(8) < keptOf8) {
+            if (random.nextInt(8) < survivalEighths) {
                 int to = Math.min(length, from + SECTOR_BYTES);
                 System.arraycopy(bytes, from, forced, from, to - from);
                 forcedLength = Math.max(forcedLength, to);
@@ -149,39 +149,39 @@ final class SimulatedFile {
     }
 
     private void savePreviousSectors() {
-        byte[] kept = older;
-        if (kept != null) {
+        byte[] previous = older;
+        if (previous != null) {
             int from = dirtyFrom / SECTOR_BYTES * SECTOR_BYTES;
-            kept = grown(kept, dirtyTo);
-            System.arraycopy(grown(forced, dirtyTo), from, kept, from, dirtyTo - from);
-            older = kept;
+            previous = grown(previous, dirtyTo);
+            System.arraycopy(grown(forced, dirtyTo), from, previous, from, dirtyTo - from);
+            older = previous;
         }
     }
 
     /** Replaces a sector with zeros or its previous contents. Returns false if that changes nothing. */
     boolean loseSector(int sector, boolean toOlder) {
         int from = sector * SECTOR_BYTES;
-        byte[] lost = new byte[SECTOR_BYTES];
-        byte[] kept = older;
-        if (toOlder && kept != null) {
-            lost = Arrays.copyOfRange(grown(kept, from + SECTOR_BYTES), from, from + SECTOR_BYTES);
+        byte[] replacement = new byte[SECTOR_BYTES];
+        byte[] previous = older;
+        if (toOlder && previous != null) {
+            replacement = Arrays.copyOfRange(grown(previous, from + SECTOR_BYTES), from, from + SECTOR_BYTES);
         }
-        if (Arrays.equals(lost, 0, SECTOR_BYTES, bytes, from, from + SECTOR_BYTES)) {
+        if (Arrays.equals(replacement, 0, SECTOR_BYTES, bytes, from, from + SECTOR_BYTES)) {
             return false;
         }
         forced = grown(forced, length);
-        System.arraycopy(lost, 0, bytes, from, SECTOR_BYTES);
-        System.arraycopy(lost, 0, forced, from, SECTOR_BYTES);
+        System.arraycopy(replacement, 0, bytes, from, SECTOR_BYTES);
+        System.arraycopy(replacement, 0, forced, from, SECTOR_BYTES);
         return true;
     }
 
     /** Truncates both the cached and the durable contents. */
-    void truncate(int bytesLeft) {
-        length = bytesLeft;
-        forcedLength = Math.min(forcedLength, bytesLeft);
-        Arrays.fill(bytes, bytesLeft, bytes.length, (byte) 0);
-        Arrays.fill(forced, Math.min(bytesLeft, forced.length), forced.length, (byte) 0);
-        dirtyTo = Math.min(dirtyTo, bytesLeft);
+    void truncate(int newLength) {
+        length = newLength;
+        forcedLength = Math.min(forcedLength, newLength);
+        Arrays.fill(bytes, newLength, bytes.length, (byte) 0);
+        Arrays.fill(forced, Math.min(newLength, forced.length), forced.length, (byte) 0);
+        dirtyTo = Math.min(dirtyTo, newLength);
     }
 
     /** Flips a bit in both the cached and the durable contents. */

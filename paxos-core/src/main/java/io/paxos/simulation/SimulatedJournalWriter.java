@@ -100,8 +100,8 @@ final class SimulatedJournalWriter {
         }
 
         appends++;
-        long last = appends;
-        cluster.scheduler().after(1_000 * Journal.IDLE_MARK_MILLIS, () -> markIdle(last));
+        long appendNumber = appends;
+        cluster.scheduler().after(1_000 * Journal.IDLE_MARK_MILLIS, () -> markIdle(appendNumber));
         begin();
     }
 
@@ -140,8 +140,8 @@ final class SimulatedJournalWriter {
         }
     }
 
-    private void markIdle(long lastAppend) {
-        if (process.isDead() || appending != null || appends != lastAppend) {
+    private void markIdle(long appendNumber) {
+        if (process.isDead() || appending != null || appends != appendNumber) {
             return;
         }
         try {
@@ -197,14 +197,14 @@ final class SimulatedJournalWriter {
 
     /** Performs a random part of the current append, as a killed process would. */
     void die() {
-        List<Write> interrupted = appending;
-        if (interrupted == null) {
+        List<Write> batch = appending;
+        if (batch == null) {
             return;
         }
         node.disk().losePowerAtCall(1 + node.random().nextInt(APPEND_DISK_CALLS_MAX));
         try {
-            journal.append(recordsOf(interrupted));
-        } catch (IOException died) {
+            journal.append(recordsOf(batch));
+        } catch (IOException powerCut) {
             // The power cut scheduled above interrupted the append, as intended.
         }
     }

@@ -145,40 +145,40 @@ final class SimulatedNetwork {
         }
         FrameCodec.encode(frame, buffer.clear());
         buffer.flip();
-        Frame read = FrameCodec.decode(buffer);
+        Frame decoded = FrameCodec.decode(buffer);
         recorder.seal(buffer.getInt(FrameCodec.HEADER_BYTES - Integer.BYTES));
-        return read;
+        return decoded;
     }
 
     private void maybeReplayOldFrame(Packet packet) {
-        int place = random.nextInt(REMEMBERED_FRAMES);
+        int index = random.nextInt(REMEMBERED_FRAMES);
         if (random.nextInt(1000) < conditions.replayPerMille) {
-            Packet old = replayCandidates[place];
+            Packet old = replayCandidates[index];
             if (old != null) {
                 deliverAt(scheduler.nowMicros() + 1, old);
             }
         }
         // Replace stored frames rarely, so that old ones remain. Messages of earlier leaders are the most likely to
         // expose bugs.
-        if (replayCandidates[place] == null || random.nextInt(8) == 0) {
-            replayCandidates[place] = packet;
+        if (replayCandidates[index] == null || random.nextInt(8) == 0) {
+            replayCandidates[index] = packet;
         }
     }
 
     private void transmit(Packet packet) {
         int from = packet.from.index();
         int to = packet.to.index();
-        long leavesMicros = scheduler.nowMicros();
+        long departureMicros = scheduler.nowMicros();
         if (conditions.bytesPerMilli > 0) {
-            long queueMicros = Math.max(0, busyUntilMicros[from][to] - leavesMicros);
+            long queueMicros = Math.max(0, busyUntilMicros[from][to] - departureMicros);
             if (queueMicros * conditions.bytesPerMilli / 1_000 > conditions.linkQueueBytesMax) {
                 packet.payload.onLoss(Loss.LINK_FULL);
                 return;
             }
-            leavesMicros += queueMicros + 1_000L * packet.bytes / conditions.bytesPerMilli;
-            busyUntilMicros[from][to] = leavesMicros;
+            departureMicros += queueMicros + 1_000L * packet.bytes / conditions.bytesPerMilli;
+            busyUntilMicros[from][to] = departureMicros;
         }
-        long arrivalMicros = leavesMicros + conditions.delayMicros(random);
+        long arrivalMicros = departureMicros + conditions.delayMicros(random);
         if (regions != null) {
             arrivalMicros += regions.oneWayMicros(packet.from.id(), packet.to.id());
         }

@@ -170,12 +170,12 @@ final class SimulatedNode {
      * returns true.
      */
     boolean crashedInStep() {
-        boolean dies = crashPoint != null && crashPoint.ends(disk);
-        if (dies) {
+        boolean mustCrash = crashPoint != null && crashPoint.ends(disk);
+        if (mustCrash) {
             crash(true);
             start();
         }
-        return dies;
+        return mustCrash;
     }
 
     /** Returns the random generator that decides how much of a snapshot task completes before a crash. */
@@ -360,12 +360,12 @@ final class SimulatedNode {
     }
 
     /** Runs journal recovery, and cuts the power at its n-th call that changes the disk. */
-    void crashDuringStart(int calls) {
-        disk.losePowerAtCall(calls);
+    void crashDuringStart(int callNumber) {
+        disk.losePowerAtCall(callNumber);
         try {
             SegmentedJournal.open(disk, SimulatedCluster.NAME, id, cluster.journalOptions())
                     .close();
-        } catch (IOException died) {
+        } catch (IOException powerCut) {
             // The power cut scheduled above interrupted the recovery, as intended.
         }
         disk.powerLoss();
@@ -399,12 +399,12 @@ final class SimulatedNode {
         }
     }
 
-    /** Records that the process stopped itself. */
-    void stopped(SimulatedProcess stopping, String reason, boolean hasCause) {
+    /** Records that the process stopped itself, and whether an injected fault explains the stop. */
+    void stopped(SimulatedProcess stopping, String reason, boolean explainedByFault) {
         if (process == stopping) {
             process = null;
             disk.kill();
-            cluster.recorder().record(new TraceEvent.Stopped(cluster.nowMicros(), id, reason, hasCause));
+            cluster.recorder().record(new TraceEvent.Stopped(cluster.nowMicros(), id, reason, explainedByFault));
         }
     }
 

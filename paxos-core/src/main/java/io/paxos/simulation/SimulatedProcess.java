@@ -152,16 +152,16 @@ final class SimulatedProcess implements DriverPorts {
 
     private void runIteration() {
         driver.beginIteration(node.clock().millisAt(scheduler.nowMicros()));
-        List<Input> taken = inputs;
+        List<Input> batch = inputs;
         inputs = spareInputs;
-        for (Input input : taken) {
+        for (Input input : batch) {
             if (dead) {
                 return;
             }
             input.deliverTo(driver);
         }
-        taken.clear();
-        spareInputs = taken;
+        batch.clear();
+        spareInputs = batch;
         driver.endIteration();
         if (dead) {
             return;
@@ -305,8 +305,8 @@ final class SimulatedProcess implements DriverPorts {
 
     private void notifyCallers(CommandOutcome outcome) {
         failPendingReads();
-        ChangeOutcome open = new ChangeOutcome.Open(ChangeOutcome.Reason.UNREACHABLE, "the process has ended");
-        List.copyOf(operators).forEach(operator -> answer(operator, open));
+        ChangeOutcome unreachable = new ChangeOutcome.Open(ChangeOutcome.Reason.UNREACHABLE, "the process has ended");
+        List.copyOf(operators).forEach(operator -> answer(operator, unreachable));
         List.copyOf(pendingCommands).forEach(pending -> pending.complete(outcome));
     }
 
@@ -327,10 +327,10 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     /** Stops the process after a fatal error. */
-    void fail(String reason, boolean hasCause) {
+    void fail(String reason, boolean explainedByFault) {
         if (!dead) {
             dead = true;
-            node.stopped(this, reason, hasCause);
+            node.stopped(this, reason, explainedByFault);
             notifyCallers(new CommandOutcome.Failed(reason, null));
         }
     }

@@ -246,17 +246,17 @@ public final class ClientSession {
      * Handles the home's confirmation that the session is attached. The home sends the session's stored results first.
      * After it installs a snapshot, it sends the results and the confirmation again.
      *
-     * @param due the next sequence that the home expects; 1 if the session is not open there
+     * @param nextSequence the next sequence that the home expects; 1 if the session is not open there
      */
-    public void onAttached(SessionId session, long due, long agreedTimeMillis, long nowMillis) {
+    public void onAttached(SessionId session, long nextSequence, long agreedTimeMillis, long nowMillis) {
         if (!isCurrent(session)) {
             return;
         }
         SequenceWindow window = commands.window();
-        while (!window.isEmpty() && window.first() < due) {
+        while (!window.isEmpty() && window.first() < nextSequence) {
             commands.complete(window.first(), new CommandOutcome.ResultGone(null));
         }
-        boolean openAtHome = due > SessionOpener.SEQUENCE;
+        boolean openAtHome = nextSequence > SessionOpener.SEQUENCE;
         // If the session is not open at the home, it may have expired, and its results were deleted with it. A missing
         // result then does not prove that a command already sent had no effect.
         observedFrom = openAtHome ? window.first() : window.next();
@@ -340,14 +340,14 @@ public final class ClientSession {
         }
     }
 
-    /** Resends from {@code first} on after a pause, because no leader could accept the commands. */
-    public void onRefused(SessionId session, long first, SessionReceiver.Refusal reason, long nowMillis) {
+    /** Resends from {@code firstSequence} on after a pause, because no leader could accept the commands. */
+    public void onRefused(SessionId session, long firstSequence, SessionReceiver.Refusal reason, long nowMillis) {
         if (!isCurrent(session)) {
             return;
         }
         lastRefusal = ClientRefusals.byNode(reason);
-        cursor.rewindTo(first);
-        if (first == SessionOpener.SEQUENCE) {
+        cursor.rewindTo(firstSequence);
+        if (firstSequence == SessionOpener.SEQUENCE) {
             opener.resendIfInFlight();
         }
         restartAnswerTimeout(nowMillis);

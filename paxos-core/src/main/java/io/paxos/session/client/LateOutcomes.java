@@ -57,12 +57,12 @@ final class LateOutcomes {
         removeQueries(query -> true, OutcomeQuery::completeAsUnknown);
     }
 
-    private void removeQueries(Predicate<OutcomeQuery> selected, Consumer<OutcomeQuery> completion) {
+    private void removeQueries(Predicate<OutcomeQuery> filter, Consumer<OutcomeQuery> completion) {
         for (OutcomeQuery query : queries) {
-            if (selected.test(query)) {
+            if (filter.test(query)) {
                 completion.accept(query);
             }
         }
-        queries.removeIf(selected);
+        queries.removeIf(filter);
     }
 }

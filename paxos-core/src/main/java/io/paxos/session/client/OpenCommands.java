@@ -143,13 +143,13 @@ final class OpenCommands {
     }
 
     /** Completes all commands and queries whose deadline has passed. */
-    void completeOverdue(Supplier<CommandOutcome.Refused> whyQueued, long nowMillis) {
+    void completeOverdue(Supplier<CommandOutcome.Refused> refusalForQueued, long nowMillis) {
         late.completeOverdueQueries(nowMillis);
         if (nowMillis < nearestDeadlineMillis) {
             return;
         }
         nearestDeadlineMillis = NEVER;
-        CommandOutcome.Refused refusal = whyQueued.get();
+        CommandOutcome.Refused refusal = refusalForQueued.get();
         for (PendingCommand queued : queue) {
             if (queued.deadlineMillis() <= nowMillis) {
                 queued.complete(refusal);

@@ -46,10 +46,10 @@ public final class PendingCommand {
 
     /** Passes the outcome to the caller, unless the caller has already received one. */
     public void complete(CommandOutcome outcome) {
-        Consumer<CommandOutcome> waiting = callback;
+        Consumer<CommandOutcome> pendingCallback = callback;
         callback = null;
-        if (waiting != null) {
-            waiting.accept(outcome);
+        if (pendingCallback != null) {
+            pendingCallback.accept(outcome);
         }
     }
 

@@ -44,9 +44,9 @@ public final class RetryBudget {
     }
 
     private void fill(long nowMillis) {
-        long passed = nowMillis - filledMillis;
-        if (passed > 0) {
-            tokens = Math.min(capacity, tokens + passed * perMilli);
+        long elapsedMillis = nowMillis - filledMillis;
+        if (elapsedMillis > 0) {
+            tokens = Math.min(capacity, tokens + elapsedMillis * perMilli);
             filledMillis = nowMillis;
         }
     }

@@ -75,12 +75,12 @@ final class SendCursor {
         probesLeft = PROBES;
     }
 
-    void onGap(long due, long nowMillis) {
-        boolean wasSent = due >= commands.window().first() && due < next;
-        if (wasSent && (due != lastGap || nowMillis >= gapQuietUntilMillis)) {
-            lastGap = due;
+    void onGap(long missingSequence, long nowMillis) {
+        boolean wasSent = missingSequence >= commands.window().first() && missingSequence < next;
+        if (wasSent && (missingSequence != lastGap || nowMillis >= gapQuietUntilMillis)) {
+            lastGap = missingSequence;
             gapQuietUntilMillis = nowMillis + GAP_QUIET_MILLIS;
-            rewindTo(due);
+            rewindTo(missingSequence);
         }
     }
 
