@@ -74,8 +74,8 @@ final class SimulatedReads<I, O> {
         }
 
         /** Binds the read to the query method of a process. */
-        void bindTo(UnaryOperator<byte[]> queryMethod) {
-            machine = queryMethod;
+        void bindTo(UnaryOperator<byte[]> method) {
+            machine = method;
         }
 
         boolean isCompleted() {
@@ -172,8 +172,8 @@ final class SimulatedReads<I, O> {
         ReadTask.Kind kind = bounded ? ReadTask.Kind.LINEARIZABLE : KINDS.get(random.nextInt(KINDS.size()));
         boolean linearizable = !bounded && (kind == ReadTask.Kind.LINEARIZABLE || kind == ReadTask.Kind.LEASED);
         String level = bounded ? "notOlderThan(" + ageMillisMax + " ms)" : kind.name();
-        long wanted = kind == ReadTask.Kind.AT_LEAST ? highestSlotByReader[reader] : 0;
-        long slotMin = linearizable || bounded ? answeredSlotBefore(ageMillisMax) : wanted;
+        long requestedSlot = kind == ReadTask.Kind.AT_LEAST ? highestSlotByReader[reader] : 0;
+        long slotMin = linearizable || bounded ? answeredSlotBefore(ageMillisMax) : requestedSlot;
         int historyIndex = linearizable ? history.invoke(FIRST_READER + reader, input, scheduler.nowMicros()) : -1;
         byte[] query = workload.encode(input);
         pendingReads++;
@@ -199,7 +199,7 @@ final class SimulatedReads<I, O> {
             }
         });
         long timeoutMillis = random.nextLong(50, 8 * cluster.config().electionTimeoutMaxMillis());
-        node.read(new ReadTask(kind, wanted, ageMillisMax, timeoutMillis, caller), caller);
+        node.read(new ReadTask(kind, requestedSlot, ageMillisMax, timeoutMillis, caller), caller);
         scheduleNextRead(reader); // without waiting for the answer, so a stalled node cannot block the reader
     }
 
@@ -254,9 +254,9 @@ final class SimulatedReads<I, O> {
                             "a " + level + " read at " + node.id() + " saw slot " + slot + ", but slot " + slotMin
                                     + " was already acknowledged or was requested");
         }
-        Integer before = answers.putIfAbsent(
+        Integer earlierChecksum = answers.putIfAbsent(
                 new QueryAtSlot(slot, OperationPayload.checksumOf(query)), OperationPayload.checksumOf(result));
-        if (before != null && before != OperationPayload.checksumOf(result)) {
+        if (earlierChecksum != null && earlierChecksum != OperationPayload.checksumOf(result)) {
             cluster.recorder()
                     .report(
                             "ReadsSeeOneState",

@@ -73,10 +73,11 @@ final class SimulatedSession implements ClientSession.Port {
         this.sessionTimeoutMillis = random.nextLong(SessionOpening.TIMEOUT_MILLIS_MIN, outagePlanned ? 1_100 : 4_000);
         this.hasRejections = random.nextInt(3) == 0;
         int electionMillis = Math.toIntExact(cluster.config().electionTimeoutMaxMillis());
-        int answerMillis = random.nextInt(electionMillis / 2, electionMillis + 1);
+        int answerTimeoutMillis = random.nextInt(electionMillis / 2, electionMillis + 1);
         this.session = new ClientSession(
                 this,
-                new SessionSettings(random.nextInt(4, WINDOW_MAX + 1), BYTES_MAX, sessionTimeoutMillis, answerMillis),
+                new SessionSettings(
+                        random.nextInt(4, WINDOW_MAX + 1), BYTES_MAX, sessionTimeoutMillis, answerTimeoutMillis),
                 new RetryBudget(2 * WINDOW_MAX, 0.2, 100, nowMillis()),
                 new RetryBackoff(2, electionMillis / 2, random.nextLong()),
                 random::nextLong);

@@ -71,8 +71,8 @@ final class SimulatedSnapshots implements SnapshotPorts {
         node.stepBegins(task.step());
         try {
             task.work().run();
-        } catch (IOException failed) {
-            process.fail("a snapshot task failed: " + failed, node.hasCauseToStop());
+        } catch (IOException failure) {
+            process.fail("a snapshot task failed: " + failure, node.hasCauseToStop());
             return;
         }
         if (!node.crashedInStep()) {
@@ -89,7 +89,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
         node.disk().losePowerAtCall(1 + node.crashRandom().nextInt(TASK_DISK_CALLS_MAX));
         try {
             interrupted.work().run();
-        } catch (IOException died) {
+        } catch (IOException powerLoss) {
             // The power cut scheduled above interrupted the task, as intended.
         }
     }
@@ -116,7 +116,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
                 SnapshotId id = files.write(founding, capture);
                 long floor = files.store().floor();
                 process.enqueue(driver -> driver.snapshots().taken(id, floor));
-            } catch (IOException failed) {
+            } catch (IOException failure) {
                 process.enqueue(driver -> driver.snapshots().notTaken(true));
             }
         });
@@ -137,11 +137,11 @@ final class SimulatedSnapshots implements SnapshotPorts {
         SnapshotFiles.Piece piece = SnapshotFiles.Piece.NONE;
         try {
             piece = files.read(read);
-        } catch (IOException failed) {
+        } catch (IOException failure) {
             // The peer is answered as if the snapshot did not exist.
         }
-        SnapshotFiles.Piece found = piece;
-        process.enqueue(driver -> driver.snapshots().read(read, found.id(), found.bytes()));
+        SnapshotFiles.Piece reply = piece;
+        process.enqueue(driver -> driver.snapshots().read(read, reply.id(), reply.bytes()));
     }
 
     @Override
@@ -192,10 +192,10 @@ final class SimulatedSnapshots implements SnapshotPorts {
         enqueue(step, () -> {
             try {
                 work.run();
-            } catch (IOException failed) {
+            } catch (IOException failure) {
                 files.stopReceiving();
                 boolean isStale =
-                        failed instanceof SnapshotException refused && refused.kind() == SnapshotException.Kind.STALE;
+                        failure instanceof SnapshotException refusal && refusal.kind() == SnapshotException.Kind.STALE;
                 if (isStale) {
                     cluster.snapshotCounters().tooLate++;
                 } else {

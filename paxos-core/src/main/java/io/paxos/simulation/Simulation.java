@@ -179,13 +179,13 @@ public final class Simulation<S, I, O> {
 
         private void safetyPhase() {
             FaultInjector faults = new FaultInjector(cluster);
-            PlannedFaults planned = new PlannedFaults(cluster, options.faults());
+            PlannedFaults plannedFaults = new PlannedFaults(cluster, options.faults());
             faults.begin();
-            planned.begin();
+            plannedFaults.begin();
             operators.begin();
             runUntil(config.safetyMicros());
             operators.end();
-            planned.end();
+            plannedFaults.end();
             faults.end();
         }
 
@@ -200,9 +200,9 @@ public final class Simulation<S, I, O> {
                 clients.stop();
                 runUntilSettled();
             }
-            String unfinished = operators.unfinishedChange();
-            if (unfinished != null) {
-                recorder.report("ProgressAfterFaults", unfinished);
+            String unfinishedChange = operators.unfinishedChange();
+            if (unfinishedChange != null) {
+                recorder.report("ProgressAfterFaults", unfinishedChange);
             }
             recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), live()));
         }
@@ -258,8 +258,8 @@ public final class Simulation<S, I, O> {
 
         private void runUntil(long untilMicros) {
             while (!recorder.hasViolation() && scheduler.nowMicros() < untilMicros) {
-                long slice = Math.min(untilMicros, scheduler.nowMicros() + SLICE_MICROS);
-                while (scheduler.runNext(slice)) {
+                long sliceEndMicros = Math.min(untilMicros, scheduler.nowMicros() + SLICE_MICROS);
+                while (scheduler.runNext(sliceEndMicros)) {
                     if (recorder.hasViolation()) {
                         return;
                     }
@@ -289,11 +289,13 @@ public final class Simulation<S, I, O> {
         }
 
         /** Returns whether all live nodes have applied the same number of slots, and at least the given number. */
-        private boolean haveConverged(long atLeast) {
+        private boolean haveConverged(long appliedMin) {
             long applied = -1;
             for (NodeId id : live()) {
                 SimulatedProcess process = cluster.node(id).process();
-                if (process == null || process.applied() < atLeast || (applied >= 0 && process.applied() != applied)) {
+                if (process == null
+                        || process.applied() < appliedMin
+                        || (applied >= 0 && process.applied() != applied)) {
                     return false;
                 }
                 applied = process.applied();
@@ -305,11 +307,12 @@ public final class Simulation<S, I, O> {
             Verdict<I, O> verdict = LinearizabilityChecker.of(workload.model())
                     .stepsMax(options.checkStepsMax())
                     .check(clients.history());
-            if (verdict instanceof Verdict.NotLinearizable<I, O> wrong) {
+            if (verdict instanceof Verdict.NotLinearizable<I, O> violation) {
                 recorder.judges()
-                        .report(new Judges.Violation("Linearizability", wrong.explanation(), scheduler.nowMicros()));
-            } else if (verdict instanceof Verdict.Undecided<I, O> open) {
-                undecided = "key " + open.key() + ": the check of the history " + open.reason();
+                        .report(new Judges.Violation(
+                                "Linearizability", violation.explanation(), scheduler.nowMicros()));
+            } else if (verdict instanceof Verdict.Undecided<I, O> inconclusive) {
+                undecided = "key " + inconclusive.key() + ": the check of the history " + inconclusive.reason();
             }
         }
 

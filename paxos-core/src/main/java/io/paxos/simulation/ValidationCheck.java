@@ -28,10 +28,10 @@ final class ValidationCheck {
     /**
      * Runs the check. A state machine without {@code validate} can be correct if only trusted code submits commands.
      *
-     * @param isRequired matters only if a malformed command breaks a state machine without {@code validate}: true fails
-     *     the check, and false reports a warning
+     * @param requiresValidate matters only if a malformed command breaks a state machine without {@code validate}: true
+     *     fails the check, and false reports a warning
      */
-    void run(boolean isRequired) {
+    void run(boolean requiresValidate) {
         applyScript();
         warnOfRefusedCommands();
         List<ScriptedCommand> samples =
@@ -44,7 +44,7 @@ final class ValidationCheck {
         } catch (MachineCallException failure) {
             String finding = "a malformed command can stop nodes: " + failure.getMessage();
             String advice = "refuse it in StateMachine.validate, or return an error from apply";
-            if (isRequired || machine.hasValidation()) {
+            if (requiresValidate || machine.hasValidation()) {
                 throw subject.failure(finding, advice, failure.getCause());
             }
             subject.warn(finding, advice);

@@ -90,46 +90,46 @@ final class VirtualTimeScheduler {
 
     // ---- the heap: a parent is due before its children ------------------------------------------------------
 
-    private void siftUp(int free, long due, long sequence, Action action) {
-        int index = free;
+    private void siftUp(int freeIndex, long atMicros, long sequence, Action action) {
+        int index = freeIndex;
         while (index > 0) {
             int parent = (index - 1) >>> 1;
-            if (isBefore(parent, due, sequence)) {
+            if (isBefore(parent, atMicros, sequence)) {
                 break;
             }
             move(parent, index);
             index = parent;
         }
-        put(index, due, sequence, action);
+        put(index, atMicros, sequence, action);
     }
 
-    private void siftDown(long due, long sequence, Action action) {
+    private void siftDown(long atMicros, long sequence, Action action) {
         int index = 0;
         int child = 1;
         while (child < size) {
             if (child + 1 < size && isBefore(child + 1, dueMicros[child], sequences[child])) {
                 child++;
             }
-            if (!isBefore(child, due, sequence)) {
+            if (!isBefore(child, atMicros, sequence)) {
                 break;
             }
             move(child, index);
             index = child;
             child = 2 * index + 1;
         }
-        put(index, due, sequence, action);
+        put(index, atMicros, sequence, action);
     }
 
-    private boolean isBefore(int index, long due, long sequence) {
-        return dueMicros[index] < due || (dueMicros[index] == due && sequences[index] < sequence);
+    private boolean isBefore(int index, long atMicros, long sequence) {
+        return dueMicros[index] < atMicros || (dueMicros[index] == atMicros && sequences[index] < sequence);
     }
 
     private void move(int from, int to) {
         put(to, dueMicros[from], sequences[from], actions[from]);
     }
 
-    private void put(int index, long due, long sequence, @Nullable Action action) {
-        dueMicros[index] = due;
+    private void put(int index, long atMicros, long sequence, @Nullable Action action) {
+        dueMicros[index] = atMicros;
         sequences[index] = sequence;
         actions[index] = action;
     }

@@ -51,19 +51,19 @@ final class ChunkReader {
         file.read(buffer, position);
         int payloadBytes = buffer.getInt(SnapshotLayout.BUFFER_HEAD + 4);
         byte nextKind = requireHead(buffer.getInt(SnapshotLayout.BUFFER_HEAD), payloadBytes);
-        int bytes = SnapshotLayout.HEAD_BYTES + payloadBytes + SnapshotLayout.CRC_BYTES;
-        if (limit - position < bytes) {
+        int chunkBytes = SnapshotLayout.HEAD_BYTES + payloadBytes + SnapshotLayout.CRC_BYTES;
+        if (limit - position < chunkBytes) {
             return false;
         }
-        buffer.limit(SnapshotLayout.BUFFER_HEAD + bytes);
+        buffer.limit(SnapshotLayout.BUFFER_HEAD + chunkBytes);
         file.read(buffer, position + SnapshotLayout.HEAD_BYTES);
         buffer.putInt(0, checksum);
-        int crcAt = SnapshotLayout.BUFFER_PAYLOAD + payloadBytes;
-        int expected = Crc32c.of(buffer, 0, crcAt);
-        if (buffer.getInt(crcAt) != expected) {
+        int crcOffset = SnapshotLayout.BUFFER_PAYLOAD + payloadBytes;
+        int expected = Crc32c.of(buffer, 0, crcOffset);
+        if (buffer.getInt(crcOffset) != expected) {
             throw damaged("the chunk does not match its checksum, or does not follow the previous chunk");
         }
-        acceptChunk(nextKind, payloadBytes, bytes);
+        acceptChunk(nextKind, payloadBytes, chunkBytes);
         checksum = expected;
         return true;
     }
@@ -83,13 +83,13 @@ final class ChunkReader {
         return nextKind;
     }
 
-    private void acceptChunk(byte nextKind, int payloadBytes, int bytes) throws SnapshotException {
+    private void acceptChunk(byte nextKind, int payloadBytes, int chunkBytes) throws SnapshotException {
         if (nextKind == SnapshotLayout.KIND_END) {
             buffer.position(SnapshotLayout.BUFFER_PAYLOAD);
             boolean totalsMatch = buffer.getLong() == chunks
                     && buffer.getLong() == sessionsBytes
                     && buffer.getLong() == stateBytes
-                    && buffer.getLong() == position + bytes;
+                    && buffer.getLong() == position + chunkBytes;
             if (!totalsMatch) {
                 throw damaged("the totals in the end chunk do not match the file");
             }
@@ -103,7 +103,7 @@ final class ChunkReader {
         }
         kind = nextKind;
         length = payloadBytes;
-        position += bytes;
+        position += chunkBytes;
     }
 
     /** Reads the next chunk like {@link #next}, but reports the file as damaged if there is none. */

@@ -78,19 +78,19 @@ public final class IncomingSnapshot implements Closeable {
             return;
         }
         try {
-            SnapshotMeta found = requireExpectedSlot(chunks.readHeader());
-            file.write(SnapshotHeader.encode(found), 0);
-            meta = found;
+            SnapshotMeta header = requireExpectedSlot(chunks.readHeader());
+            file.write(SnapshotHeader.encode(header), 0);
+            meta = header;
             offset = chunks.position();
             while (chunks.next(size)) {
                 ByteBuffer chunk = chunks.chunk();
                 file.write(chunk, chunks.position() - chunk.remaining());
                 offset = chunks.position();
-                requireExpectedIdIfComplete(found);
+                requireExpectedIdIfComplete(header);
             }
-        } catch (SnapshotException stopped) {
-            if (stopped.kind() != SnapshotException.Kind.DAMAGED) {
-                throw stopped;
+        } catch (SnapshotException failure) {
+            if (failure.kind() != SnapshotException.Kind.DAMAGED) {
+                throw failure;
             }
         }
     }
@@ -136,13 +136,13 @@ public final class IncomingSnapshot implements Closeable {
             file.write(bytes, at);
             offset += length;
             verifyReceivedChunks();
-        } catch (SnapshotException failed) {
-            if (failed.kind() == SnapshotException.Kind.DAMAGED) {
+        } catch (SnapshotException failure) {
+            if (failure.kind() == SnapshotException.Kind.DAMAGED) {
                 offset = chunks.position();
             } else {
                 abandon();
             }
-            throw failed;
+            throw failure;
         }
     }
 
@@ -157,11 +157,11 @@ public final class IncomingSnapshot implements Closeable {
         }
     }
 
-    private SnapshotMeta requireExpectedSlot(SnapshotMeta found) throws SnapshotException {
-        if (found.slot() != id.slot()) {
-            throw mismatch("its header names slot " + found.slot());
+    private SnapshotMeta requireExpectedSlot(SnapshotMeta header) throws SnapshotException {
+        if (header.slot() != id.slot()) {
+            throw mismatch("its header names slot " + header.slot());
         }
-        return found;
+        return header;
     }
 
     private void requireExpectedIdIfComplete(SnapshotMeta header) throws SnapshotException {
@@ -196,9 +196,9 @@ public final class IncomingSnapshot implements Closeable {
                 throw mismatch("its last chunk goes beyond the end, " + id.bytes());
             }
             file.force();
-        } catch (SnapshotException failed) {
+        } catch (SnapshotException failure) {
             abandon();
-            throw failed;
+            throw failure;
         }
         isOpen = false;
         file.close();

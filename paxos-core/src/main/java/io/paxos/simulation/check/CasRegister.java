@@ -106,11 +106,11 @@ public final class CasRegister<V> implements Model<Optional<V>, CasRegister.Inpu
             if (output instanceof Value<V>) {
                 throw mismatch(input, output, "a compare-and-set answers whether it swapped");
             }
-            boolean done = state.equals(cas.expected());
-            if (output instanceof Swapped<V> swapped && swapped.done() != done) {
+            boolean matches = state.equals(cas.expected());
+            if (output instanceof Swapped<V> swapped && swapped.done() != matches) {
                 return null;
             }
-            return done ? Optional.of(cas.update()) : state;
+            return matches ? Optional.of(cas.update()) : state;
         }
         if (output instanceof Swapped<V>) {
             throw mismatch(input, output, "a read answers a value");

@@ -77,8 +77,8 @@ public final class ClientOracle {
             return key;
         }
         if (observation instanceof Observation.ReadInvoked invoked) {
-            ReadId question = new ReadId(invoked.client(), invoked.number());
-            refuseUnless(reads.putIfAbsent(question, invoked.key()) == null, observation, "is in flight");
+            ReadId readId = new ReadId(invoked.client(), invoked.number());
+            refuseUnless(reads.putIfAbsent(readId, invoked.key()) == null, observation, "is in flight");
             return invoked.key();
         }
         // The two remaining kinds both end a read.
@@ -100,14 +100,14 @@ public final class ClientOracle {
         return key;
     }
 
-    private static void refuseUnless(boolean good, Observation observation, String why) {
-        if (!good) {
-            throw impossible(observation, why);
+    private static void refuseUnless(boolean condition, Observation observation, String reason) {
+        if (!condition) {
+            throw impossible(observation, reason);
         }
     }
 
-    private static IllegalArgumentException impossible(Observation observation, String why) {
-        return new IllegalArgumentException("observation " + observation + ": it " + why);
+    private static IllegalArgumentException impossible(Observation observation, String reason) {
+        return new IllegalArgumentException("observation " + observation + ": it " + reason);
     }
 
     private record ReadId(long client, long number) {}

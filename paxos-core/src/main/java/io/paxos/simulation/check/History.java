@@ -70,12 +70,12 @@ public final class History<I, O> {
         int[] responses = new int[count];
         Arrays.fill(responses, NEVER);
         List<Integer> byInvocation = new ArrayList<>(count);
-        for (int at = 0; at < events.size(); at++) {
-            Event event = events.get(at);
+        for (int eventIndex = 0; eventIndex < events.size(); eventIndex++) {
+            Event event = events.get(eventIndex);
             if (event.isResponse()) {
-                responses[event.operation()] = at;
+                responses[event.operation()] = eventIndex;
             } else {
-                invocations[event.operation()] = at;
+                invocations[event.operation()] = eventIndex;
                 byInvocation.add(event.operation());
             }
         }
@@ -83,10 +83,10 @@ public final class History<I, O> {
         int[] sortedInvocations = new int[count];
         int[] sortedResponses = new int[count];
         for (int i = 0; i < count; i++) {
-            int from = byInvocation.get(i);
-            sorted.add(operations.get(from));
-            sortedInvocations[i] = invocations[from];
-            sortedResponses[i] = responses[from];
+            int originalIndex = byInvocation.get(i);
+            sorted.add(operations.get(originalIndex));
+            sortedInvocations[i] = invocations[originalIndex];
+            sortedResponses[i] = responses[originalIndex];
         }
         return new History<>(sorted, sortedInvocations, sortedResponses);
     }
@@ -163,14 +163,14 @@ public final class History<I, O> {
          */
         public synchronized int invoke(long client, I input, long at) {
             Objects.requireNonNull(input, "operation input");
-            int already = inFlight.getOrDefault(client, 0);
-            if (already >= inFlightPerClientMax) {
+            int inFlightCount = inFlight.getOrDefault(client, 0);
+            if (inFlightCount >= inFlightPerClientMax) {
                 throw new IllegalStateException("client " + client + " invokes " + input + " at " + at + " with "
-                        + already + " operations in flight, of " + inFlightPerClientMax
+                        + inFlightCount + " operations in flight, of " + inFlightPerClientMax
                         + " allowed; respond to one or leave it open first");
             }
             Entry<I, O> entry = new Entry<>(client, input, at, events++);
-            inFlight.put(client, already + 1);
+            inFlight.put(client, inFlightCount + 1);
             entries.add(entry);
             return entries.size() - 1;
         }
@@ -235,35 +235,35 @@ public final class History<I, O> {
             return new History<>(operations, Arrays.copyOf(invocations, count), Arrays.copyOf(responses, count));
         }
 
-        private Entry<I, O> end(int operation, long at, String how) {
-            Entry<I, O> entry = entry(operation, how);
+        private Entry<I, O> end(int operation, long at, String outcomeText) {
+            Entry<I, O> entry = entry(operation, outcomeText);
             if (at < entry.invokedAt || at == Operation.OPEN) {
                 throw new IllegalArgumentException(
                         "operation " + operation + " (" + entry.input + " of client " + entry.client
-                                + ") " + how + " at " + at + ", outside the allowed range " + entry.invokedAt
+                                + ") " + outcomeText + " at " + at + ", outside the allowed range " + entry.invokedAt
                                 + " (its invocation).." + (Operation.OPEN - 1));
             }
-            finish(operation, how);
+            finish(operation, outcomeText);
             entry.respondedAt = at;
             entry.response = events++;
             return entry;
         }
 
-        private Entry<I, O> finish(int operation, String how) {
-            Entry<I, O> entry = entry(operation, how);
+        private Entry<I, O> finish(int operation, String outcomeText) {
+            Entry<I, O> entry = entry(operation, outcomeText);
             if (entry.ended != null) {
                 throw new IllegalStateException("operation " + operation + " (" + entry.input + " of client "
-                        + entry.client + ") " + how + ", but it already " + entry.ended);
+                        + entry.client + ") " + outcomeText + ", but it already " + entry.ended);
             }
-            entry.ended = how;
+            entry.ended = outcomeText;
             inFlight.merge(entry.client, -1, Integer::sum);
             return entry;
         }
 
-        private Entry<I, O> entry(int operation, String how) {
+        private Entry<I, O> entry(int operation, String outcomeText) {
             if (operation < 0 || operation >= entries.size()) {
-                throw new IllegalArgumentException("operation " + operation + " " + how + ", but " + entries.size()
-                        + " operations were invoked, numbered from 0");
+                throw new IllegalArgumentException("operation " + operation + " " + outcomeText + ", but "
+                        + entries.size() + " operations were invoked, numbered from 0");
             }
             return entries.get(operation);
         }

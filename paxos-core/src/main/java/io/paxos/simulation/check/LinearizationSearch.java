@@ -129,13 +129,13 @@ final class LinearizationSearch<S, I, O> {
     /** Returns the next unvisited successor of a configuration, or null. */
     private @Nullable Frame<S> nextChild(Frame<S> frame) {
         int[] inFlight = timeline.inFlight(frame.explained);
-        int openBefore = timeline.openBefore(frame.explained);
-        int candidates = inFlight.length + openOrder.length;
-        while (frame.tried < candidates && stopReason == null) {
+        int openCount = timeline.openBefore(frame.explained);
+        int candidateCount = inFlight.length + openOrder.length;
+        while (frame.tried < candidateCount && stopReason == null) {
             int candidate = frame.tried++;
             Frame<S> child = candidate < inFlight.length
                     ? placeAnswered(frame, inFlight[candidate])
-                    : placeOpen(frame, openOrder[candidate - inFlight.length], openBefore);
+                    : placeOpen(frame, openOrder[candidate - inFlight.length], openCount);
             if (child != null && visit(child)) {
                 return child;
             }
@@ -160,9 +160,9 @@ final class LinearizationSearch<S, I, O> {
                 : settle(new Frame<>(frame, new int[] {j}, frame.explained, placed, frame.used, representative));
     }
 
-    private @Nullable Frame<S> placeOpen(Frame<S> frame, int k, int openBefore) {
+    private @Nullable Frame<S> placeOpen(Frame<S> frame, int k, int openCount) {
         int equivalent = earlierEquivalents[k];
-        if (k >= openBefore
+        if (k >= openCount
                 || BitSets.has(frame.used, k)
                 || (equivalent >= 0 && !BitSets.has(frame.used, equivalent))) {
             return null;
@@ -246,16 +246,16 @@ final class LinearizationSearch<S, I, O> {
     /** Records a configuration as visited. Returns false if it was visited before, or if rule 2 skips it. */
     private boolean visit(Frame<S> frame) {
         Configuration<S> configuration = new Configuration<>(frame.explained, frame.placed, frame.state);
-        List<long[]> sets = visited.computeIfAbsent(configuration, none -> new ArrayList<>(1));
-        for (long[] used : sets) {
+        List<long[]> usedOpenSets = visited.computeIfAbsent(configuration, none -> new ArrayList<>(1));
+        for (long[] used : usedOpenSets) {
             if (BitSets.isSubset(used, frame.used)) {
                 return false;
             }
         }
-        int before = sets.size();
-        sets.removeIf(used -> BitSets.isSubset(frame.used, used));
-        sets.add(frame.used);
-        storedCount += sets.size() - before;
+        int sizeBefore = usedOpenSets.size();
+        usedOpenSets.removeIf(used -> BitSets.isSubset(frame.used, used));
+        usedOpenSets.add(frame.used);
+        storedCount += usedOpenSets.size() - sizeBefore;
         configurations++;
         if (storedCount > configurationsMax) {
             stopReason = "would have to remember more than " + configurationsMax

@@ -37,10 +37,10 @@ public final class OneEffectPerIdentity implements ClientRule {
     }
 
     private Optional<String> check(Observation.Identity write, KeyVersion keyVersion) {
-        Long before = versions.putIfAbsent(write, keyVersion.version());
-        if (before != null && before != keyVersion.version()) {
-            return Optional.of("write " + write + " made version " + before + " and version " + keyVersion.version()
-                    + " of key " + keyVersion.key());
+        Long earlierVersion = versions.putIfAbsent(write, keyVersion.version());
+        if (earlierVersion != null && earlierVersion != keyVersion.version()) {
+            return Optional.of("write " + write + " made version " + earlierVersion + " and version "
+                    + keyVersion.version() + " of key " + keyVersion.key());
         }
         Observation.Identity other = writes.putIfAbsent(keyVersion, write);
         if (other != null && !other.equals(write)) {

@@ -47,22 +47,24 @@ final class OperationTimeline<I, O> {
         // The operations in flight, sorted so that the search first tries the one with the earliest response.
         List<Integer> active = new ArrayList<>();
         PriorityQueue<Integer> freeBits = new PriorityQueue<>();
-        int invoked = 0;
-        int opened = 0;
+        int invokedCount = 0;
+        int openInvokedCount = 0;
         for (int j = 0; j < count; j++) {
             int response = history.response(byResponse.get(j));
-            while (invoked < count && history.invocation(byResponse.get(byInvocation.get(invoked))) < response) {
-                int started = byInvocation.get(invoked++);
-                Integer free = freeBits.poll();
-                bitIndexes[started] = free != null ? free : bitCount++;
-                inFlightFrom[started] = j;
-                insert(active, started);
+            while (invokedCount < count
+                    && history.invocation(byResponse.get(byInvocation.get(invokedCount))) < response) {
+                int operation = byInvocation.get(invokedCount++);
+                Integer freeBit = freeBits.poll();
+                bitIndexes[operation] = freeBit != null ? freeBit : bitCount++;
+                inFlightFrom[operation] = j;
+                insert(active, operation);
             }
-            while (opened < openNumbers.size() && history.invocation(openNumbers.get(opened)) < response) {
-                opened++;
+            while (openInvokedCount < openNumbers.size()
+                    && history.invocation(openNumbers.get(openInvokedCount)) < response) {
+                openInvokedCount++;
             }
             inFlight[j] = active.stream().mapToInt(Integer::intValue).toArray();
-            openBefore[j] = opened;
+            openBefore[j] = openInvokedCount;
             active.remove(Integer.valueOf(j));
             freeBits.add(bitIndexes[j]);
         }

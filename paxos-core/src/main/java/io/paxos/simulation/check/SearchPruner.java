@@ -91,9 +91,9 @@ final class SearchPruner<S, I, O> {
         }
     }
 
-    private static int[] joined(int[] some, int[] more) {
-        int[] result = Arrays.copyOf(some, some.length + more.length);
-        System.arraycopy(more, 0, result, some.length, more.length);
+    private static int[] joined(int[] first, int[] second) {
+        int[] result = Arrays.copyOf(first, first.length + second.length);
+        System.arraycopy(second, 0, result, first.length, second.length);
         return result;
     }
 
@@ -114,24 +114,24 @@ final class SearchPruner<S, I, O> {
     }
 
     private boolean countProducer(Operation<I, O> operation) {
-        S asked = model.asksFor(operation.input());
-        if (asked != null) {
-            askedFor.add(asked);
+        S expectedState = model.asksFor(operation.input());
+        if (expectedState != null) {
+            askedFor.add(expectedState);
         }
         if (model.changesNothing(operation.input(), operation.output())) {
             return true;
         }
-        S made = model.makes(operation.input());
-        if (made != null) {
-            producers.merge(made, 1, Integer::sum);
+        S newState = model.makes(operation.input());
+        if (newState != null) {
+            producers.merge(newState, 1, Integer::sum);
         }
-        return made != null;
+        return newState != null;
     }
 
     private @Nullable S anyUnobservedState() {
-        for (S made : producers.keySet()) {
-            if (isUnobserved(made)) {
-                return made;
+        for (S newState : producers.keySet()) {
+            if (isUnobserved(newState)) {
+                return newState;
             }
         }
         return null;
@@ -159,10 +159,10 @@ final class SearchPruner<S, I, O> {
     /** Returns, for each open operation, the closest earlier one with the same effect, or -1. */
     int[] earlierEquivalents() {
         int[] earlierEquivalents = new int[timeline.openCount()];
-        Map<Object, Integer> last = new HashMap<>();
+        Map<Object, Integer> lastByEffect = new HashMap<>();
         for (int k = 0; k < earlierEquivalents.length; k++) {
-            Integer before = last.put(effect(timeline.open(k).input()), k);
-            earlierEquivalents[k] = before == null ? -1 : before;
+            Integer previous = lastByEffect.put(effect(timeline.open(k).input()), k);
+            earlierEquivalents[k] = previous == null ? -1 : previous;
         }
         return earlierEquivalents;
     }
@@ -177,9 +177,9 @@ final class SearchPruner<S, I, O> {
         for (int k = 0; k < timeline.openCount(); k++) {
             order.add(k);
         }
-        Comparator<? super S> rises = rising == null ? null : rising.comparator();
-        if (rises != null) {
-            order.sort((a, b) -> rises.compare(reachedBy(b), reachedBy(a)));
+        Comparator<? super S> stateOrder = rising == null ? null : rising.comparator();
+        if (stateOrder != null) {
+            order.sort((a, b) -> stateOrder.compare(reachedBy(b), reachedBy(a)));
         }
         return order.stream().mapToInt(Integer::intValue).toArray();
     }
@@ -189,10 +189,11 @@ final class SearchPruner<S, I, O> {
         return next == null ? model.initial() : next;
     }
 
+    /** Returns equal keys for equivalent inputs. All inputs with an unobserved effect share the key {@code this}. */
     private Object effect(I input) {
-        S made = model.makes(input);
+        S newState = model.makes(input);
         boolean hasUnobservedEffect =
-                representative != null && made != null && model.asksFor(input) == null && isUnobserved(made);
+                representative != null && newState != null && model.asksFor(input) == null && isUnobserved(newState);
         return hasUnobservedEffect ? this : input;
     }
 
@@ -215,8 +216,8 @@ final class SearchPruner<S, I, O> {
     }
 
     private boolean isDeadEnd(NavigableMap<S, List<Need<S>>> needs, S from, S to, int explained, long[] placed) {
-        for (List<Need<S>> passed : needs.subMap(from, true, to, false).values()) {
-            for (Need<S> need : passed) {
+        for (List<Need<S>> passedNeeds : needs.subMap(from, true, to, false).values()) {
+            for (Need<S> need : passedNeeds) {
                 if (isAnyUnplaced(need.answers, explained, placed)) {
                     return true;
                 }
@@ -224,9 +225,9 @@ final class SearchPruner<S, I, O> {
         }
         // Check that the new state can lead to the lowest state that an unplaced answer needs. Later transitions check
         // the higher ones.
-        for (List<Need<S>> ahead : needs.tailMap(to, true).values()) {
+        for (List<Need<S>> laterNeeds : needs.tailMap(to, true).values()) {
             boolean isNearest = false;
-            for (Need<S> need : ahead) {
+            for (Need<S> need : laterNeeds) {
                 if (isAnyUnplaced(need.answers, explained, placed)) {
                     if (!model.mayLead(to, need.state)) {
                         return true;

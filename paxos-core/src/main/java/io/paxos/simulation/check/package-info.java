@@ -10,6 +10,7 @@
  *                 ▼                          Counter, AppendList,                    OneEffectPerIdentity
  *               LinearizationSearch          KeyValue of any of them                 MonotoneReads
  *                 │                                                                  ReadYourWrites
+ *                 │                                                                  RealTimeOrder
  *                 ▼                                                                     │
  *   Verdict: Linearizable (an order), NotLinearizable (where it breaks),                ▼
  *            Undecided (why)                                                         Violation

@@ -217,10 +217,10 @@ public final class SynodLog {
 
     /** A node without a batch in the slot waits twice as long, so that the proposer retries first. */
     private void postpone(int slot, SlotInstance instance) {
-        long rangeMicros = (timeoutMicros / 2) << Math.min(instance.timeouts, DOUBLINGS_MAX);
+        long jitterMicrosMax = (timeoutMicros / 2) << Math.min(instance.timeouts, DOUBLINGS_MAX);
         instance.deadlineMicros = ports.nowMicros()
                 + (ownBatches.containsKey(slot) ? 1 : 2) * timeoutMicros
-                + random.nextLong(rangeMicros);
+                + random.nextLong(jitterMicrosMax);
     }
 
     private void execute(int slot, Step<FastMember> step) {
@@ -249,9 +249,9 @@ public final class SynodLog {
         }
         open.remove(slot);
         nextSlot = Math.max(nextSlot, slot + 1);
-        Value own = ownBatches.remove(slot);
-        if (own != null && !own.equals(value)) {
-            waiting.addAll(operationsOf(own));
+        Value ownBatch = ownBatches.remove(slot);
+        if (ownBatch != null && !ownBatch.equals(value)) {
+            waiting.addAll(operationsOf(ownBatch));
         }
         for (Value next = chosen.get(applied); next != null; next = chosen.get(applied)) {
             ports.apply(applied++, next);

@@ -23,10 +23,11 @@ public final class TicketCheck {
     /** Records the start of a command, and returns the receiver of its ticket. */
     public LongConsumer begin() {
         submitted++;
-        long lowest = Math.max(1, tickets.length());
+        long ticketMin = Math.max(1, tickets.length());
         return ticket -> {
-            if (ticket < lowest || ticket > submitted) {
-                violations.accept("ticket " + ticket + " is outside the possible range " + lowest + ".." + submitted);
+            if (ticket < ticketMin || ticket > submitted) {
+                violations.accept(
+                        "ticket " + ticket + " is outside the possible range " + ticketMin + ".." + submitted);
             } else if (tickets.get((int) ticket)) {
                 violations.accept("two commands received ticket " + ticket);
             } else {

@@ -27,17 +27,17 @@ public final class AppliesInOrder implements Property {
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Applied applied) {
             long slot = applied.proposal().slot();
-            LastApplied now = new LastApplied(applied.boot(), slot);
-            LastApplied before = lastApplied.put(applied.node(), now);
-            long expectedSlot = before == null || before.boot() != applied.boot() ? 1 : before.slot() + 1;
+            LastApplied current = new LastApplied(applied.boot(), slot);
+            LastApplied previous = lastApplied.put(applied.node(), current);
+            long expectedSlot = previous == null || previous.boot() != applied.boot() ? 1 : previous.slot() + 1;
             if (slot != expectedSlot) {
                 return applied.node() + " in boot " + applied.boot() + " applies slot " + slot + ", where slot "
                         + expectedSlot + " was due";
             }
         } else if (event instanceof TraceEvent.Restored restored) {
-            LastApplied before = lastApplied.put(restored.node(), new LastApplied(restored.boot(), restored.slot()));
-            if (before != null && before.boot() == restored.boot() && before.slot() >= restored.slot()) {
-                return restored.node() + " in boot " + restored.boot() + " replaces slot " + before.slot()
+            LastApplied previous = lastApplied.put(restored.node(), new LastApplied(restored.boot(), restored.slot()));
+            if (previous != null && previous.boot() == restored.boot() && previous.slot() >= restored.slot()) {
+                return restored.node() + " in boot " + restored.boot() + " replaces slot " + previous.slot()
                         + " by a snapshot of slot " + restored.slot();
             }
         } else if (event instanceof TraceEvent.Started started) {

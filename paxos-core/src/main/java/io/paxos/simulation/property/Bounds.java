@@ -25,24 +25,24 @@ public final class Bounds implements Property {
             bounds = began.bounds();
             return null;
         }
-        TraceEvent.Bounds allowed = bounds;
-        if (allowed == null) {
+        TraceEvent.Bounds limits = bounds;
+        if (limits == null) {
             return null;
         }
         if (event instanceof TraceEvent.MessageSent sent) {
-            return sent.bytes() > allowed.frameBytesMax()
+            return sent.bytes() > limits.frameBytesMax()
                     ? sent.from() + " sends a frame of " + sent.bytes() + " bytes; the limit is "
-                            + allowed.frameBytesMax()
+                            + limits.frameBytesMax()
                     : null;
         }
         if (event instanceof TraceEvent.Measured measured) {
-            boolean within = measured.inFlightSlots() <= allowed.inFlightSlotsMax()
-                    && measured.pendingBytes() <= allowed.pendingBytesMax()
-                    && measured.submittedCommands() <= allowed.submittedCommandsMax()
-                    && measured.submittedBytes() <= allowed.submittedBytesMax()
-                    && measured.snapshotBytes() <= allowed.snapshotBytesMax()
-                    && measured.inboxBytes() <= Math.max(allowed.inboxBytesMax(), allowed.frameBytesMax());
-            return within ? null : measured + " exceeds " + allowed;
+            boolean isWithinLimits = measured.inFlightSlots() <= limits.inFlightSlotsMax()
+                    && measured.pendingBytes() <= limits.pendingBytesMax()
+                    && measured.submittedCommands() <= limits.submittedCommandsMax()
+                    && measured.submittedBytes() <= limits.submittedBytesMax()
+                    && measured.snapshotBytes() <= limits.snapshotBytesMax()
+                    && measured.inboxBytes() <= Math.max(limits.inboxBytesMax(), limits.frameBytesMax());
+            return isWithinLimits ? null : measured + " exceeds " + limits;
         }
         return null;
     }

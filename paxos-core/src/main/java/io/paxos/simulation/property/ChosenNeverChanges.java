@@ -27,26 +27,26 @@ public final class ChosenNeverChanges implements Property {
 
     @Override
     public @Nullable String observe(TraceEvent event) {
-        if (event instanceof TraceEvent.Chosen seen) {
-            Proposal now = seen.proposal();
-            Proposal before = chosen.putIfAbsent(now.slot(), now);
-            if (before != null && !before.value().equals(now.value())) {
-                return "slot " + now.slot() + " was chosen as " + before.value() + " at " + before.ballot()
-                        + " and is now chosen as " + now.value() + " at " + now.ballot();
+        if (event instanceof TraceEvent.Chosen choice) {
+            Proposal proposal = choice.proposal();
+            Proposal earlier = chosen.putIfAbsent(proposal.slot(), proposal);
+            if (earlier != null && !earlier.value().equals(proposal.value())) {
+                return "slot " + proposal.slot() + " was chosen as " + earlier.value() + " at " + earlier.ballot()
+                        + " and is now chosen as " + proposal.value() + " at " + proposal.ballot();
             }
-            if (before != null && before.ballot().isAbove(now.ballot())) {
-                chosen.put(now.slot(), now);
+            if (earlier != null && earlier.ballot().isAbove(proposal.ballot())) {
+                chosen.put(proposal.slot(), proposal);
             }
         } else if (event instanceof TraceEvent.Forced forced) {
             for (DurableRecord record : forced.records()) {
                 if (record instanceof DurableRecord.Accepted accepted) {
                     Proposal vote = accepted.proposal();
-                    Proposal before = chosen.get(vote.slot());
-                    if (before != null
-                            && vote.ballot().isAbove(before.ballot())
-                            && !vote.value().equals(before.value())) {
+                    Proposal earlier = chosen.get(vote.slot());
+                    if (earlier != null
+                            && vote.ballot().isAbove(earlier.ballot())
+                            && !vote.value().equals(earlier.value())) {
                         return forced.member() + " votes for " + vote.value() + " at " + vote.ballot() + " in slot "
-                                + vote.slot() + ", where " + before.value() + " was chosen at " + before.ballot();
+                                + vote.slot() + ", where " + earlier.value() + " was chosen at " + earlier.ballot();
                     }
                 }
             }

@@ -31,8 +31,8 @@ public final class ChosenOnlyByQuorum implements Property {
 
     @Override
     public @Nullable String observe(TraceEvent event) {
-        if (event instanceof TraceEvent.Chosen seen) {
-            chosen.putIfAbsent(seen.proposal().slot(), seen.proposal().value());
+        if (event instanceof TraceEvent.Chosen choice) {
+            chosen.putIfAbsent(choice.proposal().slot(), choice.proposal().value());
             while (chosen.get(prefix + 1) != null) {
                 prefix++;
             }

@@ -35,11 +35,11 @@ public final class CompletionIsTrue implements Property {
         memberships.observe(event);
         prefixes.observe(event);
         if (event instanceof TraceEvent.MessageSent sent && sent.message() instanceof Message.DurableProgress report) {
-            long stored = prefixes.current(prefixes.directoryOf(sent.from()));
-            return report.knownChosen() <= stored
+            long storedUpTo = prefixes.current(prefixes.directoryOf(sent.from()));
+            return report.knownChosen() <= storedUpTo
                     ? null
                     : sent.from() + " reports all slots up to " + report.knownChosen()
-                            + " as stored, but its disk has them only up to " + stored;
+                            + " as stored, but its disk has them only up to " + storedUpTo;
         }
         if (event instanceof TraceEvent.MembershipChanged changed
                 && changed.history().previous() == null
@@ -52,10 +52,11 @@ public final class CompletionIsTrue implements Property {
     private @Nullable String checkCompletion(MembershipHistory history) {
         Membership next = history.current();
         long lastOldSlot = history.effectiveFrom() - 1;
-        VoterSet storing = ObservedMemberships.votersWhere(next, voter -> prefixes.highest(voter) >= lastOldSlot);
-        return next.isPhase2Quorum(storing)
+        VoterSet caughtUpVoters =
+                ObservedMemberships.votersWhere(next, voter -> prefixes.highest(voter) >= lastOldSlot);
+        return next.isPhase2Quorum(caughtUpVoters)
                 ? null
-                : "version " + next.version() + " is complete, but only " + storing.size()
+                : "version " + next.version() + " is complete, but only " + caughtUpVoters.size()
                         + " of its voters stored all slots up to " + lastOldSlot;
     }
 }

@@ -41,13 +41,13 @@ public final class ExactlyOnce implements Property {
                 return execution.node() + " executes operation " + execution.operation() + " at " + execution.position()
                         + ", which took effect at " + before;
             }
-            BitSet effects = executed.computeIfAbsent(execution.node(), node -> new BitSet());
+            BitSet executedOnNode = executed.computeIfAbsent(execution.node(), node -> new BitSet());
             int operation = Math.toIntExact(execution.operation());
-            if (effects.get(operation)) {
+            if (executedOnNode.get(operation)) {
                 return execution.node() + " executes operation " + execution.operation() + " twice, at "
                         + execution.position();
             }
-            effects.set(operation);
+            executedOnNode.set(operation);
         }
         return null;
     }

@@ -32,22 +32,22 @@ public final class Judges {
     public Judges(List<Property> properties) {
         this.properties = List.copyOf(properties);
         for (TraceEvent.Kind kind : TraceEvent.Kind.values()) {
-            List<Property> watching = new ArrayList<>();
+            List<Property> watchers = new ArrayList<>();
             for (Property property : properties) {
                 if (property.watches().contains(kind)) {
-                    watching.add(property);
+                    watchers.add(property);
                 }
             }
-            byKind[kind.ordinal()] = watching.toArray(Property[]::new);
+            byKind[kind.ordinal()] = watchers.toArray(Property[]::new);
         }
     }
 
     /** Passes an event to the properties that watch it. */
     public void observe(TraceEvent event) {
         for (Property property : byKind[event.kind().ordinal()]) {
-            String wrong = property.observe(event);
-            if (wrong != null && first == null) {
-                first = new Violation(property.name(), wrong, event.atMicros());
+            String explanation = property.observe(event);
+            if (explanation != null && first == null) {
+                first = new Violation(property.name(), explanation, event.atMicros());
             }
         }
     }

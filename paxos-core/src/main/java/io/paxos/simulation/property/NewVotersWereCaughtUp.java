@@ -88,11 +88,11 @@ public final class NewVotersWereCaughtUp implements Property {
         if (!proposed.add(next) || before == null || forcedChanges.stream().anyMatch(change -> change.isMetBy(next))) {
             return null;
         }
-        long required = requiredPrefix(proposal);
+        long prefixMin = requiredPrefix(proposal);
         for (MemberId voter : next.voters()) {
-            if (!before.isVoter(voter) && prefixes.highest(voter) < required) {
+            if (!before.isVoter(voter) && prefixes.highest(voter) < prefixMin) {
                 return "version " + next.version() + " gives a vote to " + voter + ", which stored the slots up to "
-                        + prefixes.highest(voter) + " and needs those up to " + required;
+                        + prefixes.highest(voter) + " and needs those up to " + prefixMin;
             }
         }
         return null;
@@ -102,7 +102,9 @@ public final class NewVotersWereCaughtUp implements Property {
         MemberId leader = proposal.ballot().owner();
         long sinceMicros =
                 Objects.requireNonNullElse(firstProposalMicros.get(proposal.slot() - 1), 0L) - allowedLagMicros;
-        Map.Entry<Long, Long> known = prefixesOf(leader).floorEntry(sinceMicros);
-        return known == null || pausedUntilMicros.getOrDefault(leader.node(), 0L) > sinceMicros ? 0 : known.getValue();
+        Map.Entry<Long, Long> leaderPrefix = prefixesOf(leader).floorEntry(sinceMicros);
+        return leaderPrefix == null || pausedUntilMicros.getOrDefault(leader.node(), 0L) > sinceMicros
+                ? 0
+                : leaderPrefix.getValue();
     }
 }

@@ -117,11 +117,11 @@ public final class NothingGoesBack implements Property {
         for (Proposal chosen : recovered.chosen()) { // a chosen value also counts, as damage may erase the vote
             votes.merge(chosen.slot(), chosen.ballot(), Ballot::max);
         }
-        for (var before : expected.votes.tailMap(recovered.knownChosen(), false).entrySet()) {
-            Ballot now = votes.getOrDefault(before.getKey(), Ballot.NONE);
-            if (!isUnknown(before.getKey(), recovered) && before.getValue().isAbove(now)) {
-                return "starts with vote " + now + " in slot " + before.getKey() + " and had voted at "
-                        + before.getValue();
+        for (var expectedVote : expected.votes.tailMap(recovered.knownChosen(), false).entrySet()) {
+            Ballot recoveredBallot = votes.getOrDefault(expectedVote.getKey(), Ballot.NONE);
+            if (!isUnknown(expectedVote.getKey(), recovered) && expectedVote.getValue().isAbove(recoveredBallot)) {
+                return "starts with vote " + recoveredBallot + " in slot " + expectedVote.getKey()
+                        + " and had voted at " + expectedVote.getValue();
             }
         }
         expected.promised = recovered.promised();
@@ -142,21 +142,21 @@ public final class NothingGoesBack implements Property {
     }
 
     /**
-     * Returns whether recovery accounts for every slot up to {@code mark}, the commit index before the restart. Each
-     * such slot above the recovered commit index must be marked unknown. On a damaged disk, an intact vote or chosen
-     * value suffices, because the damage may have hit only the record of the commit index.
+     * Returns whether recovery accounts for every slot up to {@code lastSlot}, the commit index before the restart.
+     * Each such slot above the recovered commit index must be marked unknown. On a damaged disk, an intact vote or
+     * chosen value suffices, because the damage may have hit only the record of the commit index.
      *
      * <p>Losing the record of the floor is harmless if the recovered commit index is at least the lost floor. The
      * trimmed slots then count as committed, and the node never reports a committed slot as empty.
      */
-    private static boolean knowsUpTo(long mark, DurableState recovered, boolean damaged) {
-        TreeSet<Long> remembered = new TreeSet<>();
+    private static boolean knowsUpTo(long lastSlot, DurableState recovered, boolean damaged) {
+        TreeSet<Long> intactSlots = new TreeSet<>();
         if (damaged) {
-            recovered.votes().forEach(vote -> remembered.add(vote.slot()));
-            recovered.chosen().forEach(chosen -> remembered.add(chosen.slot()));
+            recovered.votes().forEach(vote -> intactSlots.add(vote.slot()));
+            recovered.chosen().forEach(chosen -> intactSlots.add(chosen.slot()));
         }
-        for (long slot = recovered.knownChosen() + 1; slot <= mark; slot++) {
-            if (!isUnknown(slot, recovered) && !remembered.contains(slot)) {
+        for (long slot = recovered.knownChosen() + 1; slot <= lastSlot; slot++) {
+            if (!isUnknown(slot, recovered) && !intactSlots.contains(slot)) {
                 return false;
             }
         }

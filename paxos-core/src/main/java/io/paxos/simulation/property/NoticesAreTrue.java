@@ -32,9 +32,9 @@ public final class NoticesAreTrue implements Property {
 
     @Override
     public @Nullable String observe(TraceEvent event) {
-        if (event instanceof TraceEvent.Chosen seen) {
-            chosen.computeIfAbsent(seen.proposal().slot(), slot -> new TreeSet<>())
-                    .add(seen.proposal().ballot());
+        if (event instanceof TraceEvent.Chosen choice) {
+            chosen.computeIfAbsent(choice.proposal().slot(), slot -> new TreeSet<>())
+                    .add(choice.proposal().ballot());
         } else if (event instanceof TraceEvent.MessageSent sent
                 && sent.message() instanceof Message.ChosenNotice notice) {
             for (long slot = notice.slots().first(); slot <= notice.slots().last(); slot++) {

@@ -59,15 +59,17 @@ public final class ProgressAfterFaults implements Property {
     }
 
     private @Nullable String check(TraceEvent.ClientAnswered answered) {
-        long allowed = TIMEOUTS * timeoutMicros;
-        long since = progressed ? waitingSinceMicros : faultsEndedMicros;
+        long limitMicros = TIMEOUTS * timeoutMicros;
+        long startMicros = progressed ? waitingSinceMicros : faultsEndedMicros;
         if (answered.answer() != TraceEvent.Answer.DONE) {
             return null;
         }
-        String what = progressed ? "an answer long after the faults" : "the first answer after the faults";
+        String description = progressed ? "an answer long after the faults" : "the first answer after the faults";
         progressed = true;
         waitingSinceMicros = answered.atMicros();
-        long taken = answered.atMicros() - since;
-        return taken <= allowed ? null : what + " took " + taken / 1_000 + " ms; the limit is " + allowed / 1_000;
+        long waitMicros = answered.atMicros() - startMicros;
+        return waitMicros <= limitMicros
+                ? null
+                : description + " took " + waitMicros / 1_000 + " ms; the limit is " + limitMicros / 1_000;
     }
 }

@@ -53,9 +53,9 @@ public final class PromisedByQuorum implements Property {
                 }
             }
         } else if (event instanceof TraceEvent.Started started) {
-            DurableState found = started.remembered();
-            if (found.attempt() != 0) {
-                promised(started.member(), found.promised());
+            DurableState recovered = started.remembered();
+            if (recovered.attempt() != 0) {
+                promised(started.member(), recovered.promised());
             }
         } else {
             memberships.observe(event);
@@ -69,12 +69,12 @@ public final class PromisedByQuorum implements Property {
 
     private @Nullable String check(TraceEvent.MessageSent sent, Proposal proposal) {
         Ballot ballot = proposal.ballot();
-        Membership voters = memberships.hasBegun() ? memberships.forSlot(proposal.slot()) : null;
-        if (voters == null || Objects.equals(checked.put(ballot, voters.version()), voters.version())) {
+        Membership membership = memberships.hasBegun() ? memberships.forSlot(proposal.slot()) : null;
+        if (membership == null || Objects.equals(checked.put(ballot, membership.version()), membership.version())) {
             return null;
         }
-        return voters.isPhase1Quorum(
-                        ObservedMemberships.votersWhere(voters, promises.getOrDefault(ballot, Set.of())::contains))
+        return membership.isPhase1Quorum(
+                        ObservedMemberships.votersWhere(membership, promises.getOrDefault(ballot, Set.of())::contains))
                 ? null
                 : sent.from() + " proposes at " + ballot + ", which no phase-1 quorum has promised";
     }

@@ -74,17 +74,17 @@ public final class RemovedMembersAreSilent implements Property {
     }
 
     private @Nullable String checkSupport(MemberId member, Ballot ballot) {
-        MembershipHistory known = histories.get(member);
-        if (known == null) {
+        MembershipHistory history = histories.get(member);
+        if (history == null) {
             return null;
         }
         // The previous voters take part until the change is complete. A later change may also make a removed node a
         // voter again.
-        long slot = known.previous() == null ? known.effectiveFrom() - 1 : known.lastChangeSlot() - 1;
-        for (MemberId each : List.of(member, ballot.owner())) {
-            if (!memberships.votesAbove(slot, each)) {
-                return member + " supports ballot " + ballot + ", although it knows that " + each
-                        + " has no vote in version " + known.current().version();
+        long slot = history.previous() == null ? history.effectiveFrom() - 1 : history.lastChangeSlot() - 1;
+        for (MemberId participant : List.of(member, ballot.owner())) {
+            if (!memberships.votesAbove(slot, participant)) {
+                return member + " supports ballot " + ballot + ", although it knows that " + participant
+                        + " has no vote in version " + history.current().version();
             }
         }
         return null;

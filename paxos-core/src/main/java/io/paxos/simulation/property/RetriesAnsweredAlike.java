@@ -38,14 +38,15 @@ public final class RetriesAnsweredAlike implements Property {
         if (event instanceof TraceEvent.SessionAnswered answer) {
             ReportedAnswer reported = answers.computeIfAbsent(
                     new CommandKey(answer.session(), answer.sequence()), key -> new ReportedAnswer());
-            String what = answer.node() + " answers command " + answer.sequence() + " of session " + answer.session();
+            String description =
+                    answer.node() + " answers command " + answer.sequence() + " of session " + answer.session();
             Position position = answer.position();
             if (position != null && reported.position != null && !position.equals(reported.position)) {
-                return what + " at " + position + ", and " + reported.position + " was reported before";
+                return description + " at " + position + ", and " + reported.position + " was reported before";
             }
             Integer result = answer.resultChecksum();
             if (result != null && reported.result != null && !result.equals(reported.result)) {
-                return what + " with a result that differs from an earlier answer";
+                return description + " with a result that differs from an earlier answer";
             }
             reported.position = position == null ? reported.position : position;
             reported.result = result == null ? reported.result : result;

@@ -34,8 +34,9 @@ public final class SessionsInOrder implements Property {
 
     @Override
     public @Nullable String observe(TraceEvent event) {
-        if (event instanceof TraceEvent.SessionCommanded given) {
-            commandsByOperation.put(given.operation(), new SessionSequence(given.session(), given.sequence()));
+        if (event instanceof TraceEvent.SessionCommanded submission) {
+            commandsByOperation.put(
+                    submission.operation(), new SessionSequence(submission.session(), submission.sequence()));
         } else if (event instanceof TraceEvent.Executed executed) {
             SessionSequence command = commandsByOperation.get(executed.operation());
             return command == null ? null : check(command, executed);
@@ -48,16 +49,16 @@ public final class SessionsInOrder implements Property {
         Position before = positions.get(command.sequence() - 1);
         Position after = positions.get(command.sequence() + 1);
         positions.putIfAbsent(command.sequence(), executed.position());
-        String what = executed.node() + " executes command " + command.sequence() + " of session " + command.session()
-                + " at " + executed.position();
+        String description = executed.node() + " executes command " + command.sequence() + " of session "
+                + command.session() + " at " + executed.position();
         if (before == null && command.sequence() > FIRST_SEQUENCE_AFTER_OPENING) {
-            return what + ", and command " + (command.sequence() - 1) + " took effect nowhere";
+            return description + ", and command " + (command.sequence() - 1) + " took effect nowhere";
         }
         if (before != null && before.compareTo(executed.position()) >= 0) {
-            return what + ", and the one before it took effect at " + before;
+            return description + ", and the one before it took effect at " + before;
         }
         return after != null && after.compareTo(executed.position()) <= 0
-                ? what + ", and the one after it took effect at " + after
+                ? description + ", and the one after it took effect at " + after
                 : null;
     }
 }

@@ -29,14 +29,14 @@ final class ClientColumns {
             byClient.computeIfAbsent(request.invoked().client(), client -> new ArrayList<>())
                     .add(request);
         }
-        int next = 0;
+        int nextColumn = 0;
         for (Map.Entry<Integer, List<EventTimeline.Request>> client : byClient.entrySet()) {
-            if (next < COLUMNS_MAX) {
-                firstColumns.put(client.getKey(), next);
+            if (nextColumn < COLUMNS_MAX) {
+                firstColumns.put(client.getKey(), nextColumn);
             }
-            next += place(client.getValue(), next, lastMicros);
+            nextColumn += place(client.getValue(), nextColumn, lastMicros);
         }
-        this.count = Math.min(next, COLUMNS_MAX);
+        this.count = Math.min(nextColumn, COLUMNS_MAX);
     }
 
     /** Assigns each operation to its client's first free column. Returns the number of columns used. */
@@ -44,16 +44,16 @@ final class ClientColumns {
         List<Long> busyUntil = new ArrayList<>();
         for (EventTimeline.Request request : requests) {
             TraceEvent.ClientAnswered answered = request.answered();
-            long until = answered == null ? lastMicros : answered.atMicros();
+            long endMicros = answered == null ? lastMicros : answered.atMicros();
             int column = 0;
             while (column < busyUntil.size()
                     && busyUntil.get(column) > request.invoked().atMicros()) {
                 column++;
             }
             if (column == busyUntil.size()) {
-                busyUntil.add(until);
+                busyUntil.add(endMicros);
             } else {
-                busyUntil.set(column, until);
+                busyUntil.set(column, endMicros);
             }
             boolean fits = firstColumn + column < COLUMNS_MAX;
             leftOut += fits ? 0 : 1;
@@ -104,12 +104,12 @@ final class ClientColumns {
                     case REFUSED -> "failed";
                     case UNKNOWN -> "unknown";
                 };
-        String events = "e-CLIENT_INVOKED" + (answered == null ? "" : " e-CLIENT_ANSWERED")
+        String eventClasses = "e-CLIENT_INVOKED" + (answered == null ? "" : " e-CLIENT_ANSWERED")
                 + (execution == null ? "" : " e-EXECUTED");
         out.open(
                 "g",
                 "class",
-                "op " + outcome + " " + events,
+                "op " + outcome + " " + eventClasses,
                 "data-k",
                 "operations " + outcome,
                 "data-h",

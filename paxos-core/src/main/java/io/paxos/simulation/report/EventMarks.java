@@ -91,10 +91,10 @@ final class EventMarks {
 
     private void chosen(TraceEvent.Chosen chosen) {
         double y = scale.y(chosen.atMicros());
-        String hover = Tooltips.at(chosen) + "\nslot " + chosen.proposal().slot()
+        String tooltip = Tooltips.at(chosen) + "\nslot " + chosen.proposal().slot()
                 + " is chosen: durable votes of a quorum at ballot "
                 + chosen.proposal().ballot() + "\n  " + chosen.proposal().value();
-        begin(chosen, "chosen", "slots chosen", hover);
+        begin(chosen, "chosen", "slots chosen", tooltip);
         out.leaf("path", "d", "M" + px(page.chosen() - 10) + " " + px(y) + " h20");
         double width = LabelLayout.widthOf(Long.toString(chosen.proposal().slot()), FONT_SIZE);
         if (labels.tryPlace(page.chosen() - 13 - width, width, y + 3)) {
@@ -112,10 +112,10 @@ final class EventMarks {
     }
 
     /** Draws a short line next to the lane: on the right for an applied slot, on the left for a force (fsync). */
-    private void tick(TraceEvent event, NodeId node, String name, int side) {
+    private void tick(TraceEvent event, NodeId node, String cssClass, int side) {
         String y = px(scale.y(event.atMicros()));
-        String kind = name.equals("applied") ? "slots applied" : "forced to disk";
-        begin(event, name, kind, Tooltips.of(event));
+        String filterKey = cssClass.equals("applied") ? "slots applied" : "forced to disk";
+        begin(event, cssClass, filterKey, Tooltips.of(event));
         out.leaf("path", "d", "M" + px(page.lane(node) + side * 6) + " " + y + " h" + side * 7);
         out.close();
     }
@@ -160,8 +160,8 @@ final class EventMarks {
         out.close();
     }
 
-    private void begin(TraceEvent event, String name, String kind, String hover) {
-        out.open("g", "class", name + " e-" + event.kind(), "data-k", kind, "data-h", hover);
+    private void begin(TraceEvent event, String cssClass, String filterKey, String tooltip) {
+        out.open("g", "class", cssClass + " e-" + event.kind(), "data-k", filterKey, "data-h", tooltip);
     }
 
     private static String px(double value) {

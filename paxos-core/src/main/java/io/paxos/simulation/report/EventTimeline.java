@@ -101,7 +101,7 @@ final class EventTimeline {
         return !NOT_DRAWN.contains(kind);
     }
 
-    private void addEvent(TraceEvent event, boolean isInside) {
+    private void addEvent(TraceEvent event, boolean isInWindow) {
         if (event instanceof TraceEvent.MessageSent
                 || event instanceof TraceEvent.MessageDelivered
                 || event instanceof TraceEvent.MessageDropped) {
@@ -124,16 +124,16 @@ final class EventTimeline {
             leaders.put(changed.node(), changed);
         } else {
             addProcessEvent(event);
-            if (isInside || event instanceof TraceEvent.Paused) {
+            if (isInWindow || event instanceof TraceEvent.Paused) {
                 points.add(event);
             }
         }
     }
 
     private void addMessageEvent(TraceEvent event) {
-        if (event instanceof TraceEvent.MessageSent leaving) {
-            addNodes(leaving.from(), leaving.to());
-            sent.put(leaving.id(), leaving);
+        if (event instanceof TraceEvent.MessageSent departure) {
+            addNodes(departure.from(), departure.to());
+            sent.put(departure.id(), departure);
         } else if (event instanceof TraceEvent.MessageDelivered arrival) {
             addNodes(arrival.from(), arrival.to());
             flights.add(new Flight(sent.get(arrival.id()), arrival, !endedMessages.add(arrival.id())));
@@ -174,8 +174,8 @@ final class EventTimeline {
         }
     }
 
-    private void addNodes(NodeId... some) {
-        nodes.addAll(List.of(some));
+    private void addNodes(NodeId... ids) {
+        nodes.addAll(List.of(ids));
     }
 
     private void endProcess(NodeId node, TraceEvent end) {
@@ -202,9 +202,9 @@ final class EventTimeline {
         }
         upSince.forEach((node, since) -> processes.add(new ProcessSpan(node, since, lastMicros, null)));
         openPartitions.values().forEach(began -> partitions.add(new PartitionSpan(began, lastMicros)));
-        sent.forEach((id, leaving) -> {
+        sent.forEach((id, departure) -> {
             if (!endedMessages.contains(id)) {
-                flights.add(new Flight(leaving, null, false));
+                flights.add(new Flight(departure, null, false));
             }
         });
         open.forEach((operation, invoked) -> requests.add(new Request(invoked, null, firstExecutions.get(operation))));

@@ -25,17 +25,17 @@ final class FigureCounters {
             windows.proposed(atMicros, 1);
         } else if (event instanceof TraceEvent.MessageSent sent && FigureWindows.isRejection(sent.message())) {
             windows.rejected(atMicros, 1);
-        } else if (event instanceof TraceEvent.ClientInvoked asked) {
-            if (invokedMicros.put(asked.operation(), atMicros) == null) {
+        } else if (event instanceof TraceEvent.ClientInvoked invoked) {
+            if (invokedMicros.put(invoked.operation(), atMicros) == null) {
                 windows.began(atMicros, 1);
             }
         } else if (event instanceof TraceEvent.ClientAnswered answered) {
-            Long since = invokedMicros.remove(answered.operation());
-            if (since == null) {
+            Long startMicros = invokedMicros.remove(answered.operation());
+            if (startMicros == null) {
                 windows.began(atMicros, 1);
             }
             if (answered.answer() == Answer.DONE) {
-                windows.succeeded(atMicros, since == null ? 0 : atMicros - since, 1);
+                windows.succeeded(atMicros, startMicros == null ? 0 : atMicros - startMicros, 1);
             } else {
                 windows.failed(atMicros, 1);
             }
@@ -58,10 +58,10 @@ final class FigureCounters {
      */
     List<Point> curve(int pointsMax) {
         long count = windows.windowCount();
-        long step = (count + pointsMax - 1) / pointsMax;
+        long windowsPerPoint = (count + pointsMax - 1) / pointsMax;
         List<Point> curve = new ArrayList<>();
-        for (long from = 0; from < count; from += step) {
-            long until = Math.min(count, from + step);
+        for (long from = 0; from < count; from += windowsPerPoint) {
+            long until = Math.min(count, from + windowsPerPoint);
             curve.add(new Point(from * WINDOW_MICROS, until * WINDOW_MICROS, toFigures(windows.between(from, until))));
         }
         return curve;

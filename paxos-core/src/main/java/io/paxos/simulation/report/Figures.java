@@ -50,13 +50,13 @@ public record Figures(
     }
 
     /** Formats a value with the given number of decimals, independently of the locale. */
-    static String text(double value, int digits) {
+    static String text(double value, int decimals) {
         if (Double.isNaN(value)) {
             return "-";
         }
-        long scale = Math.round(Math.pow(10, digits));
+        long scale = Math.round(Math.pow(10, decimals));
         long scaled = Math.round(value * scale);
-        String rest = Long.toString(scale + Math.abs(scaled) % scale).substring(1);
-        return Math.abs(scaled) / scale + (digits == 0 ? "" : "." + rest);
+        String fraction = Long.toString(scale + Math.abs(scaled) % scale).substring(1);
+        return Math.abs(scaled) / scale + (decimals == 0 ? "" : "." + fraction);
     }
 }

@@ -36,11 +36,11 @@ final class LabelLayout {
 
     /** Reserves the first free space at or below the baseline, and returns its baseline. */
     double place(double left, double width, double baseline) {
-        double free = baseline;
-        while (!tryPlace(left, width, free)) {
-            free += 2;
+        double candidate = baseline;
+        while (!tryPlace(left, width, candidate)) {
+            candidate += 2;
         }
-        return free;
+        return candidate;
     }
 
     double lowestBaseline() {

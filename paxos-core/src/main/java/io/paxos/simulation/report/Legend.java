@@ -23,14 +23,14 @@ final class Legend {
     static String colours() {
         StringBuilder style = new StringBuilder();
         for (MessageStyle kind : MessageStyle.values()) {
-            String name = ".k-" + kind.title();
-            style.append(name).append(" path { stroke: ").append(kind.colour()).append("; fill: none; }\n");
-            style.append(name).append(" text { fill: ").append(kind.colour()).append("; }\n");
-            style.append(name)
+            String selector = ".k-" + kind.title();
+            style.append(selector).append(" path { stroke: ").append(kind.colour()).append("; fill: none; }\n");
+            style.append(selector).append(" text { fill: ").append(kind.colour()).append("; }\n");
+            style.append(selector)
                     .append(" .head { marker-end: url(#h-")
                     .append(kind.title())
                     .append("); }\n");
-            style.append(name).append(" .cross { stroke: #e00020; }\n");
+            style.append(selector).append(" .cross { stroke: #e00020; }\n");
         }
         return style.toString();
     }

@@ -67,9 +67,9 @@ final class Markup {
     private void escape(String text) {
         int at = 0;
         while (at < text.length()) {
-            int point = text.codePointAt(at);
-            at += Character.charCount(point);
-            switch (point) {
+            int codePoint = text.codePointAt(at);
+            at += Character.charCount(codePoint);
+            switch (codePoint) {
                 case '&' -> out.append("&amp;");
                 case '<' -> out.append("&lt;");
                 case '>' -> out.append("&gt;");
@@ -77,18 +77,18 @@ final class Markup {
                 case '\'' -> out.append("&#39;");
                 case '\n' -> out.append("&#10;");
                 case '\t' -> out.append("&#9;");
-                default -> plain(point);
+                default -> plain(codePoint);
             }
         }
     }
 
-    private void plain(int point) {
-        boolean isControl = point < 0x20 || (point >= 0x7F && point < 0xA0);
-        boolean isLoneSurrogate = point >= 0xD800 && point <= 0xDFFF;
-        if (isControl || isLoneSurrogate || point == 0xFFFE || point == 0xFFFF) {
+    private void plain(int codePoint) {
+        boolean isControl = codePoint < 0x20 || (codePoint >= 0x7F && codePoint < 0xA0);
+        boolean isLoneSurrogate = codePoint >= 0xD800 && codePoint <= 0xDFFF;
+        if (isControl || isLoneSurrogate || codePoint == 0xFFFE || codePoint == 0xFFFF) {
             out.append('\uFFFD');
         } else {
-            out.appendCodePoint(point);
+            out.appendCodePoint(codePoint);
         }
     }
 
@@ -96,14 +96,14 @@ final class Markup {
     static String number(double value) {
         long tenths = Math.round(value * 10);
         String sign = tenths < 0 ? "-" : "";
-        long size = Math.abs(tenths);
-        return sign + size / 10 + (size % 10 == 0 ? "" : "." + size % 10);
+        long absoluteTenths = Math.abs(tenths);
+        return sign + absoluteTenths / 10 + (absoluteTenths % 10 == 0 ? "" : "." + absoluteTenths % 10);
     }
 
     /** Formats microseconds as milliseconds, such as {@code 1234.567}. */
     static String millis(long micros) {
-        String rest = Long.toString(1_000 + Math.floorMod(micros, 1_000L));
-        return Math.floorDiv(micros, 1_000L) + "." + rest.substring(1);
+        String fraction = Long.toString(1_000 + Math.floorMod(micros, 1_000L));
+        return Math.floorDiv(micros, 1_000L) + "." + fraction.substring(1);
     }
 
     @Override

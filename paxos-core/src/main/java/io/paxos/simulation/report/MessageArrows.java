@@ -73,12 +73,12 @@ final class MessageArrows {
         begin(flight, loss.message(), "dropped", loss.from(), loss.to());
         double y = scale.y(loss.atMicros());
         double sentY = sentY(flight.sent(), loss.atMicros());
-        boolean reached = loss.loss() == Loss.RECEIVER_DOWN || loss.loss() == Loss.INBOX_FULL;
+        boolean reachedReceiver = loss.loss() == Loss.RECEIVER_DOWN || loss.loss() == Loss.INBOX_FULL;
         double fromX = edge(loss.from(), loss.to());
-        double toX = reached
+        double toX = reachedReceiver
                 ? edge(loss.to(), loss.from())
                 : fromX + direction(loss.from(), loss.to()) * 0.4 * page.laneDistance();
-        double toY = reached ? y : y + 5;
+        double toY = reachedReceiver ? y : y + 5;
         if (flight.sent() == null || toY - sentY > ARROW_HEIGHT_MAX) {
             fromX = toX - direction(loss.from(), loss.to()) * 40;
             sentY = toY - 8;
@@ -133,8 +133,8 @@ final class MessageArrows {
         out.element("text", text, "x", px(x), "y", px(y), "text-anchor", direction > 0 ? "start" : "end");
     }
 
-    private double sentY(TraceEvent.@Nullable MessageSent sent, long otherwise) {
-        return scale.y(sent == null ? otherwise : sent.atMicros());
+    private double sentY(TraceEvent.@Nullable MessageSent sent, long fallbackMicros) {
+        return scale.y(sent == null ? fallbackMicros : sent.atMicros());
     }
 
     private double edge(NodeId at, NodeId towards) {

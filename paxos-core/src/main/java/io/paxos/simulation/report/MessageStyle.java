@@ -93,8 +93,8 @@ enum MessageStyle {
         if (message instanceof Message.Prepare prepare) {
             return "prepare " + prepare.ballot() + " from " + prepare.from();
         } else if (message instanceof Message.Promise promise) {
-            int reported = promise.votes().size() + promise.chosen().size();
-            return "promise " + promise.ballot() + (reported == 0 ? "" : " +" + reported);
+            int proposalCount = promise.votes().size() + promise.chosen().size();
+            return "promise " + promise.ballot() + (proposalCount == 0 ? "" : " +" + proposalCount);
         } else if (message instanceof Message.Accept accept) {
             return "accept " + accept.proposal().slot();
         } else if (message instanceof Message.Accepted accepted) {
@@ -157,10 +157,10 @@ enum MessageStyle {
 
     /** Returns the slot and ballot of each proposal. */
     static List<String> brief(List<Proposal> proposals) {
-        List<String> brief = new ArrayList<>();
+        List<String> summaries = new ArrayList<>();
         for (Proposal proposal : proposals) {
-            brief.add(proposal.slot() + "@" + proposal.ballot());
+            summaries.add(proposal.slot() + "@" + proposal.ballot());
         }
-        return brief;
+        return summaries;
     }
 }

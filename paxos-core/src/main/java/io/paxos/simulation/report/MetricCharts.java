@@ -51,6 +51,7 @@ final class MetricCharts {
         out.close().newLine();
     }
 
+    /** @param fixedMax the top of the vertical axis, or NaN to derive it from the values */
     private void chart(Markup out, String title, double fixedMax, List<Line> lines) {
         double axisMax = fixedMax;
         if (Double.isNaN(axisMax)) {
@@ -78,14 +79,14 @@ final class MetricCharts {
                 box);
         out.element("text", title, "class", "title", "x", px(LEFT), "y", "13");
         frame(out, axisMax);
-        double legend = RIGHT;
+        double legendX = RIGHT;
         for (Line line : lines) {
             out.open("g", "stroke", line.colour, "fill", line.colour);
             for (String path : paths(line, axisMax)) {
                 out.leaf("path", "class", "plot", "d", path);
             }
-            out.element("text", line.name, "x", px(legend), "y", "13", "text-anchor", "end", "stroke", "none");
-            legend -= 30;
+            out.element("text", line.name, "x", px(legendX), "y", "13", "text-anchor", "end", "stroke", "none");
+            legendX -= 30;
             out.close();
         }
         out.close().newLine();

@@ -146,8 +146,8 @@ public final class RunReport {
         out.open("div", "id", "lanes").raw(diagram.header()).close().newLine();
         out.open("div", "id", "picture").raw(diagram.svg());
         // The link points above the violation, so that the events before it are visible.
-        String above = Markup.number(Math.max(0, diagram.violationHeight() - SHOWN_ABOVE_VIOLATION));
-        out.element("div", "", "id", "violation", "style", "top:" + above + "px")
+        String anchorY = Markup.number(Math.max(0, diagram.violationHeight() - SHOWN_ABOVE_VIOLATION));
+        out.element("div", "", "id", "violation", "style", "top:" + anchorY + "px")
                 .close()
                 .newLine();
         out.element("div", "", "id", "hover");
@@ -257,19 +257,19 @@ public final class RunReport {
     }
 
     private static void notice(Markup out, Recording.Window window, EventTimeline timeline) {
-        String drawn = Markup.millis(timeline.firstMicros()) + " to " + Markup.millis(timeline.lastMicros()) + " ms";
-        long all = window.events().size() + window.leftOutBefore() + window.leftOutAfter();
+        String period = Markup.millis(timeline.firstMicros()) + " to " + Markup.millis(timeline.lastMicros()) + " ms";
+        long total = window.events().size() + window.leftOutBefore() + window.leftOutAfter();
         if (window.leftOutBefore() > 0) {
             out.element(
                     "p",
-                    "Only the last " + window.events().size() + " of " + all + " events are drawn (" + drawn + "); "
+                    "Only the last " + window.events().size() + " of " + total + " events are drawn (" + period + "); "
                             + window.leftOutBefore() + " earlier ones are left out.",
                     "class",
                     "cap");
         } else if (window.leftOutAfter() > 0) {
             out.element(
                     "p",
-                    "Only the first " + window.events().size() + " of " + all + " events are drawn (" + drawn + "); "
+                    "Only the first " + window.events().size() + " of " + total + " events are drawn (" + period + "); "
                             + window.leftOutAfter() + " later ones are left out.",
                     "class",
                     "cap");

@@ -23,15 +23,15 @@ final class TimeScale {
 
     /**
      * @param times the times of all events to draw, in microseconds
-     * @param labeled those times after which a label needs space
+     * @param labeledTimes those times after which a label needs space
      */
-    TimeScale(SortedSet<Long> times, Set<Long> labeled, double top) {
+    TimeScale(SortedSet<Long> times, Set<Long> labeledTimes, double top) {
         double y = top;
         Long previous = null;
         for (Long time : times) {
             if (previous != null) {
                 double millis = (time - previous) / 1_000.0;
-                double stepMin = labeled.contains(previous) ? LabelLayout.LINE_HEIGHT : STEP_MIN;
+                double stepMin = labeledTimes.contains(previous) ? LabelLayout.LINE_HEIGHT : STEP_MIN;
                 y += Math.max(stepMin, Math.min(STEP_MAX, STEP_FOR_ONE_MILLISECOND * Math.sqrt(millis)));
             }
             heights.put(time, y);
@@ -42,16 +42,16 @@ final class TimeScale {
 
     /** Returns the position of a time, clamped to the drawn range. */
     double y(long micros) {
-        var below = heights.floorEntry(micros);
-        var above = heights.ceilingEntry(micros);
-        if (below == null) {
-            return above == null ? height : above.getValue();
+        var earlier = heights.floorEntry(micros);
+        var later = heights.ceilingEntry(micros);
+        if (earlier == null) {
+            return later == null ? height : later.getValue();
         }
-        if (above == null || above.getKey().equals(below.getKey())) {
-            return below.getValue();
+        if (later == null || later.getKey().equals(earlier.getKey())) {
+            return earlier.getValue();
         }
-        double part = (double) (micros - below.getKey()) / (above.getKey() - below.getKey());
-        return below.getValue() + part * (above.getValue() - below.getValue());
+        double fraction = (double) (micros - earlier.getKey()) / (later.getKey() - earlier.getKey());
+        return earlier.getValue() + fraction * (later.getValue() - earlier.getValue());
     }
 
     long firstMicros() {
