@@ -119,7 +119,7 @@ final class ResultTable {
         return lines;
     }
 
-    /** Compares each load under member TLS with the same load over plain TCP. */
+    /** Compares each load under member TLS with the same load over plain TCP, which is the previous group. */
     static List<String> tlsCosts(List<List<Measurement>> groups) {
         List<String> lines = new ArrayList<>();
         for (int i = 1; i < groups.size(); i++) {
@@ -148,13 +148,13 @@ final class ResultTable {
                 lines.add(prefix + "the leader changed meanwhile");
             }
         }
-        double others = all.stream()
+        double otherCpuPercent = all.stream()
                 .mapToDouble(each -> each.costs().otherPercent())
                 .filter(percent -> percent > OTHERS_PERCENT_MAX)
                 .max()
                 .orElse(0);
-        if (others > 0) {
-            lines.add("up to " + Math.round(others)
+        if (otherCpuPercent > 0) {
+            lines.add("up to " + Math.round(otherCpuPercent)
                     + " % of the machine's CPU went to other processes:"
                     + " see other_cpu_pct in the TSV");
         }

@@ -18,17 +18,17 @@ final class ResultTsv {
         return header;
     }
 
-    static List<String> row(Measurement each) {
-        LoadSpec spec = each.spec();
+    static List<String> row(Measurement measurement) {
+        LoadSpec spec = measurement.spec();
         List<String> row = new ArrayList<>(List.of(
-                "" + each.round(),
-                each.place().label(),
+                "" + measurement.round(),
+                measurement.place().label(),
                 spec.operation().label(),
                 "" + spec.sizeBytes(),
                 spec.isOpen() ? Figure.NONE : "" + spec.outstanding(),
                 spec.isOpen() ? "" + spec.ratePerSecond() : Figure.NONE,
-                "" + each.inLog()));
-        Figures.ALL.forEach(figure -> row.add(figure.formatForTsv(figure.of().applyAsDouble(each))));
+                "" + measurement.inLog()));
+        Figures.ALL.forEach(figure -> row.add(figure.formatForTsv(figure.of().applyAsDouble(measurement))));
         return row;
     }
 }

@@ -78,29 +78,29 @@ final class SoakRun {
         return header;
     }
 
-    static List<String> row(SoakMinute each) {
+    static List<String> row(SoakMinute sample) {
         List<String> row = new ArrayList<>(List.of(
-                "" + each.minute(),
-                Figure.text(each.perSecond(), 0, false),
-                Figure.text(each.p50Micros(), 1, false),
-                Figure.text(each.p99Micros(), 1, false),
-                "" + each.failures(),
-                "n" + (each.leader() + 1)));
-        for (int i = 0; i < each.heapBytes().size(); i++) {
-            row.add(Figure.text(each.heapBytes().get(i), 0, false));
-            row.add(Figure.text(each.residentBytes().get(i), 0, false));
+                "" + sample.minute(),
+                Figure.text(sample.perSecond(), 0, false),
+                Figure.text(sample.p50Micros(), 1, false),
+                Figure.text(sample.p99Micros(), 1, false),
+                "" + sample.failures(),
+                "n" + (sample.leader() + 1)));
+        for (int i = 0; i < sample.heapBytes().size(); i++) {
+            row.add(Figure.text(sample.heapBytes().get(i), 0, false));
+            row.add(Figure.text(sample.residentBytes().get(i), 0, false));
         }
         return row;
     }
 
-    private static String line(SoakMinute each) {
-        StringBuilder line = new StringBuilder("minute " + each.minute() + ": "
-                + Figure.text(each.perSecond(), 0, true) + " ops/s, p50 " + Figure.text(each.p50Micros(), 0, true)
-                + " us, p99 " + Figure.text(each.p99Micros(), 0, true) + " us; heap in use / RSS in MiB:");
-        for (int i = 0; i < each.heapBytes().size(); i++) {
-            line.append(i == 0 ? " n" : ", n").append(i + 1).append(i == each.leader() ? " (leads) " : " ");
-            line.append(mib(each.heapBytes().get(i))).append(" / ");
-            line.append(mib(each.residentBytes().get(i)));
+    private static String line(SoakMinute sample) {
+        StringBuilder line = new StringBuilder("minute " + sample.minute() + ": "
+                + Figure.text(sample.perSecond(), 0, true) + " ops/s, p50 " + Figure.text(sample.p50Micros(), 0, true)
+                + " us, p99 " + Figure.text(sample.p99Micros(), 0, true) + " us; heap in use / RSS in MiB:");
+        for (int i = 0; i < sample.heapBytes().size(); i++) {
+            line.append(i == 0 ? " n" : ", n").append(i + 1).append(i == sample.leader() ? " (leads) " : " ");
+            line.append(mib(sample.heapBytes().get(i))).append(" / ");
+            line.append(mib(sample.residentBytes().get(i)));
         }
         return line.toString();
     }
@@ -128,13 +128,13 @@ final class SoakRun {
     }
 
     private static String describeChange(
-            List<SoakMinute> all, ToDoubleFunction<SoakMinute> figure, double unit, String name) {
+            List<SoakMinute> all, ToDoubleFunction<SoakMinute> figure, double divisor, String unitName) {
         int third = Math.max(1, all.size() / 3);
-        double first = median(all.subList(0, third), figure) / unit;
-        double last = median(all.subList(all.size() - third, all.size()), figure) / unit;
-        int digits = unit == 1 ? 0 : 1;
+        double first = median(all.subList(0, third), figure) / divisor;
+        double last = median(all.subList(all.size() - third, all.size()), figure) / divisor;
+        int digits = divisor == 1 ? 0 : 1;
         String percent = Figure.text((last - first) / first * PERCENT, 1, false);
-        return Figure.text(first, digits, true) + " -> " + Figure.text(last, digits, true) + " " + name + " ("
+        return Figure.text(first, digits, true) + " -> " + Figure.text(last, digits, true) + " " + unitName + " ("
                 + (percent.startsWith("-") ? "" : "+") + percent + " %)";
     }
 

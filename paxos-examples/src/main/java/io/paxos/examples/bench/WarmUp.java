@@ -45,7 +45,7 @@ final class WarmUp {
 
     private void run(LoadPlan plan, Operation operation, long millisMax) throws IOException, InterruptedException {
         long windowMillis = Math.min(WINDOW_MILLIS_MAX, millisMax / WINDOWS_MIN);
-        double best = 0;
+        double bestPerSecond = 0;
         int stableWindows = 0;
         int windows = 0;
         for (long elapsedMillis = 0;
@@ -53,17 +53,18 @@ final class WarmUp {
                 elapsedMillis += windowMillis) {
             windows++;
             boolean isLowConcurrency = windows % LOW_CONCURRENCY_EVERY == 0;
-            long compiledBefore = source.compiledMillis();
+            long jitMillisBefore = source.compiledMillis();
             LoadResult result = source.run(
                     isLowConcurrency
                             ? plan.lowConcurrencyWarmUp(operation, windowMillis)
                             : LoadPlan.warmUp(operation, windowMillis),
                     watcher("warm-up, " + operation.label() + "s", elapsedMillis));
             boolean isCompiling =
-                    source.compiledMillis() - compiledBefore > COMPILATION_SHARE_MAX * processors * windowMillis;
+                    source.compiledMillis() - jitMillisBefore > COMPILATION_SHARE_MAX * processors * windowMillis;
             if (!isLowConcurrency) {
-                stableWindows = result.perSecond() <= best * STABLE_GROWTH_MAX && !isCompiling ? stableWindows + 1 : 0;
-                best = Math.max(best, result.perSecond());
+                stableWindows =
+                        result.perSecond() <= bestPerSecond * STABLE_GROWTH_MAX && !isCompiling ? stableWindows + 1 : 0;
+                bestPerSecond = Math.max(bestPerSecond, result.perSecond());
             } else if (isCompiling) {
                 stableWindows = 0;
             }

@@ -60,8 +60,8 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
             return JournalInspection.of(directory, System::nanoTime, listener);
         } catch (AccessDeniedException denied) {
             return fail("cannot be read: permission denied for " + denied.getFile());
-        } catch (IOException failed) {
-            return fail("cannot be read: " + failed);
+        } catch (IOException failure) {
+            return fail("cannot be read: " + failure);
         }
     }
 
@@ -69,8 +69,8 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
     List<SnapshotInspection> readSnapshots() {
         try {
             return SnapshotInspection.of(directory);
-        } catch (IOException failed) {
-            fail("cannot be read: " + failed);
+        } catch (IOException failure) {
+            fail("cannot be read: " + failure);
             return List.of();
         }
     }

@@ -112,10 +112,10 @@ final class InspectCommand implements Callable<Integer> {
             return records && (segment == null || fileName.equals(JournalInspection.fileOf(segment)));
         }
 
-        private void printFileHeading(String next) {
-            if (!next.equals(file)) {
-                file = next;
-                inspection.print("%s", next);
+        private void printFileHeading(String fileName) {
+            if (!fileName.equals(file)) {
+                file = fileName;
+                inspection.print("%s", fileName);
             }
         }
     }

@@ -154,8 +154,8 @@ final class Report {
         }
         String shown =
                 ranges.stream().limit(RANGES_SHOWN_MAX).map(SlotRange::toString).collect(Collectors.joining(" "));
-        int more = ranges.size() - RANGES_SHOWN_MAX;
-        return more > 0 ? shown + " and " + more + " more ranges" : shown;
+        int omittedRanges = ranges.size() - RANGES_SHOWN_MAX;
+        return omittedRanges > 0 ? shown + " and " + omittedRanges + " more ranges" : shown;
     }
 
     private void printSegments() {
@@ -211,9 +211,9 @@ final class Report {
                 inspection.print("          a start: ignores it");
             }
         }
-        long more = result.damageCount() - result.damage().size();
-        if (more > 0) {
-            inspection.print("damage    at %d more places", more);
+        long omittedPlaces = result.damageCount() - result.damage().size();
+        if (omittedPlaces > 0) {
+            inspection.print("damage    at %d more places", omittedPlaces);
         }
     }
 
@@ -235,9 +235,9 @@ final class Report {
             case SOUND -> hasDamagedSnapshot() ? "damaged; a start skips the damaged snapshot" : "sound";
             case DAMAGED -> {
                 Summary summary = result.summary();
-                boolean isComplete =
+                boolean allSlotsKnown =
                         summary == null || summary.state().unknown().isEmpty();
-                yield isComplete
+                yield allSlotsKnown
                         ? "damaged; a start repairs it, no slot is unknown"
                         : "damaged; a start fetches the unknown slots from the other members";
             }

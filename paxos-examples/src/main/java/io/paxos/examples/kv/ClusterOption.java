@@ -73,13 +73,13 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
     public static ClusterOption parse(String text) {
         Map<NodeId, Address> addresses = new TreeMap<>();
         for (String member : text.split(",", -1)) {
-            int equals = member.indexOf('=');
-            if (equals < 0) {
+            int equalsIndex = member.indexOf('=');
+            if (equalsIndex < 0) {
                 throw new IllegalArgumentException(
                         "cluster: '" + member + "' is not of the form n1=host:port, members are separated by commas");
             }
-            NodeId id = NodeId.parse(member.substring(0, equals).strip());
-            if (addresses.put(id, Address.parse(member.substring(equals + 1).strip())) != null) {
+            NodeId id = NodeId.parse(member.substring(0, equalsIndex).strip());
+            if (addresses.put(id, Address.parse(member.substring(equalsIndex + 1).strip())) != null) {
                 throw new IllegalArgumentException("cluster: " + id + " is named twice");
             }
         }

@@ -264,29 +264,29 @@ final class DemoCommand implements Callable<Integer> {
             print("  %s  pid %-8d redis-cli -p %d%s%n", member.id(), member.pid(), member.clientPort(), role);
         }
         // The suggested commands use followers, so that they still work after the leader is killed.
-        List<DemoNode> order = new ArrayList<>(members);
-        order.removeIf(DemoNode::isRemoved);
-        if (order.isEmpty()) {
+        List<DemoNode> followersFirst = new ArrayList<>(members);
+        followersFirst.removeIf(DemoNode::isRemoved);
+        if (followersFirst.isEmpty()) {
             return;
         }
-        order.sort(Comparator.comparing((DemoNode member) -> member.id().equals(leader)));
+        followersFirst.sort(Comparator.comparing((DemoNode member) -> member.id().equals(leader)));
         print("%nTry, in another terminal:%n");
-        int first = order.get(0).clientPort();
-        int second = order.get(Math.min(1, order.size() - 1)).clientPort();
-        print("  redis-cli -p %d set greeting hello%n", first);
-        print("  redis-cli -p %d get greeting%n", second);
-        if (protocol.survivesOneFailure(nodes) && order.size() > 2) {
-            long pid = order.get(order.size() - 1).pid();
-            print("  %-36s # the leader; the others elect a new one%n", "kill -9 " + pid);
-            print("  redis-cli -p %d get greeting%n", first);
+        int firstPort = followersFirst.get(0).clientPort();
+        int secondPort = followersFirst.get(Math.min(1, followersFirst.size() - 1)).clientPort();
+        print("  redis-cli -p %d set greeting hello%n", firstPort);
+        print("  redis-cli -p %d get greeting%n", secondPort);
+        if (protocol.survivesOneFailure(nodes) && followersFirst.size() > 2) {
+            long leaderPid = followersFirst.get(followersFirst.size() - 1).pid();
+            print("  %-36s # the leader; the others elect a new one%n", "kill -9 " + leaderPid);
+            print("  redis-cli -p %d get greeting%n", firstPort);
         }
-        print("  %-36s # role, leader, slots and peers of a node%n", "redis-cli -p " + first + " info");
+        print("  %-36s # role, leader, slots and peers of a node%n", "redis-cli -p " + firstPort + " info");
         if (tls) {
-            print("  %-36s # the TLS state of each peer%n", "redis-cli -p " + first + " info | grep tls");
+            print("  %-36s # the TLS state of each peer%n", "redis-cli -p " + firstPort + " info | grep tls");
         }
         if (adminPort != 0) {
-            NodeId shown = NodeId.parse(order.get(0).id());
-            print("%nThe status page of %s is at http://127.0.0.1:%d/%n", shown, adminPortOf(shown));
+            NodeId exampleNode = NodeId.parse(followersFirst.get(0).id());
+            print("%nThe status page of %s is at http://127.0.0.1:%d/%n", exampleNode, adminPortOf(exampleNode));
         }
         print("%nCtrl-C stops the nodes.%n");
     }

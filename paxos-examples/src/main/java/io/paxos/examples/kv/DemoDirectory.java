@@ -27,21 +27,21 @@ final class DemoDirectory {
     }
 
     /** Opens or creates the given directory. Null selects a new temporary one. */
-    static DemoDirectory open(@Nullable Path chosen) throws OperatorException {
+    static DemoDirectory open(@Nullable Path requestedPath) throws OperatorException {
         try {
-            if (chosen == null) {
+            if (requestedPath == null) {
                 DemoDirectory temporary = new DemoDirectory(
                         Files.createTempDirectory("paxos-kv-demo-").toAbsolutePath());
                 temporary.created.add(temporary.path);
                 return temporary;
             }
             DemoDirectory directory =
-                    new DemoDirectory(WorkingDirectory.resolve(chosen).normalize());
+                    new DemoDirectory(WorkingDirectory.resolve(requestedPath).normalize());
             directory.create();
             return directory;
-        } catch (IOException failed) {
+        } catch (IOException failure) {
             // The message of a FileSystemException may contain only the path. Its class name then explains the failure.
-            String reason = failed instanceof FileSystemException ? failed.toString() : failed.getMessage();
+            String reason = failure instanceof FileSystemException ? failure.toString() : failure.getMessage();
             throw new OperatorException("--dir: cannot create the directory for the data: " + reason);
         }
     }
@@ -56,9 +56,9 @@ final class DemoDirectory {
             if (!Files.isDirectory(path)) {
                 Files.createDirectories(path);
             }
-        } catch (IOException failed) {
+        } catch (IOException failure) {
             deleteIfEmpty();
-            throw failed;
+            throw failure;
         }
     }
 

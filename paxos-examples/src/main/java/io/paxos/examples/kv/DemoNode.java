@@ -64,16 +64,16 @@ final class DemoNode {
      * @param onExit called on another thread when the process exits
      */
     void start(Consumer<DemoNode> onExit) throws IOException {
-        List<String> child = new ArrayList<>(command);
+        List<String> childCommand = new ArrayList<>(command);
         // The node watches the demo's process, so that the node stops even if the demo is killed.
-        child.addAll(List.of("--parent", Long.toString(ProcessHandle.current().pid())));
-        Process started = new ProcessBuilder(child)
+        childCommand.addAll(List.of("--parent", Long.toString(ProcessHandle.current().pid())));
+        Process child = new ProcessBuilder(childCommand)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .redirectInput(ProcessBuilder.Redirect.from(new File(nullDevice())))
                 .start();
-        process = started;
-        var unused = started.onExit().thenRun(() -> onExit.accept(this));
+        process = child;
+        var unused = child.onExit().thenRun(() -> onExit.accept(this));
     }
 
     private static String nullDevice() {
@@ -149,15 +149,15 @@ final class DemoNode {
 
     /** Quotes the last line of the node's log. */
     String describeStartFailure() {
-        String last = "";
+        String lastLine = "";
         try {
             for (String line : Files.readAllLines(log, StandardCharsets.UTF_8)) {
-                last = line.isBlank() ? last : line;
+                lastLine = line.isBlank() ? lastLine : line;
             }
         } catch (IOException e) {
-            last = "its log " + log + " cannot be read: " + e;
+            lastLine = "its log " + log + " cannot be read: " + e;
         }
-        return id + " did not start: " + last;
+        return id + " did not start: " + lastLine;
     }
 
     /** Returns a shell command that restarts the node. */

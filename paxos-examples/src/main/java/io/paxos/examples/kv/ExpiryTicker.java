@@ -41,14 +41,15 @@ final class ExpiryTicker {
 
     /** Submits a tick if one is due and none is in flight. */
     void poll(long nowNanos) {
-        long agreed = keyspace.nowMillis();
-        if (agreed != last.agreedMillis) {
-            last = new Observation(agreed, nowNanos);
+        long agreedMillis = keyspace.nowMillis();
+        if (agreedMillis != last.agreedMillis) {
+            last = new Observation(agreedMillis, nowNanos);
         }
         long deadline = keyspace.nextDeadlineMillis();
         long estimate = estimateMillis(nowNanos);
-        boolean due = deadline != Keyspace.NEVER && (estimate > deadline || estimate >= agreed + IDLE_MILLIS_MAX);
-        if (due && tick.isDone() && isLeader.getAsBoolean()) {
+        boolean isDue =
+                deadline != Keyspace.NEVER && (estimate > deadline || estimate >= agreedMillis + IDLE_MILLIS_MAX);
+        if (isDue && tick.isDone() && isLeader.getAsBoolean()) {
             tick = submitTick.get();
         }
     }
@@ -58,7 +59,8 @@ final class ExpiryTicker {
      * {@link #IDLE_MILLIS_MAX}, because agreed time does not advance without a leader.
      */
     long estimateMillis(long nowNanos) {
-        Observation seen = last;
-        return seen.agreedMillis + Math.min(IDLE_MILLIS_MAX, TimeUnit.NANOSECONDS.toMillis(nowNanos - seen.localNanos));
+        Observation observation = last;
+        return observation.agreedMillis
+                + Math.min(IDLE_MILLIS_MAX, TimeUnit.NANOSECONDS.toMillis(nowNanos - observation.localNanos));
     }
 }

@@ -109,22 +109,22 @@ final class HandshakeCommands {
         if (!arguments.get(0).equalsIgnoreCase("GET")) {
             return unknownSubcommand("CONFIG", arguments);
         }
-        List<byte[]> found = new ArrayList<>();
+        List<byte[]> namesAndValues = new ArrayList<>();
         for (Map.Entry<String, String> setting : SETTINGS.entrySet()) {
-            boolean asked = arguments.stream()
+            boolean isRequested = arguments.stream()
                     .skip(1)
                     .anyMatch(name -> name.equals("*") || name.equalsIgnoreCase(setting.getKey()));
-            if (asked) {
-                found.add(RespReply.bulk(setting.getKey()));
-                found.add(RespReply.bulk(setting.getValue()));
+            if (isRequested) {
+                namesAndValues.add(RespReply.bulk(setting.getKey()));
+                namesAndValues.add(RespReply.bulk(setting.getValue()));
             }
         }
-        return client.map(found);
+        return client.map(namesAndValues);
     }
 
-    byte[] command(List<String> arguments, int commands) {
-        boolean count = !arguments.isEmpty() && arguments.get(0).equalsIgnoreCase("COUNT");
-        return count ? RespReply.integer(commands) : RespReply.array(List.of());
+    byte[] command(List<String> arguments, int commandCount) {
+        boolean wantsCount = !arguments.isEmpty() && arguments.get(0).equalsIgnoreCase("COUNT");
+        return wantsCount ? RespReply.integer(commandCount) : RespReply.array(List.of());
     }
 
     byte[] info(ClientOptions client) {
@@ -132,8 +132,8 @@ final class HandshakeCommands {
     }
 
     private static byte[] unknownSubcommand(String command, List<String> arguments) {
-        String shown = arguments.get(0);
+        String name = arguments.get(0);
         return RespReply.error(
-                "ERR unknown subcommand '" + shown.substring(0, Math.min(shown.length(), 128)) + "' of " + command);
+                "ERR unknown subcommand '" + name.substring(0, Math.min(name.length(), 128)) + "' of " + command);
     }
 }

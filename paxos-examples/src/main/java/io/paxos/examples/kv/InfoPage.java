@@ -95,22 +95,22 @@ final class InfoPage {
         page.section("Persistence");
         page.field("loading", log.isLoading() ? 1 : 0);
         page.section("Paxos");
-        PaxosNode running = node.get();
+        PaxosNode runningNode = node.get();
         MembershipStatus membership = null;
-        if (running == null) {
+        if (runningNode == null) {
             page.field("role", "starting");
             writeHealth(page);
         } else {
-            NodeStatus status = running.status();
+            NodeStatus status = runningNode.status();
             membership = status.membership();
             paxos(page, status);
             writeHealth(page);
-            counts(page, running);
+            counts(page, runningNode);
             membership(page, membership);
             learners(page, status.learners());
             reads(page);
             snapshots(page, status);
-            page.field("disk_free_bytes", boxed(running.diskFreeBytes()));
+            page.field("disk_free_bytes", boxed(runningNode.diskFreeBytes()));
             damage(page, status.journalDamage());
         }
         page.section("Peers");
@@ -168,15 +168,15 @@ final class InfoPage {
         page.field("reasons", String.join("; ", health.reasons()));
     }
 
-    private static void counts(InfoWriter page, PaxosNode running) {
-        NodeCounts counts = running.counts();
+    private static void counts(InfoWriter page, PaxosNode runningNode) {
+        NodeCounts counts = runningNode.counts();
         page.section("Counts");
         page.field("elections", counts.elections());
         page.field("commands_done", counts.commandsDone());
         page.field("commands_refused", counts.commandsRefused());
         page.field("commands_unknown", counts.commandsUnknown());
         page.field("commands_applied", counts.commandsApplied());
-        for (Metric figure : running.metrics().figures()) {
+        for (Metric figure : runningNode.metrics().figures()) {
             page.field(
                     figure.key().substring("paxos.".length()).replace('.', '_'),
                     Optional.of(figure.value()).filter(Double::isFinite).map(value -> BigDecimal.valueOf(value)
@@ -261,10 +261,10 @@ final class InfoPage {
     }
 
     private void peer(InfoWriter page, NodeId peer, String address) {
-        boolean self = peer.equals(settings.id());
-        String reached = self ? "this node" : transport.isReachable(peer) ? "reachable" : "unreachable";
-        page.field("peer_" + peer, "address=" + address + "," + reached);
-        if (!self) {
+        boolean isSelf = peer.equals(settings.id());
+        String reachability = isSelf ? "this node" : transport.isReachable(peer) ? "reachable" : "unreachable";
+        page.field("peer_" + peer, "address=" + address + "," + reachability);
+        if (!isSelf) {
             String tls =
                     switch (transport.security(peer)) {
                         case TLS -> "yes";

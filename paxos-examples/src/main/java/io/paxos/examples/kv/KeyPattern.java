@@ -15,62 +15,62 @@ final class KeyPattern {
     private KeyPattern() {}
 
     static boolean matches(byte[] pattern, byte[] key) {
-        int inPattern = 0;
-        int inKey = 0;
-        int afterStar = MISMATCH;
-        int starEnd = 0;
-        while (inKey < key.length) {
-            if (inPattern < pattern.length && pattern[inPattern] == '*') {
-                afterStar = ++inPattern;
-                starEnd = inKey;
+        int patternIndex = 0;
+        int keyIndex = 0;
+        int patternIndexAfterStar = MISMATCH;
+        int keyIndexAfterStar = 0;
+        while (keyIndex < key.length) {
+            if (patternIndex < pattern.length && pattern[patternIndex] == '*') {
+                patternIndexAfterStar = ++patternIndex;
+                keyIndexAfterStar = keyIndex;
                 continue;
             }
-            inPattern = matchByte(pattern, inPattern, key[inKey++]);
-            if (inPattern == MISMATCH) {
-                if (afterStar == MISMATCH) {
+            patternIndex = matchByte(pattern, patternIndex, key[keyIndex++]);
+            if (patternIndex == MISMATCH) {
+                if (patternIndexAfterStar == MISMATCH) {
                     return false;
                 }
-                inPattern = afterStar;
-                inKey = ++starEnd;
+                patternIndex = patternIndexAfterStar;
+                keyIndex = ++keyIndexAfterStar;
             }
         }
-        while (inPattern < pattern.length && pattern[inPattern] == '*') {
-            inPattern++;
+        while (patternIndex < pattern.length && pattern[patternIndex] == '*') {
+            patternIndex++;
         }
-        return inPattern == pattern.length;
+        return patternIndex == pattern.length;
     }
 
     /** Returns the index after the element at {@code start}, or {@link #MISMATCH}. */
-    private static int matchByte(byte[] pattern, int start, byte actual) {
+    private static int matchByte(byte[] pattern, int start, byte keyByte) {
         if (start == pattern.length) {
             return MISMATCH;
         }
         if (pattern[start] == '[') {
-            return matchClass(pattern, start + 1, actual);
+            return matchClass(pattern, start + 1, keyByte);
         }
         int literal = pattern[start] == '\\' && start + 1 < pattern.length ? start + 1 : start;
-        return pattern[start] == '?' || pattern[literal] == actual ? literal + 1 : MISMATCH;
+        return pattern[start] == '?' || pattern[literal] == keyByte ? literal + 1 : MISMATCH;
     }
 
     /** Matches a character class such as {@code [a-c]}. As in Redis, the closing bracket may be missing. */
-    private static int matchClass(byte[] pattern, int start, byte actual) {
+    private static int matchClass(byte[] pattern, int start, byte keyByte) {
         boolean negated = start < pattern.length && pattern[start] == '^';
-        boolean found = false;
-        int at = negated ? start + 1 : start;
-        while (at < pattern.length && pattern[at] != ']') {
-            if (pattern[at] == '\\' && at + 1 < pattern.length) {
-                found |= pattern[at + 1] == actual;
-                at += 2;
-            } else if (at + 2 < pattern.length && pattern[at + 1] == '-') {
-                int first = Byte.toUnsignedInt(pattern[at]);
-                int last = Byte.toUnsignedInt(pattern[at + 2]);
-                int value = Byte.toUnsignedInt(actual);
-                found |= value >= Math.min(first, last) && value <= Math.max(first, last);
-                at += 3;
+        boolean isInClass = false;
+        int index = negated ? start + 1 : start;
+        while (index < pattern.length && pattern[index] != ']') {
+            if (pattern[index] == '\\' && index + 1 < pattern.length) {
+                isInClass |= pattern[index + 1] == keyByte;
+                index += 2;
+            } else if (index + 2 < pattern.length && pattern[index + 1] == '-') {
+                int first = Byte.toUnsignedInt(pattern[index]);
+                int last = Byte.toUnsignedInt(pattern[index + 2]);
+                int value = Byte.toUnsignedInt(keyByte);
+                isInClass |= value >= Math.min(first, last) && value <= Math.max(first, last);
+                index += 3;
             } else {
-                found |= pattern[at++] == actual;
+                isInClass |= pattern[index++] == keyByte;
             }
         }
-        return found == negated ? MISMATCH : Math.min(at + 1, pattern.length);
+        return isInClass == negated ? MISMATCH : Math.min(index + 1, pattern.length);
     }
 }

@@ -20,7 +20,7 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
     /** Maximum length of a key, in bytes. */
     static final int KEY_BYTES_MAX = 64 << 10;
 
-    /** Maximum number of keys of one command. */
+    /** Maximum number of arguments of one command, except a transaction. */
     static final int ARGUMENTS_MAX = 1_024;
 
     /** Maximum number of commands and watched keys of one transaction. */
@@ -146,9 +146,8 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
             return this == TRANSACTION || this == READ_TRANSACTION;
         }
 
-        private boolean takes(int arguments) {
-            return arguments == layout.length()
-                    || (arguments > 0 && arguments <= argumentsMax && arguments % layout.length() == 0);
+        private boolean takes(int count) {
+            return count == layout.length() || (count > 0 && count <= argumentsMax && count % layout.length() == 0);
         }
     }
 
@@ -186,7 +185,7 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
         return numberOf(argument(index));
     }
 
-    /** Returns the addend of {@link #add}. */
+    /** Returns the number that an {@link #add} command adds. */
     long delta() {
         return number(1);
     }

@@ -54,6 +54,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     /** Marks a read that did not run because the reply budget was used up. The connection repeats the read later. */
     private static final byte[] DEFERRED = {};
 
+    /** Replies are added to one write buffer until it holds at least this many bytes. */
     private static final int WRITE_BYTES = 256 << 10;
 
     private static final byte[] OK = RespReply.status("OK");
@@ -121,8 +122,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             reply.answer(local.reply().apply(client));
         } else if (action instanceof Action.Describe describe) {
             reply.answer(describe.reply().apply(client));
-        } else if (action instanceof Action.SetReadLevel reads) {
-            readLevel = reads.level();
+        } else if (action instanceof Action.SetReadLevel setLevel) {
+            readLevel = setLevel.level();
             reply.answer(OK);
         } else {
             reply.requestBytes = bytesOf(action);
@@ -253,8 +254,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
 
     /** Starts all requests that are ready. Deferred reads run first, as soon as enough replies have been sent. */
     private void startReady() {
-        boolean isFull = headIsReady() && replyBudget.bytes() > WAITING_BYTES_MAX / 2;
-        if (replyBudget.isClosed() && lanes.isIdle() && !isFull) {
+        boolean mustSendFirst = headIsReady() && replyBudget.bytes() > WAITING_BYTES_MAX / 2;
+        if (replyBudget.isClosed() && lanes.isIdle() && !mustSendFirst) {
             replyBudget.open();
             lanes.requeue(takeDeferred());
         }
@@ -267,14 +268,14 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
      */
     private List<Runnable> takeDeferred() {
         List<Runnable> requests = new ArrayList<>();
-        boolean first = true;
+        boolean isHead = true;
         for (PendingReply each : waiting) {
             if (each.deferred) {
                 each.deferred = false;
-                each.ignoresBudget = first;
+                each.ignoresBudget = isHead;
                 requests.add(each.request);
             }
-            first = false;
+            isHead = false;
         }
         return requests;
     }
@@ -353,7 +354,10 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         private final Channel channel;
         private int requestBytes;
         private boolean resp3;
+
+        /** False if the client suppressed this reply with {@code CLIENT REPLY}. */
         private boolean wanted;
+
         private Runnable request = () -> {};
 
         /** Whether the read ignores the budget. It is set before the read starts. */
@@ -371,19 +375,19 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
 
         /** Runs on the apply thread. The node may call it again, or after the read has timed out. */
         @Override
-        public byte[] read(Supplier<byte[]> store) {
+        public byte[] read(Supplier<byte[]> storeRead) {
             synchronized (this) { // a read that already timed out must not close the budget
                 if (reply != null || !(ignoresBudget || replyBudget.admits())) {
                     return DEFERRED;
                 }
             }
-            byte[] read = store.get();
+            byte[] result = storeRead.get();
             synchronized (this) {
                 if (reply == null) {
-                    setChargedBytes(read.length);
+                    setChargedBytes(result.length);
                 }
             }
-            return read;
+            return result;
         }
 
         /** Sets the reply. The next drain writes it. */

@@ -140,15 +140,15 @@ final class KvListener implements AutoCloseable {
                 .handler(new Admission())
                 .childHandler(newClients());
         enableKeepalive(bootstrap);
-        var bound = bootstrap.bind(address).awaitUninterruptibly();
-        if (!bound.isSuccess()) {
+        var bindResult = bootstrap.bind(address).awaitUninterruptibly();
+        if (!bindResult.isSuccess()) {
             throw new IOException(
                     "cannot listen for clients on " + address.getHostString() + ":" + address.getPort() + ": "
-                            + describe(bound.cause(), address.getAddress()),
-                    bound.cause());
+                            + describe(bindResult.cause(), address.getAddress()),
+                    bindResult.cause());
         }
-        ports.add(bound.channel());
-        return (InetSocketAddress) bound.channel().localAddress();
+        ports.add(bindResult.channel());
+        return (InetSocketAddress) bindResult.channel().localAddress();
     }
 
     private static String describe(Throwable failure, InetAddress host) {

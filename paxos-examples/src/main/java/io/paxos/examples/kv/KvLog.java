@@ -40,10 +40,10 @@ interface KvLog {
         /**
          * Runs or defers the read.
          *
-         * @param store runs the read
+         * @param storeRead runs the read
          * @return the reply, or an empty array if the read is deferred
          */
-        byte[] read(Supplier<byte[]> store);
+        byte[] read(Supplier<byte[]> storeRead);
     }
 
     /** Executes a command through the log, or returns the stored reply if it was executed before. */

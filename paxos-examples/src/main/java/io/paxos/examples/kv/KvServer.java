@@ -160,7 +160,7 @@ final class KvServer implements AutoCloseable {
     }
 
     private PaxosNode startNode() {
-        PaxosNode started = settings.protocol()
+        PaxosNode startedNode = settings.protocol()
                 .applyTo(PaxosNode.builder())
                 .cluster(settings.name())
                 .node(settings.id())
@@ -182,35 +182,35 @@ final class KvServer implements AutoCloseable {
                 .submitTimeout(settings.timeout())
                 .listener(new FailureListener(ended))
                 .start();
-        node.set(started);
-        return started;
+        node.set(startedNode);
+        return startedNode;
     }
 
-    private void serve(PaxosNode started) throws IOException {
+    private void serve(PaxosNode startedNode) throws IOException {
         OnceSessions sessions = new OnceSessions(
-                started.clients(),
-                () -> started.read(ReadLevel.LINEARIZABLE, stateMachine::storeBytes),
+                startedNode.clients(),
+                () -> startedNode.read(ReadLevel.LINEARIZABLE, stateMachine::storeBytes),
                 command -> settings.store().refusal(command, stateMachine.storeBytes()),
                 settings.onceTimeout(),
                 settings.timeout());
         once = sessions;
-        log.serveMembers(new MemberService(started, settings));
-        log.started(started, sessions, transport, settings.cluster());
+        log.serveMembers(new MemberService(startedNode, settings));
+        log.started(startedNode, sessions, transport, settings.cluster());
         if (settings.clientPort() != 0) {
-            NettyClientEndpoint opened = NettyClientEndpoint.on(settings.host(), settings.clientPort())
-                    .gateway(started.clients())
+            NettyClientEndpoint newEndpoint = NettyClientEndpoint.on(settings.host(), settings.clientPort())
+                    .gateway(startedNode.clients())
                     .eventLoopGroup(transport.eventLoopGroup())
                     .start();
-            endpoint = opened;
-            LOG.info("{}: PaxosClient connects to {}", settings.id(), opened.localAddress());
+            endpoint = newEndpoint;
+            LOG.info("{}: PaxosClient connects to {}", settings.id(), newEndpoint.localAddress());
         }
-        monitor(started);
+        monitor(startedNode);
     }
 
-    private void monitor(PaxosNode started) {
-        started.metrics(); // starts the measurements for the figures in INFO
+    private void monitor(PaxosNode startedNode) {
+        startedNode.metrics(); // starts the measurements for the figures in INFO
         if (admin != null && listener != null) {
-            admin.watch(started);
+            admin.watch(startedNode);
             admin.watchClients(address().getPort(), listener::connections, listener::waitingBytes);
             if (endpoint != null) {
                 admin.watchClients(settings.clientPort(), endpoint::connections, () -> Double.NaN);
@@ -251,9 +251,9 @@ final class KvServer implements AutoCloseable {
             endpoint = null;
         }
         log.close();
-        PaxosNode running = node.get();
-        if (running != null) {
-            running.close();
+        PaxosNode runningNode = node.get();
+        if (runningNode != null) {
+            runningNode.close();
         } else {
             transport.close();
         }

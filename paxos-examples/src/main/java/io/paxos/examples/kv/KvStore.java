@@ -59,7 +59,7 @@ final class KvStore {
     /**
      * Executes a command and returns its reply.
      *
-     * @param nowMillis the replicated time from which {@code TTL} counts; it never affects the state
+     * @param nowMillis the agreed time (see {@link Keyspace}) from which {@code TTL} counts; it never affects the state
      */
     byte[] execute(KvCommand command, long nowMillis) {
         return switch (command.operation()) {
@@ -210,12 +210,12 @@ final class KvStore {
     }
 
     private boolean expire(byte[] key, long options, long lifetimeMillis) {
-        long current = keyspace.deadlineOf(key);
-        long wanted = keyspace.deadlineAfter(lifetimeMillis);
+        long oldDeadline = keyspace.deadlineOf(key);
+        long newDeadline = keyspace.deadlineAfter(lifetimeMillis);
         if (!has(key)
-                || (current == Keyspace.NEVER ? WriteOption.XX : WriteOption.NX).isIn(options)
-                || (WriteOption.GT.isIn(options) && wanted <= current)
-                || (WriteOption.LT.isIn(options) && wanted >= current)) {
+                || (oldDeadline == Keyspace.NEVER ? WriteOption.XX : WriteOption.NX).isIn(options)
+                || (WriteOption.GT.isIn(options) && newDeadline <= oldDeadline)
+                || (WriteOption.LT.isIn(options) && newDeadline >= oldDeadline)) {
             return false;
         }
         keyspace.expireAfter(key, lifetimeMillis);
@@ -238,18 +238,18 @@ final class KvStore {
     }
 
     private byte[] keys(byte[] pattern) {
-        List<byte[]> found = new ArrayList<>();
+        List<byte[]> matches = new ArrayList<>();
         long[] bytes = {0};
         boolean complete = keyspace.visitKeysWhile(key -> {
             if (KeyPattern.matches(pattern, key)) {
                 byte[] bulk = RespReply.bulk(key);
-                found.add(bulk);
+                matches.add(bulk);
                 bytes[0] += bulk.length;
             }
             return bytes[0] <= REPLY_BYTES_MAX;
         });
         return complete
-                ? RespReply.array(found)
+                ? RespReply.array(matches)
                 : RespReply.error("ERR reply is too large: above " + REPLY_BYTES_MAX + " bytes, use SCAN");
     }
 

@@ -87,7 +87,7 @@ final class LogErrors {
                     + ": " + cause.getMessage());
         }
         LOG.error("a submission failed with an unexpected exception", cause);
-        boolean maybe = !(cause instanceof PaxosException known) || known.mayHaveBeenApplied();
-        return RespReply.error((maybe ? "UNKNOWN " + MAYBE : "ERR not applied") + ": " + cause);
+        boolean mayBeApplied = !(cause instanceof PaxosException paxosFailure) || paxosFailure.mayHaveBeenApplied();
+        return RespReply.error((mayBeApplied ? "UNKNOWN " + MAYBE : "ERR not applied") + ": " + cause);
     }
 }

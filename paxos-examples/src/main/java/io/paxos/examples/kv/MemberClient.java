@@ -100,8 +100,8 @@ final class MemberClient {
     ChangeReport change(String request, @Nullable Duration wait, Consumer<String> progress)
             throws InterruptedException {
         long deadline = System.nanoTime() + (wait == null ? WAIT_DEFAULT : wait).toNanos();
-        String shown = "";
-        int lasting = 0;
+        String reportedObstacle = "";
+        int blockedAttempts = 0;
         int unusableServers = 0;
         boolean mayBeSubmitted = false;
         while (true) {
@@ -113,25 +113,25 @@ final class MemberClient {
             if (refusal.matches()) {
                 return new ChangeReport(ChangeEnd.REFUSED, refusal.group(1));
             }
-            Matcher open = PROGRESS.matcher(reply);
-            String reason = open.matches() ? open.group(1) : "";
-            String obstacle = reason.isEmpty() ? describeFailure(servers.get(0), reply) : open.group(2);
-            lasting = LASTING.contains(reason) ? lasting + 1 : 0;
+            Matcher unknownOutcome = PROGRESS.matcher(reply);
+            String reason = unknownOutcome.matches() ? unknownOutcome.group(1) : "";
+            String obstacle = reason.isEmpty() ? describeFailure(servers.get(0), reply) : unknownOutcome.group(2);
+            blockedAttempts = LASTING.contains(reason) ? blockedAttempts + 1 : 0;
             boolean declined = reply.startsWith("-NOPERM") || reply.startsWith("-CLOSING");
             mayBeSubmitted |= !declined;
             unusableServers = declined || reason.equals("NODE_REMOVED") ? unusableServers + 1 : 0;
             if (unusableServers == servers.size()) {
                 return new ChangeReport(mayBeSubmitted ? ChangeEnd.OPEN : ChangeEnd.NOT_SENT, obstacle);
             }
-            if (System.nanoTime() - deadline >= 0 || (wait == null && lasting == LASTING_ATTEMPTS_MAX)) {
+            if (System.nanoTime() - deadline >= 0 || (wait == null && blockedAttempts == LASTING_ATTEMPTS_MAX)) {
                 return new ChangeReport(
                         ChangeEnd.OPEN, obstacle + (reason.equals("NO_QUORUM") ? " (--force skips this check)" : ""));
             }
-            if (!obstacle.equals(shown)) {
-                shown = obstacle;
+            if (!obstacle.equals(reportedObstacle)) {
+                reportedObstacle = obstacle;
                 progress.accept(obstacle);
             }
-            if (lasting == 0 && !reason.equals("NOT_CAUGHT_UP")) {
+            if (blockedAttempts == 0 && !reason.equals("NOT_CAUGHT_UP")) {
                 Collections.rotate(servers, -1); // try the next node, because this one may be partitioned
             }
             Thread.sleep(RETRY_MILLIS);

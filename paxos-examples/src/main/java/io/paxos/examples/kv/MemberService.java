@@ -85,16 +85,16 @@ final class MemberService {
     private CompletableFuture<byte[]> replyTo(MembershipOutcome outcome) {
         if (outcome instanceof MembershipOutcome.Done done) {
             return awaitStatus(status -> hasCompleted(status.membership(), done.version()), STATUS_POLLS_MAX)
-                    .thenApply(shown -> RespReply.status("version " + done.version() + " is complete"));
+                    .thenApply(isInStatus -> RespReply.status("version " + done.version() + " is complete"));
         }
         if (outcome instanceof MembershipOutcome.Refused refused) {
             return CompletableFuture.completedFuture(
                     RespReply.error("ERR " + refused.reason() + " " + refused.detail()));
         }
-        MembershipOutcome.Unknown open = (MembershipOutcome.Unknown) outcome;
+        MembershipOutcome.Unknown unknown = (MembershipOutcome.Unknown) outcome;
         return CompletableFuture.completedFuture(
-                RespReply.error("UNKNOWN " + (isRemoved() ? "NODE_REMOVED" : open.reason()) + " " + open.detail()
-                        + " (repeat with BASE " + open.change().baseVersion() + ")"));
+                RespReply.error("UNKNOWN " + (isRemoved() ? "NODE_REMOVED" : unknown.reason()) + " " + unknown.detail()
+                        + " (repeat with BASE " + unknown.change().baseVersion() + ")"));
     }
 
     private boolean isRemoved() {
@@ -126,6 +126,6 @@ final class MemberService {
         }
         return new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, STATUS_POLL_MILLIS, TimeUnit.MILLISECONDS)
-                .thenCompose(waited -> awaitStatus(condition, pollsLeft - 1));
+                .thenCompose(unused -> awaitStatus(condition, pollsLeft - 1));
     }
 }

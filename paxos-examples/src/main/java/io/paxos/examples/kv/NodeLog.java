@@ -38,7 +38,7 @@ final class NodeLog implements KvLog, AutoCloseable {
     private static final byte[] STARTING_ONCE =
             RespReply.error("UNKNOWN this node is reading its log; retry with the same number on any node");
 
-    /** The parts that exist once the node runs. {@code logEnd} is the node's commit index at startup. */
+    /** The parts that exist once the node runs. The node is loading until it has applied its startup commit index. */
     private record Running(PaxosNode node, OnceSessions once, UpgradeGuard upgrade, ExpiryTicker expiry, long logEnd) {}
 
     private final ScheduledExecutorService timer =
@@ -71,9 +71,9 @@ final class NodeLog implements KvLog, AutoCloseable {
                 () -> node.submit(KvCommand.of(Operation.TICK).encode()),
                 System.nanoTime());
         UpgradeGuard upgrade = new UpgradeGuard(node, stateMachine, transport, cluster);
-        Running started = new Running(node, once, upgrade, expiry, node.status().knownChosen());
-        running = started;
-        var unused = timer.scheduleWithFixedDelay(() -> poll(started), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        Running parts = new Running(node, once, upgrade, expiry, node.status().knownChosen());
+        running = parts;
+        var unused = timer.scheduleWithFixedDelay(() -> poll(parts), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Begins to serve {@code MEMBER} commands. */

@@ -9,9 +9,10 @@ final class OnceErrors {
     private OnceErrors() {}
 
     /** The command took effect, and its reply is no longer stored. */
-    static byte[] replyNotStored(OnceName name, long sequence, long last) {
+    static byte[] replyNotStored(OnceName name, long sequence, long lastApplied) {
         return RespReply.error("APPLIED sequence " + sequence + " of client '" + name.client()
-                + "' was applied before, and its reply is no longer stored; the last applied sequence is " + last);
+                + "' was applied before, and its reply is no longer stored; the last applied sequence is "
+                + lastApplied);
     }
 
     /** The client skipped a sequence number. */

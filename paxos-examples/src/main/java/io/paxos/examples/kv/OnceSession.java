@@ -62,6 +62,7 @@ final class OnceSession implements SessionReceiver {
     /** A caller's command. */
     record Call(OnceCommand command, long deadlineNanos, CompletableFuture<byte[]> reply) {
 
+        /** Returns the sequence in the session, which is the client's number plus one for the opening. */
         long sequence() {
             return command.sequence() + 1;
         }
@@ -200,10 +201,11 @@ final class OnceSession implements SessionReceiver {
             open();
         }
         long sequence = call.sequence();
-        Pending added = new Pending(
+        Pending entry = new Pending(
                 new Command(Command.Kind.COMMAND, id, BOOT, sequence, Math.max(0, sequence - ANSWERS_KEPT), command));
-        added.calls.add(call);
-        pending.put(sequence, added);
+        entry.calls.add(call);
+        pending.put(sequence, entry);
+        // Commands wait until the session is open. Send the opening once, when the first command is queued.
         if (!pending.containsKey(OPENING) || pending.size() == 2) {
             send(pending.containsKey(OPENING) ? OPENING : sequence);
         }
@@ -321,9 +323,9 @@ final class OnceSession implements SessionReceiver {
         expectedSequence = Math.max(expectedSequence, sequence + 1);
         answers.putIfAbsent(sequence, result);
         answers.headMap(expectedSequence - ANSWERS_KEPT, false).clear();
-        Pending answered = pending.remove(sequence);
-        if (answered != null) {
-            answered.calls.forEach(call -> call.reply.complete(answerTo(sequence)));
+        Pending entry = pending.remove(sequence);
+        if (entry != null) {
+            entry.calls.forEach(call -> call.reply.complete(answerTo(sequence)));
         }
         if (sequence == OPENING && !pending.isEmpty()) {
             send(FIRST_COMMAND);

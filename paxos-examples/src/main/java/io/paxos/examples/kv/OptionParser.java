@@ -160,19 +160,19 @@ final class OptionParser {
         long cursor = cursor(arguments.get(0));
         long count = SCAN_COUNT_DEFAULT;
         byte[] pattern = {'*'};
-        boolean strings = true;
+        boolean includesStrings = true;
         for (int i = 1; i < arguments.size(); i += 2) {
             switch (i + 1 < arguments.size() ? keyword(arguments.get(i)) : "") {
                 case "MATCH" -> pattern = pattern(arguments.get(i + 1));
                 case "COUNT" -> count = integer(arguments.get(i + 1));
-                case "TYPE" -> strings = keyword(arguments.get(i + 1)).equals("STRING");
+                case "TYPE" -> includesStrings = keyword(arguments.get(i + 1)).equals("STRING");
                 default -> throw InvalidArgumentException.syntax();
             }
             if (count < 1) {
                 throw InvalidArgumentException.syntax();
             }
         }
-        return strings
+        return includesStrings
                 ? KvCommand.of(Operation.SCAN, bytesOf(cursor), bytesOf(count), pattern)
                 : KvCommand.of(Operation.REPLY, ScanIndex.reply(0, List.of()));
     }

@@ -37,8 +37,8 @@ final class ReplyBudget {
     }
 
     /** Releases the bytes of a sent reply. */
-    void release(long sent) {
-        bytes.addAndGet(-sent);
+    void release(long sentBytes) {
+        bytes.addAndGet(-sentBytes);
     }
 
     long bytes() {

@@ -46,7 +46,7 @@ final class RequestLanes {
         for (int i = requests.size() - 1; i >= 0; i--) {
             queue.addFirst(new Queued(lane, requests.get(i)));
         }
-        inFlightMax = 0;
+        inFlightMax = 0; // the next start raises it to 1
         startedAtThisLimit = 0;
     }
 
@@ -70,15 +70,15 @@ final class RequestLanes {
     }
 
     /**
-     * Returns whether a request of this lane may start.
+     * Returns whether a request of this lane may start. If so, counts the start and may raise the limit.
      *
      * <p>The in-flight count must be read before {@code startAllowed}. When another thread defers a read, it first
      * makes {@code startAllowed} false and then lowers the count. With the checks reversed, this method could see the
      * old permission and the new count. The next request would then overtake the deferred read.
      */
-    private boolean mayBegin(Object next, BooleanSupplier startAllowed) {
+    private boolean mayBegin(Object nextLane, BooleanSupplier startAllowed) {
         int count = inFlight.get();
-        if (!(count == 0 || (next.equals(lane) && count < inFlightMax)) || !startAllowed.getAsBoolean()) {
+        if (!(count == 0 || (nextLane.equals(lane) && count < inFlightMax)) || !startAllowed.getAsBoolean()) {
             return false;
         }
         if (++startedAtThisLimit > inFlightMax) {

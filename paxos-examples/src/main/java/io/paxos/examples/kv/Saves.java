@@ -39,15 +39,15 @@ final class Saves {
 
     /** Answers {@code BGSAVE}, which starts a snapshot on this node only. */
     byte[] begin() {
-        PaxosNode running = node.get();
-        if (running == null) {
+        PaxosNode runningNode = node.get();
+        if (runningNode == null) {
             return LogErrors.LOADING;
         }
-        NodeStatus status = running.status();
+        NodeStatus status = runningNode.status();
         if (status.isTakingSnapshot() || status.applied() == 0) {
             return status.isTakingSnapshot() ? IN_PROGRESS : NOTHING;
         }
-        var unused = running.snapshot().whenComplete((slot, failure) -> {
+        var unused = runningNode.snapshot().whenComplete((slot, failure) -> {
             if (failure != null) {
                 LOG.warn("BGSAVE took no snapshot: {}", failure.toString());
             }

@@ -227,14 +227,14 @@ final class ServerCommand implements Callable<Integer> {
         checkRanges();
         StoreBound store = storeBytesMax == null ? StoreBound.ofThisHeap() : new StoreBound(storeBytesMax);
         require("--store-bytes-max", store.bytesMax(), 1, BYTES_LIMIT);
-        ClusterOption all = withLearners();
+        ClusterOption members = withLearners();
         // A member that was added later is not listed in --cluster. For such a node, --rejoin implies --join.
-        join |= rejoin && advertise != null && !all.addresses().containsKey(id);
-        checkMembers(all);
+        join |= rejoin && advertise != null && !members.addresses().containsKey(id);
+        checkMembers(members);
         KvServer.Settings settings = new KvServer.Settings(
                 name,
                 id,
-                all,
+                members,
                 protocol,
                 data,
                 !bufferedWrites,
@@ -271,48 +271,48 @@ final class ServerCommand implements Callable<Integer> {
         require("--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);
     }
 
-    private void checkProtocol(ClusterOption all, boolean founding) {
+    private void checkProtocol(ClusterOption members, boolean founding) {
         try {
             if (founding) {
-                all.requireFoundingSize();
+                members.requireFoundingSize();
             }
             if (join) {
                 protocol.validateForJoin();
             } else {
-                protocol.validate(all.voters().size());
+                protocol.validate(members.voters().size());
             }
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(spec.commandLine(), invalid.getMessage());
         }
     }
 
-    private void checkMembers(ClusterOption all) throws OperatorException {
+    private void checkMembers(ClusterOption members) throws OperatorException {
         boolean mustBeListed = !join && KvServer.isEmptyOrAbsent(data);
-        checkProtocol(all, mustBeListed && !rejoin);
-        ClusterOption.Address self = all.addresses().getOrDefault(id, mustBeListed ? null : advertise);
-        if (self == null) {
+        checkProtocol(members, mustBeListed && !rejoin);
+        ClusterOption.Address ownAddress = members.addresses().getOrDefault(id, mustBeListed ? null : advertise);
+        if (ownAddress == null) {
             throw invalidOption(
                     "--id",
                     id + " is not among the cluster's " + cluster.voters()
-                            + (all.learners().isEmpty() ? "" : " nor its learners " + all.learners())
+                            + (members.learners().isEmpty() ? "" : " nor its learners " + members.learners())
                             + (mustBeListed
                                     ? "; to join a running cluster, use --join and --advertise"
                                     : "; set its member address with --advertise"));
         }
-        if ((join || rejoin) && all.voters().equals(List.of(id)) && KvServer.isEmptyOrAbsent(data)) {
+        if ((join || rejoin) && members.voters().equals(List.of(id)) && KvServer.isEmptyOrAbsent(data)) {
             throw invalidOption(
                     join ? "--join" : "--rejoin", "--cluster must name another member, which provides the log");
         }
-        if (rejoin && all.learners().contains(id)) {
+        if (rejoin && members.learners().contains(id)) {
             throw invalidOption("--rejoin", id + " is a learner and has no vote to lose; omit this option");
         }
-        if (self.port() == port && self.host().equals(host)) {
+        if (ownAddress.port() == port && ownAddress.host().equals(host)) {
             throw invalidOption("--port", port + " is already the member port of " + id);
         }
-        if (clientPort == port || (self.port() == clientPort && self.host().equals(host))) {
+        if (clientPort == port || (ownAddress.port() == clientPort && ownAddress.host().equals(host))) {
             throw invalidOption("--client-port", clientPort + " is already the Redis port or the member port");
         }
-        admin.apply(spec.commandLine(), List.of(port, clientPort, self.port()));
+        admin.apply(spec.commandLine(), List.of(port, clientPort, ownAddress.port()));
     }
 
     private ClusterOption withLearners() {

@@ -29,8 +29,8 @@ public final class ThisProgram {
         if (!Files.isReadable(code)) {
             throw new IOException("cannot read " + code + ", from which this program was started");
         }
-        boolean jar = !classPath.contains(File.pathSeparator) && Files.isRegularFile(code);
-        command.addAll(jar ? List.of("-jar", code.toString()) : List.of("-cp", classPath, Main.class.getName()));
+        boolean isJar = !classPath.contains(File.pathSeparator) && Files.isRegularFile(code);
+        command.addAll(isJar ? List.of("-jar", code.toString()) : List.of("-cp", classPath, Main.class.getName()));
         return command;
     }
 

@@ -46,10 +46,10 @@ final class TlsOptions {
 
     /** Checks that the three files are given together, and that a mode with TLS has them. */
     void validate(CommandLine command) {
-        boolean wanted = mode == null ? certificate != null || key != null || ca != null : mode != TlsMode.OFF;
+        boolean needsFiles = mode == null ? certificate != null || key != null || ca != null : mode != TlsMode.OFF;
         String missing =
                 certificate == null ? "--tls-certificate" : key == null ? "--tls-key" : ca == null ? "--tls-ca" : null;
-        if (wanted && missing != null) {
+        if (needsFiles && missing != null) {
             throw new ParameterException(
                     command,
                     missing + ": missing; TLS between members needs --tls-certificate, --tls-key and --tls-ca");
@@ -72,8 +72,8 @@ final class TlsOptions {
     }
 
     /** If the port is unprotected, logs which options to set. The transport's own warning names only Java methods. */
-    void adviseIfUnprotected(NettyTransport started) {
-        InetSocketAddress address = started.localAddress();
+    void adviseIfUnprotected(NettyTransport transport) {
+        InetSocketAddress address = transport.localAddress();
         if (mode == null
                 && certificate == null
                 && address != null

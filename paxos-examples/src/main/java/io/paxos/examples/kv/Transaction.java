@@ -37,7 +37,10 @@ final class Transaction {
     private boolean open;
     private boolean failed;
     private boolean writes;
+
+    /** The number of queued commands and watched keys. */
     private int parts;
+
     private int bytes;
 
     Transaction(ClientOptions client) {
@@ -177,6 +180,7 @@ final class Transaction {
         return action;
     }
 
+    /** Replies with an error. Unlike {@link Action.Reject}, this reply does not make the transaction fail. */
     private static Action error(String text) {
         return answer(RespReply.error(text));
     }

@@ -85,12 +85,12 @@ final class UpgradeGuard {
                 members.stream().filter(member -> !upgraded.containsKey(member)).toList();
         if (!unseen.isEmpty() && System.nanoTime() - startedNanos < CONNECT_NANOS) {
             return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS))
-                    .thenCompose(waited -> enable());
+                    .thenCompose(ignored -> enable());
         }
         // A quorum must remain even if all unseen members turn out to be old and are isolated.
         List<NodeId> voters = membership.version() == 0 ? cluster.voters() : membership.voters();
-        long seen = voters.stream().filter(upgraded::containsKey).count();
-        if (!ProtocolOptions.hasBothQuorums(membership.quorums(), seen, voters.size())) {
+        long seenVoters = voters.stream().filter(upgraded::containsKey).count();
+        if (!ProtocolOptions.hasBothQuorums(membership.quorums(), seenVoters, voters.size())) {
             return CompletableFuture.completedFuture(refusal("TRYAGAIN not applied: " + unseen + " are unreachable"));
         }
         return node.submit(KvCommand.of(Operation.TICK).encode())
@@ -131,7 +131,7 @@ final class UpgradeGuard {
         if (nowNanos - refreshDueNanos >= 0) {
             refreshDueNanos = nowNanos + REFRESH_NANOS;
             polledMembers = nodesOf(node.status().membership());
-            upgraded.keySet().removeIf(known -> !known.equals(self) && !polledMembers.contains(known));
+            upgraded.keySet().removeIf(member -> !member.equals(self) && !polledMembers.contains(member));
         }
         List<NodeId> outdated = findOutdated(polledMembers);
         if (!machine.keyspace().isExtended()) {

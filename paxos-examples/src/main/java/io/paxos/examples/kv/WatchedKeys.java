@@ -55,8 +55,8 @@ final class WatchedKeys {
     }
 
     boolean isUnchanged(byte[] key, long ticket) {
-        byte[] first = tickets.get(key);
-        return first != null && KvCommand.numberOf(first) <= ticket;
+        byte[] firstTicket = tickets.get(key);
+        return firstTicket != null && KvCommand.numberOf(firstTicket) <= ticket;
     }
 
     Snapshot capture() {

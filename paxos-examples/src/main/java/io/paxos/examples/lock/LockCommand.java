@@ -65,8 +65,8 @@ record LockCommand(Kind kind, String name, String owner, long leaseMillis, Fenci
     LockCommand {
         requireName("name", name);
         requireName("owner", owner);
-        boolean leased = kind == Kind.ACQUIRE || kind == Kind.RENEW;
-        if (leased && (leaseMillis < LEASE_MILLIS_MIN || leaseMillis > LEASE_MILLIS_MAX)) {
+        boolean needsLease = kind == Kind.ACQUIRE || kind == Kind.RENEW;
+        if (needsLease && (leaseMillis < LEASE_MILLIS_MIN || leaseMillis > LEASE_MILLIS_MAX)) {
             throw new IllegalArgumentException("leaseMillis: " + leaseMillis + " is outside the allowed range "
                     + LEASE_MILLIS_MIN + ".." + LEASE_MILLIS_MAX);
         }

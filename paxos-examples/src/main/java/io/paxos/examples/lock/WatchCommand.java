@@ -79,12 +79,12 @@ final class WatchCommand implements Callable<Integer> {
         if (client.holder(name).kind() == LockAnswer.Kind.HELD) {
             client.currentHolder(name);
         }
-        BlockingQueue<LockAnswer> pushed = new ArrayBlockingQueue<>(UNPRINTED_MAX);
-        try (QueryWatch watch = client.watch(name, answer -> addDroppingOldest(pushed, answer))) {
+        BlockingQueue<LockAnswer> updates = new ArrayBlockingQueue<>(UNPRINTED_MAX);
+        try (QueryWatch watch = client.watch(name, answer -> addDroppingOldest(updates, answer))) {
             boolean held = false;
             long leaseEndNanos = 0;
             while (!isDone()) {
-                LockAnswer holder = pushed.poll(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                LockAnswer holder = updates.poll(CHECK_MILLIS, TimeUnit.MILLISECONDS);
                 if (holder != null) {
                     print(describe(holder));
                     if (holder.kind() == LockAnswer.Kind.HELD && holder.leftMillis() == 0 && !isDone()) {

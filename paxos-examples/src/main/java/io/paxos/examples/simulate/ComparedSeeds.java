@@ -31,11 +31,11 @@ final class ComparedSeeds {
      * Runs {@code count} consecutive seeds. Prints the measurements of the first failing seed, or of the only seed if
      * {@code count} is 1.
      */
-    Finding run(long first, long count) throws BadFlagException {
+    Finding run(long firstSeed, long count) throws BadFlagException {
         InterruptSummary summary = new InterruptSummary(output.out(), () -> passed + " of " + count + " seeds passed");
         try {
-            for (long done = 0; done < count; done++) {
-                long seed = first + done;
+            for (long offset = 0; offset < count; offset++) {
+                long seed = firstSeed + offset;
                 List<ComparisonResult> results = variants.stream()
                         .map(variant -> comparison.run(variant, seed))
                         .toList();
@@ -45,7 +45,7 @@ final class ComparedSeeds {
                     print(report, seed);
                     return report.isGood() ? Finding.GOOD : Finding.VIOLATION;
                 }
-                passed = done + 1;
+                passed = offset + 1;
             }
             output.out().println("verdict: every property held in " + count + " seeds of " + variants);
             return Finding.GOOD;

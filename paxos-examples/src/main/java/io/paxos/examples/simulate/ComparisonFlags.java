@@ -53,21 +53,21 @@ final class ComparisonFlags {
         return requested;
     }
 
-    List<PaxosVariant> variants(RunOptions run) throws BadFlagException {
-        boolean hasQuorums = run.protocol().hasQuorums();
+    List<PaxosVariant> variants(RunOptions runOptions) throws BadFlagException {
+        boolean hasQuorums = runOptions.protocol().hasQuorums();
         if (protocols == null) {
             return List.of(hasQuorums ? PaxosVariant.FLEXIBLE : PaxosVariant.MULTI);
         }
         List<PaxosVariant> variants = new ArrayList<>();
         for (String word : protocols.split(",", -1)) {
             String name = word.strip().toLowerCase(Locale.ROOT);
-            List<PaxosVariant> named = Stream.of(PaxosVariant.values())
+            List<PaxosVariant> matches = Stream.of(PaxosVariant.values())
                     .filter(variant -> name.equals("all") || name.equals(variant.toString()))
                     .toList();
-            if (named.isEmpty()) {
+            if (matches.isEmpty()) {
                 throw new BadFlagException("--protocol: '" + word + "' is none of basic, multi, flexible, fast, all");
             }
-            variants.addAll(named);
+            variants.addAll(matches);
         }
         if (hasQuorums && !variants.contains(PaxosVariant.FLEXIBLE) && !variants.contains(PaxosVariant.FAST)) {
             throw new BadFlagException("--quorums: basic and multi use majorities; add flexible or fast to --protocol");
@@ -75,26 +75,26 @@ final class ComparisonFlags {
         return variants.stream().distinct().toList();
     }
 
-    ProtocolComparison toComparison(RunOptions run) throws BadFlagException {
+    ProtocolComparison toComparison(RunOptions runOptions) throws BadFlagException {
         try {
-            Regions placed = regions == null ? Regions.local(NODES_DEFAULT) : Regions.parse(regions);
+            Regions placement = regions == null ? Regions.local(NODES_DEFAULT) : Regions.parse(regions);
             SimulationOptions options =
-                    run.toOptions(ProtocolComparison.optionsFor(placed), ProtocolComparison.faultClasses());
+                    runOptions.toOptions(ProtocolComparison.optionsFor(placement), ProtocolComparison.faultClasses());
             int nodes = options.nodesMin();
             if (nodes != options.nodesMax()) {
                 throw new BadFlagException("--nodes: a comparison needs one number, not a range");
             }
-            if (regions != null && nodes != placed.nodes()) {
+            if (regions != null && nodes != placement.nodes()) {
                 throw new BadFlagException(
-                        "--nodes: " + nodes + " differs from the " + placed.nodes() + " nodes of --regions");
+                        "--nodes: " + nodes + " differs from the " + placement.nodes() + " nodes of --regions");
             }
             ProtocolComparison comparison = new ProtocolComparison(
-                    regions == null ? Regions.local(nodes) : placed,
-                    run.protocol().hasQuorums() ? run.protocol().quorums(nodes) : null,
+                    regions == null ? Regions.local(nodes) : placement,
+                    runOptions.protocol().hasQuorums() ? runOptions.protocol().quorums(nodes) : null,
                     clients == null ? nodes : clients,
-                    run.hasLoad() ? 1_000.0 * options.operations() / options.safetyMillis() : 0,
+                    runOptions.hasLoad() ? 1_000.0 * options.operations() / options.safetyMillis() : 0,
                     options);
-            variants(run).forEach(comparison::validate);
+            variants(runOptions).forEach(comparison::validate);
             return comparison;
         } catch (IllegalArgumentException invalid) {
             // The library's messages begin with the name of the setting, which is also the name of the flag.
@@ -102,9 +102,9 @@ final class ComparisonFlags {
         }
     }
 
-    String replayLine(RunOptions run, ProtocolComparison comparison, long seed) throws BadFlagException {
-        return run.replayLine(seed, comparison.options(), run.hasLoad()) + " --protocol "
-                + variants(run).stream().map(PaxosVariant::toString).collect(Collectors.joining(","))
+    String replayLine(RunOptions runOptions, ProtocolComparison comparison, long seed) throws BadFlagException {
+        return runOptions.replayLine(seed, comparison.options(), runOptions.hasLoad()) + " --protocol "
+                + variants(runOptions).stream().map(PaxosVariant::toString).collect(Collectors.joining(","))
                 + (clients == null ? "" : " --clients " + clients)
                 + (regions == null ? "" : " --regions '" + comparison.regions() + "'");
     }

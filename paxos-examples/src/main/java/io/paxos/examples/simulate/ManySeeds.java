@@ -35,7 +35,10 @@ final class ManySeeds {
     private final AtomicLong finished = new AtomicLong();
     private final Object lock = new Object();
     private final TreeSet<Long> running = new TreeSet<>();
+
+    /** The next seed to run, as an offset from {@link #firstSeed}. */
     private long nextOffset;
+
     private long lowestFailedOffset = Long.MAX_VALUE;
     private @Nullable SimulationResult failure;
     private @Nullable Throwable failureCause;
@@ -95,7 +98,7 @@ final class ManySeeds {
     }
 
     private Finding runSeeds() throws InterruptedException {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         List<Thread> workers = new ArrayList<>();
         for (int i = 1; i <= threads; i++) {
             Thread worker = new Thread(this::work, "simulate-" + i);
@@ -103,7 +106,7 @@ final class ManySeeds {
             worker.start();
             workers.add(worker);
         }
-        long reportedNanos = began;
+        long reportedNanos = startNanos;
         for (Thread worker : workers) {
             while (worker.isAlive()) {
                 worker.join(PROGRESS_MILLIS);
@@ -111,7 +114,7 @@ final class ManySeeds {
                     long done = finished.get();
                     output.err()
                             .println(done + " of " + count + " seeds"
-                                    + (done == 0 ? "" : ", " + rate(done, System.nanoTime() - began)));
+                                    + (done == 0 ? "" : ", " + rate(done, System.nanoTime() - startNanos)));
                     output.err().flush();
                     reportedNanos = System.nanoTime();
                 }
@@ -125,7 +128,7 @@ final class ManySeeds {
         }
         output.out()
                 .println(count + " seeds from " + firstSeed + ": " + verdict() + "; "
-                        + rate(count, System.nanoTime() - began) + " on " + threads
+                        + rate(count, System.nanoTime() - startNanos) + " on " + threads
                         + (threads == 1 ? " thread" : " threads"));
         output.out().flush();
         return undecided.isEmpty() ? Finding.GOOD : Finding.UNDECIDED;

@@ -74,8 +74,8 @@ final class OneSeed {
         }
         print("replay:  %s", replay);
         if (output.file() != null || !result.isGood()) {
-            Path written = output.write(RunReport.of(result, recording, options).withReplay(replay), seed);
-            print("report:  %s", written);
+            Path reportPath = output.write(RunReport.of(result, recording, options).withReplay(replay), seed);
+            print("report:  %s", reportPath);
         }
         if (finding == Finding.VIOLATION) {
             reduce(result);

@@ -319,8 +319,8 @@ final class RunOptions {
         return protocol.hasTiming() ? simulation.withExactTiming() : simulation;
     }
 
-    private static <S, I, O> Simulation<S, I, O> simulationOf(Workload<S, I, O> requested) {
-        return Simulation.of(requested);
+    private static <S, I, O> Simulation<S, I, O> simulationOf(Workload<S, I, O> workload) {
+        return Simulation.of(workload);
     }
 
     private Workload<?, ?, ?> workload() throws BadFlagException {

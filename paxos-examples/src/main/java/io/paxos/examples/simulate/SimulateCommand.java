@@ -118,23 +118,23 @@ public final class SimulateCommand implements Callable<Integer> {
         }
         long count = seeds == null ? 0 : seeds;
         require("--seeds", count, 1, Long.MAX_VALUE / 2);
-        long first = from == null ? 1 : from;
-        require("--from", first, Long.MIN_VALUE / 2, Long.MAX_VALUE / 2);
+        long firstSeed = from == null ? 1 : from;
+        require("--from", firstSeed, Long.MIN_VALUE / 2, Long.MAX_VALUE / 2);
         if (comparison.isRequested()) {
-            return compare(output, first, count);
+            return compare(output, firstSeed, count);
         }
         int workers = threads == null ? Runtime.getRuntime().availableProcessors() : threads;
         require("--threads", workers, 1, 256);
-        return new ManySeeds(run, run.simulation(), run.toOptions(), output, first, count, workers).run();
+        return new ManySeeds(run, run.simulation(), run.toOptions(), output, firstSeed, count, workers).run();
     }
 
-    private Finding compare(Output output, long first, long count) throws RunOptions.BadFlagException {
+    private Finding compare(Output output, long firstSeed, long count) throws RunOptions.BadFlagException {
         for (String flag : List.of("--workload", "--keys", "--check-steps", "--events", "--part", "--threads")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(flag)) {
                 throw new RunOptions.BadFlagException(flag + ": not with --protocol or --regions");
             }
         }
-        return new ComparedSeeds(comparison, run, output).run(first, count);
+        return new ComparedSeeds(comparison, run, output).run(firstSeed, count);
     }
 
     private void refuse(String flag, @Nullable Object value) {

@@ -56,8 +56,8 @@ final class CertificateEncoder {
     }
 
     byte[] encodeCa(PublicKey key, Instant from, Instant until) throws GeneralSecurityException {
-        byte[] isCa = der(SEQUENCE, BASIC_CONSTRAINTS, TRUE, der(OCTET_STRING, der(SEQUENCE, TRUE)));
-        return encode(issuer, key, from, until, isCa);
+        byte[] caConstraint = der(SEQUENCE, BASIC_CONSTRAINTS, TRUE, der(OCTET_STRING, der(SEQUENCE, TRUE)));
+        return encode(issuer, key, from, until, caConstraint);
     }
 
     byte[] encodeMember(String subject, List<String> names, PublicKey key, Instant from, Instant until)

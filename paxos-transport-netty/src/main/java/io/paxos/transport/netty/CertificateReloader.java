@@ -94,12 +94,12 @@ final class CertificateReloader {
     }
 
     private void requireNoNewDefect(TlsCredentials loaded) throws IOException {
-        Map<Defect, String> known = defectsOf(current);
-        if (known.containsKey(Defect.DATES)) {
+        Map<Defect, String> currentDefects = defectsOf(current);
+        if (currentDefects.containsKey(Defect.DATES)) {
             return; // no peer accepts the current certificate, so the new files cannot be worse
         }
         Map<Defect, String> defects = defectsOf(loaded);
-        defects.keySet().removeAll(known.keySet());
+        defects.keySet().removeAll(currentDefects.keySet());
         if (!defects.isEmpty()) {
             throw new IOException(String.join("; ", defects.values()));
         }
@@ -154,16 +154,18 @@ final class CertificateReloader {
 
     private void warnOfExpiry() {
         Instant now = settings.clock().instant();
-        Duration left = Duration.between(now, current.expiry());
-        if (left.compareTo(EXPIRY_NOTICE) > 0 || now.isBefore(nextExpiryWarning)) {
+        Duration timeLeft = Duration.between(now, current.expiry());
+        if (timeLeft.compareTo(EXPIRY_NOTICE) > 0 || now.isBefore(nextExpiryWarning)) {
             return;
         }
         nextExpiryWarning = now.plus(WARNING_INTERVAL);
         X509Certificate expiring = current.firstToExpire();
         boolean isCa = !expiring.equals(current.certificate());
-        String state = left.isNegative()
+        String state = timeLeft.isNegative()
                 ? "expired at " + current.expiry() + (isCa ? "" : ", and peers refuse new connections")
-                : left.toDays() < 2 ? "expires at " + current.expiry() : "expires in " + left.toDays() + " days";
+                : timeLeft.toDays() < 2
+                        ? "expires at " + current.expiry()
+                        : "expires in " + timeLeft.toDays() + " days";
         TlsFiles files = settings.files();
         String owner = isCa
                 ? "of the CA "

@@ -140,19 +140,19 @@ final class ControlCodec {
      * @throws MalformedFrameException for all invalid input
      */
     static ControlFrame decode(ByteBuffer in) {
-        ByteBuffer whole = in.slice();
-        if (whole.remaining() < FRAME_BYTES_MIN || lengthOf(whole) != whole.remaining()) {
-            throw new MalformedFrameException("hello: " + whole.remaining() + " bytes are not one control frame");
+        ByteBuffer frame = in.slice();
+        if (frame.remaining() < FRAME_BYTES_MIN || lengthOf(frame) != frame.remaining()) {
+            throw new MalformedFrameException("hello: " + frame.remaining() + " bytes are not one control frame");
         }
-        int bodyEnd = whole.limit() - CHECKSUM_BYTES;
-        int expected = whole.getInt(bodyEnd);
-        int actual = checksumOf(whole, bodyEnd);
+        int bodyEnd = frame.limit() - CHECKSUM_BYTES;
+        int expected = frame.getInt(bodyEnd);
+        int actual = checksumOf(frame, bodyEnd);
         if (expected != actual) {
             throw new MalformedFrameException(
                     String.format("hello: checksum is %08x, expected %08x", actual, expected));
         }
-        int kind = Short.toUnsignedInt(whole.getShort(KIND_OFFSET));
-        ByteBuffer body = whole.slice(HEADER_BYTES, bodyEnd - HEADER_BYTES);
+        int kind = Short.toUnsignedInt(frame.getShort(KIND_OFFSET));
+        ByteBuffer body = frame.slice(HEADER_BYTES, bodyEnd - HEADER_BYTES);
         try {
             return decodeBody(kind, body);
         } catch (BufferUnderflowException | IllegalArgumentException malformed) {
@@ -252,9 +252,9 @@ final class ControlCodec {
         return clean.toString();
     }
 
-    private static int checksumOf(ByteBuffer whole, int end) {
+    private static int checksumOf(ByteBuffer frame, int end) {
         CRC32C crc = new CRC32C();
-        crc.update(whole.duplicate().clear().limit(end));
+        crc.update(frame.duplicate().clear().limit(end));
         return (int) crc.getValue();
     }
 }

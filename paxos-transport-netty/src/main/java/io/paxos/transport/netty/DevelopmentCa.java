@@ -51,8 +51,8 @@ public final class DevelopmentCa {
     public static DevelopmentCa create() throws IOException {
         try {
             return new DevelopmentCa();
-        } catch (GeneralSecurityException failed) {
-            throw new IOException("cannot create a CA: " + FailureText.of(failed), failed);
+        } catch (GeneralSecurityException failure) {
+            throw new IOException("cannot create a CA: " + FailureText.of(failure), failure);
         }
     }
 
@@ -72,18 +72,18 @@ public final class DevelopmentCa {
     TlsFiles issue(Path directory, String subject, List<String> names, Instant from, Instant until) throws IOException {
         Files.createDirectories(directory);
         try {
-            KeyPair member = newKeys();
-            byte[] issued = encoder.encodeMember(subject, names, member.getPublic(), from, until);
+            KeyPair memberKeys = newKeys();
+            byte[] memberCertificate = encoder.encodeMember(subject, names, memberKeys.getPublic(), from, until);
             return new TlsFiles(
-                    write(directory, subject + ".crt", "CERTIFICATE", issued),
+                    write(directory, subject + ".crt", "CERTIFICATE", memberCertificate),
                     write(
                             directory,
                             subject + ".key",
                             "PRIVATE KEY",
-                            member.getPrivate().getEncoded()),
+                            memberKeys.getPrivate().getEncoded()),
                     write(directory, "ca.crt", "CERTIFICATE", certificate));
-        } catch (GeneralSecurityException failed) {
-            throw new IOException("cannot issue a certificate: " + FailureText.of(failed), failed);
+        } catch (GeneralSecurityException failure) {
+            throw new IOException("cannot issue a certificate: " + FailureText.of(failure), failure);
         }
     }
 

@@ -22,8 +22,8 @@ public final class Decimal {
                 return OptionalLong.empty();
             }
         }
-        boolean zero = text.charAt(start) == '0';
-        if (zero && length > 1) {
+        boolean startsWithZero = text.charAt(start) == '0';
+        if (startsWithZero && length > 1) {
             return OptionalLong.empty();
         }
         try {
