@@ -179,32 +179,36 @@ final class Inspector implements RecoveryObserver {
     }
 
     private void read(JournalDirectory directory) throws IOException {
-        Recovery reading = new Recovery(directory, this);
-        recovery = reading;
+        Recovery newRecovery = new Recovery(directory, this);
+        recovery = newRecovery;
         long timestamp = 0;
-        MembershipHistory missing = null;
+        MembershipHistory missingHistory = null;
         try {
-            reading.read();
-            Recovery.Log complete = reading.log();
-            complete.indexTail();
+            newRecovery.read();
+            Recovery.Log completeLog = newRecovery.log();
+            completeLog.indexTail();
             ChosenValueReader reader =
-                    new ChosenValueReader(storage, directory.identity().self().incarnation(), complete.index());
-            DurableStateBuilder state = complete.stateBuilder();
-            missing = state.missingHistory(directory, reader);
+                    new ChosenValueReader(storage, directory.identity().self().incarnation(), completeLog.index());
+            DurableStateBuilder state = completeLog.stateBuilder();
+            missingHistory = state.missingHistory(directory, reader);
             timestamp = JournalReadView.lastAgreedTime(storage, reader, state.knownChosen(), state);
         } catch (AccessDeniedException | ResourceShortageException denied) {
             throw denied; // the node's own process may be able to read the file
         } catch (IOException refused) {
             refuse(refused);
         }
-        Recovery.Log log = reading.log();
+        Recovery.Log log = newRecovery.log();
         for (long sequence : log.superseded()) {
             notes(sequence).reading = Reading.SUPERSEDED;
         }
-        Identity next = directory.identity().withBoot(directory.identity().boot() + 1, DurableWatermark.NOTHING);
+        Identity nextIdentity =
+                directory.identity().withBoot(directory.identity().boot() + 1, DurableWatermark.NOTHING);
         LogSummary logSummary = log.stateBuilder().summary();
+        if (missingHistory != null) {
+            nextIdentity = nextIdentity.withHistory(missingHistory);
+        }
         summary = new Summary(
-                log.stateBuilder().toState(missing == null ? next : next.withHistory(missing), timestamp),
+                log.stateBuilder().toState(nextIdentity, timestamp),
                 logSummary.knownChosen(),
                 logSummary.highestSlot(),
                 log.lastRecord(),
@@ -255,12 +259,12 @@ final class Inspector implements RecoveryObserver {
         // Recovery still accepts the records of a segment with a damaged header, so it reports that damage with the
         // table row RECORD_WHOLE.
         boolean isHeader = row == RecoveryTable.RECORD_WHOLE;
-        Damage found = new Damage(place, place.kind(), isHeader ? "take its records" : row.decision().description);
+        Damage report = new Damage(place, place.kind(), isHeader ? "take its records" : row.decision().description);
         damageCount++;
         if (damage.size() < DAMAGE_DESCRIBED_MAX) {
-            damage.add(found);
+            damage.add(report);
         }
-        listener.damage(found);
+        listener.damage(report);
     }
 
     @Override

@@ -219,17 +219,17 @@ final class JournalDirectory implements Closeable {
     }
 
     private void requireOwnIdentity() throws IOException {
-        FileStatus found = storage.status(IDENTITY);
-        if (Objects.equals(found, identityStatus)) {
+        FileStatus currentStatus = storage.status(IDENTITY);
+        if (Objects.equals(currentStatus, identityStatus)) {
             return;
         }
         // The attributes have changed, but a tool may only have updated the timestamp. Compare the content as well as
         // the inode number, because a replacement file can reuse that number.
-        if (!FileStatus.isSameFile(found, identityStatus)
+        if (!FileStatus.isSameFile(currentStatus, identityStatus)
                 || !readIdentity(storage).equals(identity)) {
             throw new IOException("its identity file was deleted or replaced");
         }
-        identityStatus = found;
+        identityStatus = currentStatus;
     }
 
     boolean isIdentityReserved() {
@@ -287,11 +287,11 @@ final class JournalDirectory implements Closeable {
             throw new IllegalStateException("the new identity is shorter than the file that was reserved for it");
         }
         checkOwnership();
-        StorageFile written = publish(IDENTITY, takeNextIdentity(), temporaryFile -> {
+        StorageFile identityFile = publish(IDENTITY, takeNextIdentity(), temporaryFile -> {
             StorageIo.writeFully(temporaryFile, encoded, 0);
             return temporaryFile;
         });
-        written.close();
+        identityFile.close();
         identity = replacement;
         identityStatus = storage.status(IDENTITY);
     }
@@ -338,12 +338,12 @@ final class JournalDirectory implements Closeable {
     <T> T publish(String name, StorageFile file, Content<T> content) throws IOException {
         boolean published = false;
         try {
-            T written = content.write(file);
+            T result = content.write(file);
             file.force();
             storage.rename(name + TEMPORARY_SUFFIX, name);
             storage.force();
             published = true;
-            return written;
+            return result;
         } finally {
             if (!published) {
                 file.close();

@@ -42,10 +42,10 @@ final class RecoveredLog {
      * Moves to the next log file (segment). All records read so far count as forced to disk, because the journal forces
      * them before it begins another segment.
      */
-    void enter(long next) {
+    void enter(long nextSegment) {
         markForcedUpTo(lastRecord);
         indexProven();
-        segment = next;
+        segment = nextSegment;
     }
 
     /** Marks a segment as needed, and notes its first record. */

@@ -227,7 +227,10 @@ final class Recovery {
         return limits;
     }
 
-    /** Returns {@code NO_LIMIT} if both the segment header and the first record header are unreadable. */
+    /**
+     * Returns the sequence of the segment's first record, or {@code NO_LIMIT} if both the segment header and the first
+     * record header are unreadable. Also updates {@link #largestSegmentBytes}.
+     */
     private long firstRecordOf(long segment) throws IOException {
         try (SegmentReader reader = open(segment)) {
             largestSegmentBytes = Math.max(largestSegmentBytes, reader.size());

@@ -56,10 +56,10 @@ final class RecoveryFindings {
         String kind = row.decision() == RecoveryTable.Decision.TAKE
                 ? RecoveryCase.SegmentState.HEADER_DAMAGED.description
                 : row.label();
-        JournalDamage each = new JournalDamage(file, offset, kind, slots, reason);
-        observer.damage(each, row);
+        JournalDamage report = new JournalDamage(file, offset, kind, slots, reason);
+        observer.damage(report, row);
         if (damage.size() < DAMAGE_DESCRIBED_MAX) {
-            damage.add(each);
+            damage.add(report);
         }
     }
 }

@@ -272,8 +272,8 @@ enum RecoveryTable {
         return EnumSet.of(SegmentState.WHOLE, SegmentState.HEADER_DAMAGED);
     }
 
-    private static <E extends Enum<E>> EnumSet<E> all(Class<E> of) {
-        return EnumSet.allOf(of);
+    private static <E extends Enum<E>> EnumSet<E> all(Class<E> type) {
+        return EnumSet.allOf(type);
     }
 
     @SafeVarargs

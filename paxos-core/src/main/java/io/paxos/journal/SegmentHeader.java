@@ -74,11 +74,11 @@ record SegmentHeader(
 
     /** Returns whether cluster, member and founding match the identity. */
     boolean belongsTo(Identity identity) {
-        Founding adopted = identity.founding();
+        Founding ownFounding = identity.founding();
         return cluster.equals(identity.cluster())
                 && member.equals(identity.self())
-                && adopted != null
-                && founding.equals(adopted.id());
+                && ownFounding != null
+                && founding.equals(ownFounding.id());
     }
 
     String fileName() {

@@ -69,17 +69,18 @@ final class SegmentReader implements Closeable {
      * Opens a segment.
      *
      * @param offsetEnd treated as the end of the file, because another thread may write after it
-     * @param shared a window for this reader's exclusive use until it is closed; null allocates a small one
+     * @param sharedWindow a window for this reader's exclusive use until it is closed; null allocates a small one
      */
     static SegmentReader open(
-            Storage storage, Incarnation incarnation, long sequence, long offsetEnd, @Nullable ByteBuffer shared)
+            Storage storage, Incarnation incarnation, long sequence, long offsetEnd, @Nullable ByteBuffer sharedWindow)
             throws IOException {
         String name = SegmentHeader.fileName(sequence);
         StorageFile file = storage.open(name);
         boolean opened = false;
         try {
             long size = Math.min(file.size(), offsetEnd);
-            ByteBuffer window = shared == null ? ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, size)) : shared;
+            ByteBuffer window =
+                    sharedWindow == null ? ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, size)) : sharedWindow;
             SegmentReader reader =
                     new SegmentReader(file, name, SegmentHeader.salt(incarnation, sequence), size, window);
             opened = true;
@@ -112,7 +113,7 @@ final class SegmentReader implements Closeable {
     }
 
     /** Classifies the bytes where the record with the expected sequence should begin. */
-    InspectedRecord inspect(long offset, long expected) throws IOException {
+    InspectedRecord inspect(long offset, long expectedSequence) throws IOException {
         if (offset >= size) {
             return InspectedRecord.defect(RecordState.END_OF_FILE, "the file ends");
         }
@@ -141,13 +142,13 @@ final class SegmentReader implements Closeable {
                     RecordState.NEWER,
                     "a record of type " + typeCode + " has fields that this release does not support");
         }
-        if (header.sequence() != expected) {
+        if (header.sequence() != expectedSequence) {
             return new InspectedRecord(
                     RecordState.OUT_OF_SEQUENCE,
                     header,
                     null,
                     null,
-                    "record " + expected + " is expected, but record " + header.sequence() + " is there");
+                    "record " + expectedSequence + " is expected, but record " + header.sequence() + " is there");
         }
         if (header.length() > size - offset) {
             String detail = "the payload of " + header.payloadLength() + " bytes is cut short by the end of the file";
@@ -247,11 +248,11 @@ final class SegmentReader implements Closeable {
      * Searches byte by byte for an intact record header.
      *
      * @param from the first offset to try
-     * @param to the exclusive last offset to try
-     * @param wanted selects the header; receives null for one with a newer format
+     * @param to the offset after the last one to try
+     * @param filter selects the header; receives null for one with a newer format
      * @return the offset of the header, or -1
      */
-    long find(long from, long to, Predicate<@Nullable RecordHeader> wanted) throws IOException {
+    long find(long from, long to, Predicate<@Nullable RecordHeader> filter) throws IOException {
         long end = Math.min(to, size - RecordHeader.BYTES + 1);
         long offset = from;
         while (offset < end) {
@@ -262,7 +263,7 @@ final class SegmentReader implements Closeable {
             offset += candidate - start;
             if (candidate <= last) {
                 window.position(candidate);
-                if (RecordHeader.isIntact(window, salt) && wanted.test(RecordHeader.decode(window))) {
+                if (RecordHeader.isIntact(window, salt) && filter.test(RecordHeader.decode(window))) {
                     return offset;
                 }
                 offset++;

@@ -133,14 +133,14 @@ final class SegmentWriter implements Closeable {
     }
 
     /**
-     * Fills the file with zeros up to at least {@code needed}. A failure leaves all records intact.
+     * Fills the file with zeros up to at least {@code fileBytesMin}. A failure leaves all records intact.
      *
      * @param fileBytesMax offset beyond which the file grows only as far as needed
      */
-    void preallocate(long needed, long fileBytesMax) throws IOException {
+    void preallocate(long fileBytesMin, long fileBytesMax) throws IOException {
         fileBytes = StorageIo.wholeBlocks(Math.max(fileBytes, size()), blockBytes);
-        long limit = Math.max(fileBytesMax & -blockBytes, StorageIo.wholeBlocks(needed, blockBytes));
-        while (fileBytes < needed) {
+        long limit = Math.max(fileBytesMax & -blockBytes, StorageIo.wholeBlocks(fileBytesMin, blockBytes));
+        while (fileBytes < fileBytesMin) {
             long end = Math.min(limit, (fileBytes / EXTENSION_BYTES + 1) * EXTENSION_BYTES);
             StorageIo.writeFully(file, StorageIo.zeros((int) (end - fileBytes)), fileBytes);
             fileBytes = end;

@@ -97,9 +97,9 @@ public final class SegmentedJournal implements Journal {
             }
             directory.deleteSegments(log.superseded());
             log.superseded().forEach(segments::remove);
-            MembershipHistory missing = log.stateBuilder().missingHistory(directory, reader);
-            if (missing != null) {
-                directory.writeIdentity(directory.identity().withHistory(missing));
+            MembershipHistory missingHistory = log.stateBuilder().missingHistory(directory, reader);
+            if (missingHistory != null) {
+                directory.writeIdentity(directory.identity().withHistory(missingHistory));
             }
             long knownChosen = log.stateBuilder().knownChosen();
             readView.raiseTo(summary);
@@ -473,7 +473,7 @@ public final class SegmentedJournal implements Journal {
     }
 
     private SegmentWriter beginSegment(
-            SegmentAllocator.AllocatedFile allocated, Checkpoint before, int count, FirstRecords records)
+            SegmentAllocator.AllocatedFile allocated, Checkpoint before, int recordCount, FirstRecords records)
             throws IOException {
         Identity identity = directory.identity();
         FoundingId founding = Objects.requireNonNull(identity.founding()).id();
@@ -485,15 +485,15 @@ public final class SegmentedJournal implements Journal {
                 lastSegment + 1,
                 allocated.generation(),
                 lastRecord + 1,
-                summary.forcedUpTo(lastRecord + count),
+                summary.forcedUpTo(lastRecord + recordCount),
                 before);
         segments.put(header.sequence(), header.firstRecord());
         SegmentWriter newWriter = directory.publish(name, allocated.file(), file -> {
             closeWriter();
-            SegmentWriter first = new SegmentWriter(file, header, buffer);
-            records.addTo(first);
-            first.flush();
-            return first;
+            SegmentWriter newSegment = new SegmentWriter(file, header, buffer);
+            records.addTo(newSegment);
+            newSegment.flush();
+            return newSegment;
         });
         writer = newWriter;
         lastSegment++;
@@ -516,10 +516,10 @@ public final class SegmentedJournal implements Journal {
     }
 
     private void publishForced(SegmentWriter segment) throws IOException {
-        boolean trimmed = unforced.forced(segment.header().sequence());
+        boolean hasTrimRecord = unforced.forced(segment.header().sequence());
         forcedRecord = lastRecord;
         readView.raiseTo(summary);
-        if (trimmed) {
+        if (hasTrimRecord) {
             trim();
         }
     }

@@ -52,17 +52,17 @@ final class SkippedChanges {
         if (founding == null || directory.identity().history() != null) {
             return null;
         }
-        long mark = state.summary().knownChosen();
+        long knownChosen = state.summary().knownChosen();
         UnknownSlots unknown = state.unknownSlots();
         MembershipHistory history = MembershipHistory.founded(founding.membership());
-        for (long slot : candidates.subSet(state.summary().floor(), false, mark, true)) {
+        for (long slot : candidates.subSet(state.summary().floor(), false, knownChosen, true)) {
             List<Proposal> chosen = unknown.contains(slot) ? List.of() : reader.read(slot, slot, 0, unknown);
             if (chosen.isEmpty()) {
                 throw refusal(directory);
             }
             Command command = commandIn(chosen.get(0));
             if (command != null) {
-                if (unknown.ranges().stream().anyMatch(range -> range.first() <= mark)) {
+                if (unknown.ranges().stream().anyMatch(range -> range.first() <= knownChosen)) {
                     throw refusal(directory);
                 }
                 history = history.after(slot, command);

@@ -35,8 +35,8 @@ final class SlotIndex {
     record End(long segment, long offset) {
 
         /** Returns the offset up to which a segment may be read. */
-        long offsetIn(long other) {
-            return other < segment ? Long.MAX_VALUE : other == segment ? offset : 0;
+        long offsetIn(long otherSegment) {
+            return otherSegment < segment ? Long.MAX_VALUE : otherSegment == segment ? offset : 0;
         }
     }
 

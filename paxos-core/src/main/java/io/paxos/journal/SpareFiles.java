@@ -68,7 +68,7 @@ final class SpareFiles implements Closeable {
     private static long numberOf(String name) {
         try {
             return Long.parseLong(name.substring(PREFIX.length(), name.length() - SUFFIX.length()), 16);
-        } catch (NumberFormatException other) {
+        } catch (NumberFormatException notANumber) {
             return -1;
         }
     }
@@ -154,13 +154,13 @@ final class SpareFiles implements Closeable {
 
     /** Keeps trimmed segments for reuse, or deletes them. Needs no descriptor and no free space. */
     void recycle(List<String> segments) throws IOException {
-        int before = complete.size();
+        int countBefore = complete.size();
         for (String segment : segments) {
             if (complete.size() >= SPARES_MAX || !isReusable(segment) || !tryKeep(segment)) {
                 storage.delete(segment);
             }
         }
-        if (complete.size() > before) {
+        if (complete.size() > countBefore) {
             // Make the renames durable. Otherwise a crash could give a reused file its old segment name back.
             storage.force();
         }

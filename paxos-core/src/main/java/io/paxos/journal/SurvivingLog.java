@@ -110,15 +110,15 @@ public final class SurvivingLog {
 
     /** Returns some consecutive chosen values from this slot on, or none if the log lacks the first one. */
     public List<Proposal> chosenFrom(long slot) throws IOException {
-        long mark = stateBuilder.summary().knownChosen();
-        if (slot > mark) {
+        long knownChosen = stateBuilder.summary().knownChosen();
+        if (slot > knownChosen) {
             Proposal chosen = chosenAbovePrefix.get(slot);
             return chosen == null ? List.of() : List.of(chosen);
         }
         try {
             return slot <= stateBuilder.summary().floor()
                     ? List.of()
-                    : reader.read(slot, mark, PAGE_BYTES_MAX, stateBuilder.unknownSlots());
+                    : reader.read(slot, knownChosen, PAGE_BYTES_MAX, stateBuilder.unknownSlots());
         } catch (UnknownSlotsException | ChosenValueReader.DamagedValueException lost) {
             damage.add(String.valueOf(lost.getMessage()));
             return List.of();

@@ -49,8 +49,8 @@ final class UnknownSlots {
     }
 
     synchronized void voted(Proposal vote, long knownChosen) {
-        Ballot damaged = damagedBallots.get(vote.slot());
-        if (vote.slot() > knownChosen && (damaged == null || !damaged.isAbove(vote.ballot()))) {
+        Ballot damagedBallot = damagedBallots.get(vote.slot());
+        if (vote.slot() > knownChosen && (damagedBallot == null || !damagedBallot.isAbove(vote.ballot()))) {
             known(vote.slot());
         }
     }

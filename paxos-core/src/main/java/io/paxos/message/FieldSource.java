@@ -149,11 +149,11 @@ final class FieldSource {
     }
 
     /** Reads a count and then the items, each of at least {@code itemBytesMin} bytes. */
-    private <T> List<T> getList(String what, int itemBytesMin, Supplier<T> item) {
+    private <T> List<T> getList(String itemName, int itemBytesMin, Supplier<T> item) {
         int count = getInt();
         if (count < 0 || (long) count * itemBytesMin > fields.remaining()) {
             throw new MalformedFrameException(
-                    "number of " + what + ": " + count + " with " + fields.remaining() + " bytes remaining");
+                    "number of " + itemName + ": " + count + " with " + fields.remaining() + " bytes remaining");
         }
         List<T> items = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

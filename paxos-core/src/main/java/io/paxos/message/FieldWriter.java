@@ -68,7 +68,7 @@ final class FieldWriter implements FieldSink {
         return this;
     }
 
-    /** Called once, after the last field. */
+    /** Writes the bytes of all values. Call it once, after the last field. */
     void endWithValues() {
         for (int i = 0; i < values.size(); i++) {
             out.put(values.get(i).bytes());

@@ -94,8 +94,8 @@ final class RegistryBinding implements NodeTimings {
         for (Meter meter : registry.getMeters()) {
             String name = meter.getId().getName();
             // Match per-member meters by the start of their name, because the new node may not know its members yet.
-            boolean ours = names.contains(name) || name.startsWith("paxos.member.");
-            if (ours && nodeTags.stream().allMatch(meter.getId().getTags()::contains)) {
+            boolean hasKnownName = names.contains(name) || name.startsWith("paxos.member.");
+            if (hasKnownName && nodeTags.stream().allMatch(meter.getId().getTags()::contains)) {
                 registry.remove(meter);
             }
         }
@@ -177,13 +177,13 @@ final class RegistryBinding implements NodeTimings {
     @SuppressWarnings("ReferenceEquality") // the meters of a restarted node are equal to these, and must stay
     void close() {
         observations.forEach(Runnable::run);
-        List<Meter> own = new ArrayList<>(timers.values());
+        List<Meter> ownMeters = new ArrayList<>(timers.values());
         synchronized (this) {
             closed = true;
-            metersByKey.values().forEach(bound -> own.add(bound.meter()));
+            metersByKey.values().forEach(bound -> ownMeters.add(bound.meter()));
         }
         registry.getMeters().stream()
-                .filter(meter -> own.stream().anyMatch(each -> each == meter))
+                .filter(meter -> ownMeters.stream().anyMatch(each -> each == meter))
                 .forEach(registry::remove);
     }
 }

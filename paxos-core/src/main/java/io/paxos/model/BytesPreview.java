@@ -12,10 +12,10 @@ public final class BytesPreview {
 
     /** Returns the length and the first bytes in hexadecimal, such as {@code 2 bytes 6f6b}. */
     public static String of(byte[] bytes) {
-        int shown = Math.min(bytes.length, SHOWN_BYTES_MAX);
+        int shownBytes = Math.min(bytes.length, SHOWN_BYTES_MAX);
         return bytes.length
                 + (bytes.length == 1 ? " byte" : " bytes")
-                + (shown == 0 ? "" : " " + HexFormat.of().formatHex(bytes, 0, shown))
-                + (shown < bytes.length ? "..." : "");
+                + (shownBytes == 0 ? "" : " " + HexFormat.of().formatHex(bytes, 0, shownBytes))
+                + (shownBytes < bytes.length ? "..." : "");
     }
 }

@@ -49,26 +49,28 @@ final class Acceptor {
     private final LostValues lostValues;
     private final List<SlotRange> unknown;
     private Ballot promised;
+
+    /** The attempt that received the promise; 0 if a vote raised the promise, or if there is none. */
     private long attempt;
 
     Acceptor(
-            DurableState remembered,
+            DurableState recovered,
             ProtocolLimits limits,
             OpenVotes votes,
             Learner learner,
             FollowedLeader followed,
             MemberHealth health,
             LostValues lostValues) {
-        this.self = remembered.self();
+        this.self = recovered.self();
         this.limits = limits;
         this.votes = votes;
         this.learner = learner;
         this.followed = followed;
         this.health = health;
         this.lostValues = lostValues;
-        this.promised = remembered.promised();
-        this.attempt = remembered.attempt();
-        this.unknown = new ArrayList<>(remembered.unknown());
+        this.promised = recovered.promised();
+        this.attempt = recovered.attempt();
+        this.unknown = new ArrayList<>(recovered.unknown());
     }
 
     Ballot promised() {
@@ -145,10 +147,10 @@ final class Acceptor {
 
     /** Returns the first slot at or above {@code from} that has a vote or a chosen value, or 0. */
     private long nextReported(long from) {
-        var vote = votes.from(from);
-        var chosen = learner.knownFrom(from);
-        long first = vote.isEmpty() ? Long.MAX_VALUE : vote.firstKey();
-        first = chosen.isEmpty() ? first : Math.min(first, chosen.firstKey());
+        var votesAhead = votes.from(from);
+        var chosenAhead = learner.knownFrom(from);
+        long first = votesAhead.isEmpty() ? Long.MAX_VALUE : votesAhead.firstKey();
+        first = chosenAhead.isEmpty() ? first : Math.min(first, chosenAhead.firstKey());
         return first == Long.MAX_VALUE ? 0 : first;
     }
 

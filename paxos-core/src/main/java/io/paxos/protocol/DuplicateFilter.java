@@ -65,7 +65,7 @@ final class DuplicateFilter {
         if (command.session().isNone()) {
             return;
         }
-        Run run = runs.computeIfAbsent(sessionOf(command), none -> new Run());
+        Run run = runs.computeIfAbsent(sessionOf(command), session -> new Run());
         if (command.sequence() != run.last + 1) {
             run.first = command.sequence();
         }

@@ -40,6 +40,8 @@ final class Election {
     private boolean started;
     private long dueMillis;
     private long failuresSeen;
+
+    /** The nonce of the canvass in progress, or 0. */
     private long nonce;
 
     /**
@@ -161,10 +163,10 @@ final class Election {
      * Resets the election timer when a candidate requests the next part (page) of this member's promise. Transferring
      * many pages can take longer than one timeout. A repeated request is no progress and does not reset the timer.
      */
-    void onCandidateProgress(Prepare page, long nowMillis) {
-        if (page.ballot().isAbove(lastPrepareBallot) || page.from() > lastPrepareSlot) {
-            lastPrepareBallot = page.ballot();
-            lastPrepareSlot = page.from();
+    void onCandidateProgress(Prepare prepare, long nowMillis) {
+        if (prepare.ballot().isAbove(lastPrepareBallot) || prepare.from() > lastPrepareSlot) {
+            lastPrepareBallot = prepare.ballot();
+            lastPrepareSlot = prepare.from();
             postpone(nowMillis);
         }
     }

@@ -33,15 +33,15 @@ final class FollowedLeader {
     }
 
     /** Records a heartbeat. Returns whether this replica follows its sender. */
-    boolean onHeartbeat(Ballot from, boolean hasQuorum, long nowMillis) {
-        if (ballot.isAbove(from) && isLive(nowMillis)) {
+    boolean onHeartbeat(Ballot senderBallot, boolean hasQuorum, long nowMillis) {
+        if (ballot.isAbove(senderBallot) && isLive(nowMillis)) {
             return false;
         }
-        if (!from.equals(ballot)) {
+        if (!senderBallot.equals(ballot)) {
             quorumReported = false;
         }
-        ballot = from;
-        via = from.owner().node();
+        ballot = senderBallot;
+        via = senderBallot.owner().node();
         lastContactMillis = nowMillis;
         if (hasQuorum) {
             quorumReported = true;
@@ -52,8 +52,8 @@ final class FollowedLeader {
 
     /** Records a leader that another member named, with that member as the relay. */
     void onLeaderNamed(NodeId relay, Ballot leader, long nowMillis) {
-        boolean better = leader.compareTo(ballot) >= 0 || !isKnown(nowMillis);
-        if (leader.isNone() || !better || isLive(nowMillis)) {
+        boolean replacesCurrent = leader.compareTo(ballot) >= 0 || !isKnown(nowMillis);
+        if (leader.isNone() || !replacesCurrent || isLive(nowMillis)) {
             return;
         }
         ballot = leader;

@@ -68,14 +68,14 @@ final class FoundingAgreement {
     private boolean active;
     private long nextGreetingMillis = Long.MIN_VALUE;
 
-    FoundingAgreement(DurableState remembered, FoundingPlan plan, FoundingId idIfFounder, Timing timing) {
-        this.self = remembered.self();
+    FoundingAgreement(DurableState recovered, FoundingPlan plan, FoundingId idIfFounder, Timing timing) {
+        this.self = recovered.self();
         this.plan = plan;
         this.idIfFounder = idIfFounder;
         this.timing = timing;
-        this.adopted = remembered.founding();
-        this.activated = remembered.activated();
-        this.active = remembered.activated();
+        this.adopted = recovered.founding();
+        this.activated = recovered.activated();
+        this.active = recovered.activated();
         greeted.put(self.node(), self);
     }
 

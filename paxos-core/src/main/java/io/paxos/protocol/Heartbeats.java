@@ -80,8 +80,8 @@ final class Heartbeats {
         }
         sequence++;
         sentMillis.put(sequence, out.nowMillis());
-        long perTimeout = timing.electionTimeoutMaxMillis() / timing.heartbeatMillis() + 1;
-        if (sentMillis.size() > Math.max(SEND_TIMES_MIN, Math.min(SEND_TIMES_MAX, perTimeout))) {
+        long heartbeatsPerTimeout = timing.electionTimeoutMaxMillis() / timing.heartbeatMillis() + 1;
+        if (sentMillis.size() > Math.max(SEND_TIMES_MIN, Math.min(SEND_TIMES_MAX, heartbeatsPerTimeout))) {
             sentMillis.pollFirstEntry();
         }
         boolean quorum = hasQuorum(slot, timing.electionTimeoutMinMillis(), out.nowMillis());
@@ -100,11 +100,12 @@ final class Heartbeats {
     void confirm(MemberId from, HeartbeatAck ack) {
         Long sent = sentMillis.get(ack.sequence());
         if (ack.ballot().equals(ballot) && ack.promised().equals(ballot) && sent != null) {
-            Confirmed before = confirmed.get(from);
-            if (before == null || before.sentMillis <= sent) {
-                long age = dueMillis - sent;
-                long ageMillisMin = before == null ? age : Math.min(age, before.ageMillisMin);
-                confirmed.put(from, new Confirmed(sent, ack.knownChosen(), ack.fit(), ageMillisMin));
+            Confirmed previous = confirmed.get(from);
+            if (previous == null || previous.sentMillis <= sent) {
+                long roundTripMillis = dueMillis - sent;
+                long shortestMillis =
+                        previous == null ? roundTripMillis : Math.min(roundTripMillis, previous.ageMillisMin);
+                confirmed.put(from, new Confirmed(sent, ack.knownChosen(), ack.fit(), shortestMillis));
             }
         }
     }
@@ -129,34 +130,34 @@ final class Heartbeats {
     private boolean isRecent(Confirmed latest, long withinMillis, long nowMillis) {
         boolean distant =
                 latest.ageMillisMin != AGE_UNKNOWN && latest.ageMillisMin >= timing.electionTimeoutMinMillis();
-        boolean extended = distant && withinMillis >= timing.electionTimeoutMinMillis();
-        return nowMillis - latest.sentMillis < (extended ? timing.electionTimeoutMaxMillis() : withinMillis);
+        boolean usesMaxTimeout = distant && withinMillis >= timing.electionTimeoutMinMillis();
+        return nowMillis - latest.sentMillis < (usesMaxTimeout ? timing.electionTimeoutMaxMillis() : withinMillis);
     }
 
     /**
      * Selects the next leader among the other voters that recently reported being able to lead. The longest committed
      * log wins, and membership order breaks ties.
      *
-     * @param wanted the only node to consider, or null for any
+     * @param requiredNode the only node to consider, or null for any
      * @param withinMillis maximum age of the acknowledged heartbeat
      * @return the successor, or null if there is none
      */
     @Nullable
-    MemberId successor(long slot, @Nullable NodeId wanted, long withinMillis, long nowMillis) {
+    MemberId successor(long slot, @Nullable NodeId requiredNode, long withinMillis, long nowMillis) {
         MemberId best = null;
-        long bestKnown = -1;
+        long bestKnownChosen = -1;
         for (MemberId voter : memberships.forSlot(slot).voters()) {
             Confirmed latest = confirmed.get(voter);
-            boolean matchesRequest = wanted == null || wanted.equals(voter.node());
-            boolean other = !voter.equals(memberships.self());
-            if (other
+            boolean matchesRequest = requiredNode == null || requiredNode.equals(voter.node());
+            boolean isOtherVoter = !voter.equals(memberships.self());
+            if (isOtherVoter
                     && matchesRequest
                     && latest != null
                     && latest.fit
                     && isRecent(latest, withinMillis, nowMillis)
-                    && latest.knownChosen > bestKnown) {
+                    && latest.knownChosen > bestKnownChosen) {
                 best = voter;
-                bestKnown = latest.knownChosen;
+                bestKnownChosen = latest.knownChosen;
             }
         }
         return best;

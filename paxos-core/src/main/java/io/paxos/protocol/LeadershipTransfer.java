@@ -124,13 +124,15 @@ final class LeadershipTransfer {
      * Selects the successor, preferring members that answered the latest heartbeats. The others may have just closed,
      * for example because the application shuts down all its nodes.
      */
-    private @Nullable MemberId successor(@Nullable NodeId only, EffectsBuilder out) {
-        MemberId best = responsiveSuccessor(only, out);
-        return best != null ? best : proposer.successor(only, timing.electionTimeoutMinMillis(), out.nowMillis());
+    private @Nullable MemberId successor(@Nullable NodeId requiredNode, EffectsBuilder out) {
+        MemberId best = responsiveSuccessor(requiredNode, out);
+        return best != null
+                ? best
+                : proposer.successor(requiredNode, timing.electionTimeoutMinMillis(), out.nowMillis());
     }
 
-    private @Nullable MemberId responsiveSuccessor(@Nullable NodeId only, EffectsBuilder out) {
-        return proposer.successor(only, 2 * timing.heartbeatMillis(), out.nowMillis());
+    private @Nullable MemberId responsiveSuccessor(@Nullable NodeId requiredNode, EffectsBuilder out) {
+        return proposer.successor(requiredNode, 2 * timing.heartbeatMillis(), out.nowMillis());
     }
 
     private void begin(@Nullable NodeId to, EffectsBuilder out) {
@@ -181,8 +183,8 @@ final class LeadershipTransfer {
     /** Surrenders the read lease before sending the offer, because the successor may then choose values at any time. */
     private void offer(EffectsBuilder out) {
         readRounds.surrender(out);
-        long needed = lostValues.servablePrefix(1, learner.knownChosen()); // excludes values lost to disk damage
-        out.sendNow(target, new LeadershipOffer(ballot, nonce, needed));
+        long requiredPrefix = lostValues.servablePrefix(1, learner.knownChosen()); // excludes damaged values
+        out.sendNow(target, new LeadershipOffer(ballot, nonce, requiredPrefix));
         nextOfferMillis = out.nowMillis() + timing.heartbeatMillis();
     }
 

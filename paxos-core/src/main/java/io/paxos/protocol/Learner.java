@@ -35,16 +35,16 @@ final class Learner {
     private long floor;
     private long markDueMillis;
 
-    Learner(DurableState remembered, Memberships memberships, OpenVotes votes, int openSlotsMax, MemberHealth health) {
+    Learner(DurableState recovered, Memberships memberships, OpenVotes votes, int openSlotsMax, MemberHealth health) {
         this.memberships = memberships;
         this.votes = votes;
         this.openSlotsMax = openSlotsMax;
         this.health = health;
-        this.knownChosen = remembered.knownChosen();
-        this.lastWrittenMark = remembered.knownChosen();
-        this.floor = remembered.floor();
-        this.lastTimeMillis = remembered.lastChosenTimeMillis();
-        for (Proposal chosen : remembered.chosen()) {
+        this.knownChosen = recovered.knownChosen();
+        this.lastWrittenMark = recovered.knownChosen();
+        this.floor = recovered.floor();
+        this.lastTimeMillis = recovered.lastChosenTimeMillis();
+        for (Proposal chosen : recovered.chosen()) {
             chosenAbove.put(chosen.slot(), chosen);
         }
     }

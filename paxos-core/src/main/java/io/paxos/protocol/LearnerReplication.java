@@ -73,25 +73,25 @@ final class LearnerReplication {
         learners.forEach((learner, state) -> {
             boolean live = state.lastContactMillis >= 0
                     && out.nowMillis() - state.lastContactMillis < timing.electionTimeoutMinMillis();
-            List<Proposal> sent = live ? reserveInFlight(state, chosen) : List.of();
-            if (!sent.isEmpty()) {
-                out.sendNow(learner, new ChosenValues(sent, knownChosen));
+            List<Proposal> toSend = live ? reserveInFlight(state, chosen) : List.of();
+            if (!toSend.isEmpty()) {
+                out.sendNow(learner, new ChosenValues(toSend, knownChosen));
             }
         });
     }
 
     private List<Proposal> reserveInFlight(PushState state, List<Proposal> chosen) {
-        List<Proposal> sent = new ArrayList<>();
+        List<Proposal> toSend = new ArrayList<>();
         for (Proposal each : chosen) {
             int length = each.value().length();
             boolean fits = state.inFlight.isEmpty()
                     || (state.inFlight.size() < limits.pageSlotsMax() && state.bytes + length <= limits.pageBytesMax());
             if (fits && each.slot() > state.knownChosen && state.inFlight.put(each.slot(), length) == null) {
                 state.bytes += length;
-                sent.add(each);
+                toSend.add(each);
             }
         }
-        return sent;
+        return toSend;
     }
 
     List<ReplicaStatus.LearnerProgress> progress(long nowMillis) {

@@ -31,10 +31,10 @@ final class Memberships {
     private boolean unwritten;
 
     /** Starts with the stored history. A new directory has none until {@link #onFounded} is called. */
-    Memberships(DurableState remembered) {
-        this.self = remembered.self();
-        MembershipHistory stored = remembered.history();
-        Founding founding = remembered.founding();
+    Memberships(DurableState recovered) {
+        this.self = recovered.self();
+        MembershipHistory stored = recovered.history();
+        Founding founding = recovered.founding();
         if (stored != null) {
             set(stored);
         } else if (founding != null) {

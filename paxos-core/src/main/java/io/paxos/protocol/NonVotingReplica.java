@@ -321,9 +321,9 @@ final class NonVotingReplica {
     }
 
     /** Requests a read point (Raft: read index) from the leader, directly or through a relay. */
-    void onReadPointWanted(ReadPointWanted wanted, EffectsBuilder out) {
-        if (active && !followed.ballot().isNone() && !wanted.byLease()) {
-            out.sendNow(followed.via(), new ReadPointRequest(1, self.node(), wanted.nonce()));
+    void onReadPointWanted(ReadPointWanted request, EffectsBuilder out) {
+        if (active && !followed.ballot().isNone() && !request.byLease()) {
+            out.sendNow(followed.via(), new ReadPointRequest(1, self.node(), request.nonce()));
         }
     }
 

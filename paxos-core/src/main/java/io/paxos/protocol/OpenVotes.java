@@ -18,8 +18,8 @@ final class OpenVotes {
     private final TreeMap<Long, Proposal> votes = new TreeMap<>();
     private long bytes;
 
-    OpenVotes(List<Proposal> remembered) {
-        remembered.forEach(this::put);
+    OpenVotes(List<Proposal> recoveredVotes) {
+        recoveredVotes.forEach(this::put);
     }
 
     @Nullable

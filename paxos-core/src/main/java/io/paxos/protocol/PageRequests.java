@@ -34,7 +34,9 @@ final class PageRequests {
     /** Send times of the requests that timed out, by nonce. */
     private final TreeMap<Long, Long> late = new TreeMap<>();
 
+    /** The nonce of the current request, or 0. */
     private long nonce;
+
     private long askedMillis;
     private long timeoutMillis;
 

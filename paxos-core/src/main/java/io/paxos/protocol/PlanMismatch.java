@@ -20,13 +20,13 @@ public final class PlanMismatch {
 
     /** Returns the text for a node with a new data directory, which cannot join with its configuration. */
     public static String ofNewNode(NodeId self, NodeId reporter, Membership actual) {
-        FoundingPlan founded = FoundingPlan.of(actual);
-        String report = reporter + " reports that the cluster was founded with another plan: " + founded.describe();
-        if (founded.voters().contains(self)) {
+        FoundingPlan actualPlan = FoundingPlan.of(actual);
+        String report = reporter + " reports that the cluster was founded with another plan: " + actualPlan.describe();
+        if (actualPlan.voters().contains(self)) {
             return "this directory is not the one that " + self + " founded the cluster with, and " + report
                     + ". Configure these values, start with rejoin, and run `member replace`";
         }
-        if (founded.isLearner(self)) {
+        if (actualPlan.isLearner(self)) {
             return report + ". Configure these values";
         }
         return "this node is not a founding member: " + report + ". Start it with an empty directory and join."

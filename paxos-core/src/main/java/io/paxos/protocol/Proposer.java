@@ -76,7 +76,10 @@ final class Proposer {
     private long progressPrefix;
     private long nextPrepareMillis;
     private long prepareIntervalMillis;
+
+    /** When phase 1 restarts above a stranded promise; {@code Long.MAX_VALUE} if no restart is scheduled. */
     private long restartMillis = Long.MAX_VALUE;
+
     private long failures;
     private boolean draining;
 
@@ -407,8 +410,8 @@ final class Proposer {
 
     /** Returns the best next leader, or null. See {@link Heartbeats#successor}. */
     @Nullable
-    MemberId successor(@Nullable NodeId wanted, long withinMillis, long nowMillis) {
-        return heartbeats.successor(learner.knownChosen() + 1, wanted, withinMillis, nowMillis);
+    MemberId successor(@Nullable NodeId requiredNode, long withinMillis, long nowMillis) {
+        return heartbeats.successor(learner.knownChosen() + 1, requiredNode, withinMillis, nowMillis);
     }
 
     /** Returns the highest ballot that any member is known to have promised. */

@@ -227,8 +227,8 @@ final class ReadRounds {
             waiting.clear(); // the senders retry with the new leader
         }
         boolean free = current == null || current.confirmed;
-        boolean due = mayLease() && out.nowMillis() >= renewMillis;
-        if (!ballot.isNone() && free && (due || !waiting.isEmpty())) {
+        boolean isRenewalDue = mayLease() && out.nowMillis() >= renewMillis;
+        if (!ballot.isNone() && free && (isRenewalDue || !waiting.isEmpty())) {
             begin(out);
         }
     }
@@ -244,10 +244,10 @@ final class ReadRounds {
 
     private void send(Round round, EffectsBuilder out) {
         round.sentMillis = out.nowMillis();
-        ReadRound question = new ReadRound(ballot, round.number, mayLease() ? terms.leaseMillis() : 0);
+        ReadRound message = new ReadRound(ballot, round.number, mayLease() ? terms.leaseMillis() : 0);
         for (MemberId voter : memberships.forSlot(round.point + 1).voters()) {
             if (!voter.equals(memberships.self()) && !round.answered.contains(voter)) {
-                out.sendNow(voter.node(), question);
+                out.sendNow(voter.node(), message);
             }
         }
     }

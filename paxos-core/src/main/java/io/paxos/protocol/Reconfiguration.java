@@ -97,8 +97,8 @@ final class Reconfiguration {
         }
         for (MemberId voter : next.voters()) {
             if (!current.isVoter(voter) && polls.prefixOf(voter) < polls.recentPrefix()) {
-                boolean answers = polls.prefixOf(voter) >= 0;
-                return answer(request, answers ? ChangeObstacle.NOT_CAUGHT_UP : ChangeObstacle.UNREACHABLE, voter);
+                boolean isReachable = polls.prefixOf(voter) >= 0;
+                return answer(request, isReachable ? ChangeObstacle.NOT_CAUGHT_UP : ChangeObstacle.UNREACHABLE, voter);
             }
         }
         VoterSet reachable = next.votersAmong(next.voters().stream()

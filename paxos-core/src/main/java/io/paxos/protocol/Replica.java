@@ -59,29 +59,29 @@ public final class Replica {
     public Replica(
             DurableState remembered,
             FoundingPlan plan,
-            FoundingId foundingCandidate,
+            FoundingId idIfFounder,
             Timing timing,
             ProtocolLimits limits,
             long seed) {
-        this(remembered, plan, foundingCandidate, timing, limits, LeaseTerms.OFF, seed);
+        this(remembered, plan, idIfFounder, timing, limits, LeaseTerms.OFF, seed);
     }
 
     /** Creates a replica with {@code joining} set to false. */
     public Replica(
             DurableState remembered,
             FoundingPlan plan,
-            FoundingId foundingCandidate,
+            FoundingId idIfFounder,
             Timing timing,
             ProtocolLimits limits,
             LeaseTerms leases,
             long seed) {
-        this(remembered, plan, foundingCandidate, timing, limits, leases, seed, false);
+        this(remembered, plan, idIfFounder, timing, limits, leases, seed, false);
     }
 
     /**
      * @param remembered the state recovered from the journal
      * @param plan the configured initial membership
-     * @param foundingCandidate 128 new random bits, which become the cluster's unique id if this node leads the
+     * @param idIfFounder 128 new random bits, which become the cluster's unique id if this node leads the
      *     bootstrap
      * @param timing intervals and timeouts
      * @param limits size limits
@@ -93,7 +93,7 @@ public final class Replica {
     public Replica(
             DurableState remembered,
             FoundingPlan plan,
-            FoundingId foundingCandidate,
+            FoundingId idIfFounder,
             Timing timing,
             ProtocolLimits limits,
             LeaseTerms leases,
@@ -101,7 +101,7 @@ public final class Replica {
             boolean joining) {
         this.plan = plan;
         this.shared = new SharedState(remembered, timing, limits, leases, seed);
-        this.founding = new FoundingAgreement(remembered, plan, foundingCandidate, timing);
+        this.founding = new FoundingAgreement(remembered, plan, idIfFounder, timing);
         if (!startsAsVoter(remembered, plan)) {
             follower = new NonVotingReplica(shared, plan, joining, remembered.founding(), remembered.activated());
         }
@@ -155,8 +155,8 @@ public final class Replica {
                 onPauseDetected();
             } else if (event instanceof HealthChanged changed) {
                 onHealthChanged(changed, out);
-            } else if (event instanceof TransferRequested asked) {
-                onTransferRequested(asked, out);
+            } else if (event instanceof TransferRequested transfer) {
+                onTransferRequested(transfer, out);
             } else if (event instanceof ChangeRequested requested) {
                 onChangeRequested(requested, out);
             } else if (event instanceof Event.SnapshotLost) {
@@ -238,11 +238,11 @@ public final class Replica {
         }
     }
 
-    private void onTransferRequested(TransferRequested asked, EffectsBuilder out) {
+    private void onTransferRequested(TransferRequested transfer, EffectsBuilder out) {
         if (member == null) {
             out.notice(new Notice.TransferFinished(NodeId.NONE, Notice.TransferFinished.Result.NOT_LEADING));
         } else {
-            member.onTransferRequested(asked.target(), out);
+            member.onTransferRequested(transfer.target(), out);
         }
     }
 

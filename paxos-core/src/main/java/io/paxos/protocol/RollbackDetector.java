@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RollbackDetector {
 
+    /** A peer's highest observed promise, and the slot and ballot of its highest observed vote. */
     private static final class Seen {
         private Ballot promised = Ballot.NONE;
         private long slot;

@@ -43,20 +43,20 @@ final class SharedState {
     private boolean reportedLeadsHere;
     private boolean snapshotLost;
 
-    SharedState(DurableState remembered, Timing timing, ProtocolLimits limits, LeaseTerms leases, long seed) {
+    SharedState(DurableState recovered, Timing timing, ProtocolLimits limits, LeaseTerms leases, long seed) {
         this.timing = timing;
         this.limits = limits;
         this.leases = leases;
         random = new SplittableRandom(seed);
-        memberships = new Memberships(remembered);
-        votes = new OpenVotes(remembered.votes());
-        learner = new Learner(remembered, memberships, votes, limits.openVotesMax(), health);
+        memberships = new Memberships(recovered);
+        votes = new OpenVotes(recovered.votes());
+        learner = new Learner(recovered, memberships, votes, limits.openVotesMax(), health);
         followed = new FollowedLeader(timing);
-        acceptor = new Acceptor(remembered, limits, votes, learner, followed, health, lostValues);
-        catchUp = new CatchUp(timing, limits, remembered.self(), learner, random.split());
+        acceptor = new Acceptor(recovered, limits, votes, learner, followed, health, lostValues);
+        catchUp = new CatchUp(timing, limits, recovered.self(), learner, random.split());
         grants = new LeaseGrants(leases);
-        isNewDirectory = remembered.voteless() && remembered.boot() == 1;
-        remembered.unknown().forEach(this::addLost);
+        isNewDirectory = recovered.voteless() && recovered.boot() == 1;
+        recovered.unknown().forEach(this::addLost);
     }
 
     /**
@@ -95,9 +95,9 @@ final class SharedState {
             return; // the disk is full, so a membership change must not rely on this member
         }
         learner.writeMark(out);
-        long stored = snapshotLost ? 0 : lostValues.servablePrefix(1, learner.knownChosen());
+        long storedPrefix = snapshotLost ? 0 : lostValues.servablePrefix(1, learner.knownChosen());
         int level = memberships.history().featureLevel();
-        out.sendAfterWrites(from.node(), new DurableProgress(stored, level, acceptor.promised(), 0, 0));
+        out.sendAfterWrites(from.node(), new DurableProgress(storedPrefix, level, acceptor.promised(), 0, 0));
     }
 
     /**

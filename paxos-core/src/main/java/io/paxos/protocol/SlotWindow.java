@@ -108,14 +108,14 @@ final class SlotWindow {
      * Opens the window of a new leader.
      *
      * @param values the values that phase 1 requires, by slot; may exceed the window size
-     * @param next the first free slot
+     * @param firstFreeSlot the first free slot
      * @param timeBase the minimum timestamp of new batches
      */
-    void start(Ballot ballot, SortedMap<Long, Value> values, long next, long timeBase, long nowMillis) {
+    void start(Ballot ballot, SortedMap<Long, Value> values, long firstFreeSlot, long timeBase, long nowMillis) {
         clear();
         this.ballot = ballot;
         recovered.putAll(values);
-        nextSlot = next;
+        nextSlot = firstFreeSlot;
         timeBaseMillis = timeBase;
         startedMillis = nowMillis;
         timeoutMillis = timing.retransmitMillis();
@@ -224,9 +224,9 @@ final class SlotWindow {
             return;
         }
         SlotRange slots = accepted.slots();
-        List<OpenSlot> voted = new ArrayList<>(
+        List<OpenSlot> votedSlots = new ArrayList<>(
                 inFlight.subMap(slots.first(), true, slots.last(), true).values());
-        for (OpenSlot openSlot : voted) {
+        for (OpenSlot openSlot : votedSlots) {
             long slot = openSlot.proposal.slot();
             openSlot.votes = scope.voters().add(openSlot.votes, from);
             if (scope.voters().isPhase2Quorum(openSlot.votes)) {

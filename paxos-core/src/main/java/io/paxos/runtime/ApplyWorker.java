@@ -108,8 +108,8 @@ final class ApplyWorker {
     // ---- any thread ------------------------------------------------------------------------------------------------
 
     /** Queues a task after all waiting work. */
-    void put(ApplyTask next) {
-        tasks.put(next);
+    void put(ApplyTask task) {
+        tasks.put(task);
     }
 
     void founded(Membership membership) {
@@ -141,11 +141,11 @@ final class ApplyWorker {
     // ---- the thread that runs the core ------------------------------------------------------------------------------
 
     /** Queues the output of an iteration. The caller must call {@link #tryApplyHere} afterwards. */
-    void enqueue(List<ApplyTask> more) {
-        if (appliesQuickly && isSmallBatch(more)) {
-            tasks.putAllWithoutWakeup(more);
+    void enqueue(List<ApplyTask> newTasks) {
+        if (appliesQuickly && isSmallBatch(newTasks)) {
+            tasks.putAllWithoutWakeup(newTasks);
         } else {
-            tasks.putAll(more);
+            tasks.putAll(newTasks);
         }
     }
 
@@ -222,41 +222,41 @@ final class ApplyWorker {
 
     // ---- with the lock ---------------------------------------------------------------------------------------------
 
-    private void run(List<ApplyTask> batch, boolean borrowed) throws IOException {
+    private void run(List<ApplyTask> batch, boolean onBorrowedThread) throws IOException {
         List<Proposal> slots = new ArrayList<>();
-        boolean measured = borrowed || (appliesQuickly && !batch.isEmpty() && isSmallBatch(batch));
-        for (ApplyTask next : batch) {
+        boolean recordsLatency = onBorrowedThread || (appliesQuickly && !batch.isEmpty() && isSmallBatch(batch));
+        for (ApplyTask task : batch) {
             if (stop.isRequested()) {
                 return;
             }
-            if (next instanceof ApplyTask.Slots more) {
-                slots.addAll(more.chosen());
+            if (task instanceof ApplyTask.Slots slotsTask) {
+                slots.addAll(slotsTask.chosen());
                 continue;
             }
-            apply(slots, measured, borrowed);
+            apply(slots, recordsLatency, onBorrowedThread);
             slots.clear();
-            runTask(next);
+            runTask(task);
             NodeThreads.clearInterrupt();
         }
-        apply(slots, measured, borrowed);
+        apply(slots, recordsLatency, onBorrowedThread);
     }
 
-    private void runTask(ApplyTask next) throws IOException {
-        if (next instanceof ApplyTask.Take capture) {
+    private void runTask(ApplyTask task) throws IOException {
+        if (task instanceof ApplyTask.Take capture) {
             stalls.beginTask("snapshot()", logApplier.applied());
             capture(capture);
             stalls.endWork();
-        } else if (next instanceof ApplyTask.Install install) {
+        } else if (task instanceof ApplyTask.Install install) {
             stalls.beginTask("restore()", logApplier.applied());
             ShortageRetry.run(stop, () -> restore(install));
             stalls.endWork();
-        } else if (next instanceof ApplyTask.Attach attach) {
+        } else if (task instanceof ApplyTask.Attach attach) {
             logApplier.attach(attach.session(), attach.boot(), attach.receiver());
-        } else if (next instanceof ApplyTask.Detach detach) {
+        } else if (task instanceof ApplyTask.Detach detach) {
             logApplier.detach(detach.session(), detach.receiver());
-        } else if (next instanceof ApplyTask.StatusLookup lookup) {
+        } else if (task instanceof ApplyTask.StatusLookup lookup) {
             lookup.answer().accept(logApplier.statusOf(lookup.session(), lookup.boot(), lookup.sequence()));
-        } else if (next instanceof ApplyTask.Reads reads && !stop.isRequested()) {
+        } else if (task instanceof ApplyTask.Reads reads && !stop.isRequested()) {
             stalls.beginTask("a query", logApplier.applied());
             ReadBatchResult report = reads.readAll(logApplier.applied(), clock::nowMillis);
             stalls.endWork();
@@ -264,22 +264,22 @@ final class ApplyWorker {
         }
     }
 
-    private void apply(List<Proposal> slots, boolean measured, boolean borrowed) {
+    private void apply(List<Proposal> slots, boolean recordsLatency, boolean onBorrowedThread) {
         for (int from = 0; from < slots.size() && !stop.isRequested(); from += SLOTS_PER_REPORT) {
             int to = Math.min(slots.size(), from + SLOTS_PER_REPORT);
-            List<Proposal> run = slots.subList(from, to);
-            long startNanos = stalls.beginSlots(run);
-            AppliedReport report = logApplier.apply(run);
+            List<Proposal> chunk = slots.subList(from, to);
+            long startNanos = stalls.beginSlots(chunk);
+            AppliedReport report = logApplier.apply(chunk);
             stalls.endWork();
             NodeThreads.clearInterrupt();
-            if (measured) {
+            if (recordsLatency) {
                 recordDuration(clock.nowNanos() - startNanos);
             }
             instruments.onApplied(startNanos, logApplier.appliedCommands());
             publishProgress();
             // The core completes the futures, so run it at once if a caller waits for these results. A borrowed thread
             // need not do that here: it returns to the core's loop, which finds the report in the inbox.
-            if (report.isWaitedFor() && !borrowed) {
+            if (report.isWaitedFor() && !onBorrowedThread) {
                 inbox.putAndRun(driver -> driver.applied(report));
             } else {
                 inbox.putWithoutWakeup(driver -> driver.applied(report));
