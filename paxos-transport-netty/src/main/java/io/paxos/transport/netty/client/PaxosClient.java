@@ -205,6 +205,7 @@ public final class PaxosClient implements AutoCloseable {
      * @return never completes exceptionally. It is {@link Outcome.Unknown} again if the client learns nothing in time
      */
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
+        Objects.requireNonNull(token, "token");
         long timeoutMillis = requireTimeout(timeout);
         if (loop.isSaturated() || !loop.limiter().reserveCommand(0)) {
             return CompletableFuture.completedFuture(RemoteOutcomes.unknown(token));
@@ -244,6 +245,8 @@ public final class PaxosClient implements AutoCloseable {
      * @return fails with a {@link RemoteReadException} if there is no answer
      */
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
+        Objects.requireNonNull(level, "level");
+        Objects.requireNonNull(query, "query");
         long timeoutMillis = requireTimeout(timeout);
         if (loop.isSaturated() || !loop.limiter().reserveRead()) {
             return CompletableFuture.failedFuture(tooManyReads());
@@ -260,6 +263,8 @@ public final class PaxosClient implements AutoCloseable {
      */
     public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
             throws InterruptedException {
+        Objects.requireNonNull(level, "level");
+        Objects.requireNonNull(query, "query");
         long deadlineMillis = loop.nowMillis() + requireTimeout(timeout);
         if (loop.isSaturated()) {
             throw tooManyReads();

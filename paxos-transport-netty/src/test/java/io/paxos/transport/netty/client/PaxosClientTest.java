@@ -114,6 +114,21 @@ class PaxosClientTest {
     }
 
     @Test
+    void nullArgumentsAreRejectedAndUseNoCapacity() throws InterruptedException {
+        byte[] query = bytes("q");
+        try (PaxosClient client =
+                builder().inFlightReadsMax(1).inFlightCommandsMax(1).connect()) {
+            assertThrows(NullPointerException.class, () -> client.query(null, query));
+            assertThrows(NullPointerException.class, () -> client.query(ReadLevel.LOCAL, null));
+            assertThrows(NullPointerException.class, () -> client.queryAndWait(null, query, LONG));
+            assertThrows(NullPointerException.class, () -> client.ask(null, LONG));
+            assertEquals(
+                    "q", text(client.queryAndWait(ReadLevel.LOCAL, query, LONG).value()));
+            assertEquals("c", text(client.submitAndWait(bytes("c"), LONG)));
+        }
+    }
+
+    @Test
     void invalidCommandsInAPipelineAreRefusedAndTheOthersTakeEffectInOrder() {
         APPLIED.clear();
         int sessionsBefore = node.clients().sessionCount();

@@ -168,7 +168,7 @@ public sealed interface ClientMessage {
      * The answer to a read.
      *
      * @param slot the last applied slot of the state that was read; 0 if the read failed
-     * @param ageMillis the maximum age of that state; -1 if it is unknown
+     * @param ageMillis the estimated age of that state; -1 if it is unknown
      * @param bytes the state machine's answer, or an explanation in ASCII if the read failed
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
