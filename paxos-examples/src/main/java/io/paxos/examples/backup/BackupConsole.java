@@ -31,7 +31,7 @@ final class BackupConsole implements BackupListener {
 
     @Override
     public void progress(long bytesRead, long bytesTotal) {
-        if (tryBeginProgressLine()) {
+        if (bytesTotal >= 1 << 20 && tryBeginProgressLine()) {
             note((bytesRead >> 20) + " of " + (bytesTotal >> 20) + " MiB read");
         }
     }

@@ -45,8 +45,7 @@ final class FreshSnapshot {
         if (ask("DBSIZE").startsWith("-")) {
             console.warning(name + " cannot confirm that it is up to date; the backup may lack recent writes");
         }
-        long wanted = number(ask("INFO"), "applied_slot");
-        // INFO may report an outdated applied_slot. So request a snapshot even if an existing one includes that slot.
+        long wanted = lastAppliedSlot(ask("INFO"));
         int idlePolls = 0;
         while (true) {
             String info = ask("INFO");
@@ -68,6 +67,12 @@ final class FreshSnapshot {
             console.waitingForSnapshot(wanted);
             Thread.sleep(POLL_MILLIS);
         }
+    }
+
+    /** The field {@code applied_slot} can lag behind a read. {@code store_slot} cannot, but older servers lack it. */
+    private long lastAppliedSlot(String info) throws IOException {
+        long storeSlot = info.contains("\nstore_slot:") ? number(info, "store_slot") : 0;
+        return Math.max(storeSlot, number(info, "applied_slot"));
     }
 
     private void request(int earlierRequests) throws IOException {

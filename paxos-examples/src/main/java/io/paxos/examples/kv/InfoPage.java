@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +38,7 @@ final class InfoPage {
     private final KvServer.Settings settings;
     private final Supplier<@Nullable PaxosNode> node;
     private final NodeLog log;
-    private final LongSupplier storeBytes;
+    private final KvStateMachine store;
     private final NettyTransport transport;
     private final long startedNanos = System.nanoTime();
     private volatile boolean closing;
@@ -49,19 +48,19 @@ final class InfoPage {
      *
      * @param node returns null until the node has started
      * @param log reports the number of reads, and whether the node is loading
-     * @param storeBytes returns the estimated memory of the store
+     * @param store reports its memory and its last command
      * @param transport reports which peers are reachable
      */
     InfoPage(
             KvServer.Settings settings,
             Supplier<@Nullable PaxosNode> node,
             NodeLog log,
-            LongSupplier storeBytes,
+            KvStateMachine store,
             NettyTransport transport) {
         this.settings = settings;
         this.node = node;
         this.log = log;
-        this.storeBytes = storeBytes;
+        this.store = store;
         this.transport = transport;
     }
 
@@ -238,7 +237,8 @@ final class InfoPage {
                 "snapshot_fetch",
                 status.snapshotProgress().map(InfoPage::describeFetch).orElse("none"));
         page.field("snapshot_every_bytes", settings.snapshots().everyBytes());
-        page.field("store_bytes", storeBytes.getAsLong());
+        page.field("store_bytes", store.storeBytes());
+        page.field("store_slot", store.lastCommandSlot());
         page.field("store_bytes_max", settings.store().bytesMax());
     }
 

@@ -97,7 +97,7 @@ final class KvServer implements AutoCloseable {
         this.settings = settings;
         this.log = new NodeLog(stateMachine, settings.store());
         this.transport = transport;
-        this.page = new InfoPage(settings, node::get, log, stateMachine::storeBytes, transport);
+        this.page = new InfoPage(settings, node::get, log, stateMachine, transport);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The state machine of the store. It decodes a command, executes it and returns the reply in RESP2. A malformed command
@@ -21,6 +22,7 @@ final class KvStateMachine implements StateMachine {
     private final KvStore store = new KvStore();
     private final Keyspace keyspace = store.keyspace();
 
+    private final AtomicLong lastCommandSlot = new AtomicLong();
     private volatile long firstExtendedSlot;
 
     @Override
@@ -43,6 +45,7 @@ final class KvStateMachine implements StateMachine {
 
     @Override
     public byte[] apply(Entry entry) {
+        lastCommandSlot.setRelease(entry.position().slot());
         keyspace.advanceTo(entry.agreedTimeMillis());
         try {
             KvCommand command = KvCommand.decode(entry.command());
@@ -101,6 +104,14 @@ final class KvStateMachine implements StateMachine {
      */
     long firstExtendedSlot() {
         return firstExtendedSlot;
+    }
+
+    /**
+     * Returns the slot of the last command that this process applied, or 0. Unlike the node's status, it never lags
+     * behind a reply. Any thread may call it.
+     */
+    long lastCommandSlot() {
+        return lastCommandSlot.get();
     }
 
     /** Returns the estimated memory of the store, in bytes. Any thread may call it. */

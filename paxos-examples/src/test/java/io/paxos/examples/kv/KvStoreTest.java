@@ -345,6 +345,13 @@ class KvStoreTest {
     }
 
     @Test
+    void slotOfACommandIsVisibleWhenApplyReturns() {
+        KvStateMachine machine = new KvStateMachine();
+        machine.apply(entry(7, KvCommand.of(Operation.SET, bytes("k"), bytes("v"))));
+        assertEquals(7, machine.lastCommandSlot());
+    }
+
+    @Test
     void stateMachineAnswersDamagedCommandsTheSameOnEveryReplicaAndNeverThrows() {
         KvStateMachine one = new KvStateMachine();
         KvStateMachine other = new KvStateMachine();
