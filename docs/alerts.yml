@@ -27,6 +27,14 @@ groups:
           summary: "{{ $labels.cluster }} has {{ $value }} leaders"
           description: Start the voters that are down, and check the network between the members.
 
+      - alert: PaxosNodeWithoutVote
+        expr: paxos_awaiting_vote == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} has no vote, and adds no fault tolerance"
+          description: Run paxos-kv member replace, or member add for a new node.
+
       - alert: PaxosFrequentElections
         expr: increase(paxos_elections_total[15m]) > 3
         labels: {severity: warning}

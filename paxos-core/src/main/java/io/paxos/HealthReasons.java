@@ -29,6 +29,10 @@ final class HealthReasons {
                     + members.history().current().version() + " is not complete: keep "
                     + members.history().voterNodes() + " running");
         }
+        if (status.driverStatus().ready() && status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE) {
+            reasons.add(
+                    "has no vote, so the cluster tolerates fewer failures: run `member replace " + status.node() + "`");
+        }
         status.divergence().ifPresent(reasons::add);
         return reasons;
     }

@@ -72,6 +72,10 @@ public final class NodeMetrics {
                 flag("paxos.ready", "1 if a command is likely to succeed", () -> node.health()
                         .isReady()),
                 flag("paxos.leader", "1 if the node leads", this::isLeader),
+                flag(
+                        "paxos.awaiting.vote",
+                        "1 if the node waits for member replace or member add",
+                        () -> status().role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE),
                 counter("paxos.elections", "Elections whose winner the node has learned", () -> counts().elections()),
                 seconds(
                         "paxos.apply.stalled",
@@ -94,7 +98,8 @@ public final class NodeMetrics {
     private List<Metric> commands() {
         String description = "Commands submitted through this node, by outcome";
         return List.of(
-                counter("paxos.commands", description, () -> counts().commandsDone()).withTag("outcome", "done"),
+                counter("paxos.commands", description, () -> counts().commandsDone())
+                        .withTag("outcome", "done"),
                 counter("paxos.commands", description, () -> counts().commandsRefused())
                         .withTag("outcome", "refused"),
                 counter("paxos.commands", description, () -> counts().commandsUnknown())

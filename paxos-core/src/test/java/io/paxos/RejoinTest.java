@@ -57,6 +57,15 @@ class RejoinTest {
 
             assertEquals(
                     NodeStatus.Role.FOLLOWER_WITHOUT_VOTE, follower.status().role());
+            assertTrue(follower.health()
+                    .reasons()
+                    .contains("has no vote, so the cluster tolerates fewer failures: run `member replace n3`"));
+            assertEquals(
+                    List.of(1.0),
+                    follower.metrics().all().stream()
+                            .filter(metric -> metric.name().equals("paxos.awaiting.vote"))
+                            .map(Metric::value)
+                            .toList());
             assertEquals("3", text(follower.submitAndWait(bytes("c"), PATIENCE)));
             assertEquals(List.of("a", "b", "c"), machine.applied());
             eventually(

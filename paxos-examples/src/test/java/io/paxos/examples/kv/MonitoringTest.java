@@ -103,7 +103,7 @@ class MonitoringTest {
     void promtoolAcceptsTheAlertRules() {
         Tools.Run check = Tools.run(program("promtool"), "check", "rules", ALERTS.toString());
 
-        assertTrue(check.isFine() && check.output().contains("12 rules found"), check.output());
+        assertTrue(check.isFine() && check.output().contains("13 rules found"), check.output());
     }
 
     @Test
