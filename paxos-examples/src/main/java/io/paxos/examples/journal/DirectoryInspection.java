@@ -65,13 +65,14 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
         }
     }
 
-    /** Inspects the snapshots. On failure, prints the reason and returns an empty list. */
+    /** Inspects the snapshots. On failure, prints the reason and returns null. */
+    @Nullable
     List<SnapshotInspection> readSnapshots() {
         try {
             return SnapshotInspection.of(directory);
         } catch (IOException failure) {
             fail("cannot be read: " + failure);
-            return List.of();
+            return null;
         }
     }
 

@@ -5,7 +5,6 @@ import io.paxos.journal.JournalInspection;
 import io.paxos.journal.JournalInspection.Damage;
 import io.paxos.journal.JournalInspection.Line;
 import io.paxos.journal.JournalInspection.Segment;
-import io.paxos.journal.JournalInspection.Verdict;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -66,9 +65,10 @@ final class InspectCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--segment: there is no segment " + segment + " in " + directory);
         }
-        new Report(directoryInspection, result, segment == null ? null : JournalInspection.fileOf(segment)).print();
-        Verdict verdict = result.verdict();
-        return verdict == Verdict.RUNNING || verdict == Verdict.NO_JOURNAL ? DirectoryInspection.NOT_JUDGED : 0;
+        Report report =
+                new Report(directoryInspection, result, segment == null ? null : JournalInspection.fileOf(segment));
+        report.print();
+        return report.isComplete() ? 0 : DirectoryInspection.NOT_JUDGED;
     }
 
     /** Prints records as they are read, so that memory use stays constant. */

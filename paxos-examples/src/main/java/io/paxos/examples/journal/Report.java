@@ -28,6 +28,7 @@ final class Report {
     private final DirectoryInspection inspection;
     private final JournalInspection result;
     private final List<SnapshotInspection> snapshots;
+    private final boolean complete;
     private final @Nullable String onlyFile;
 
     /**
@@ -40,8 +41,15 @@ final class Report {
         this.result = result;
         boolean wasChecked = result.verdict() != JournalInspection.Verdict.RUNNING
                 && result.verdict() != JournalInspection.Verdict.NO_JOURNAL;
-        this.snapshots = wasChecked && onlyFile == null ? inspection.readSnapshots() : List.of();
+        List<SnapshotInspection> inspected = wasChecked && onlyFile == null ? inspection.readSnapshots() : List.of();
+        this.snapshots = inspected == null ? List.of() : inspected;
+        this.complete = wasChecked && inspected != null;
         this.onlyFile = onlyFile;
+    }
+
+    /** Whether the journal and the requested snapshots could be inspected. */
+    boolean isComplete() {
+        return complete;
     }
 
     void print() {

@@ -53,6 +53,10 @@ final class VerifyCommand implements Callable<Integer> {
         }
         Report report = new Report(inspection, result, null);
         report.printDamage();
+        if (result.verdict() == JournalInspection.Verdict.SOUND && !report.isComplete()) {
+            inspection.finish();
+            return DirectoryInspection.NOT_JUDGED;
+        }
         report.printVerdict();
         return switch (result.verdict()) {
             case SOUND -> report.hasDamagedSnapshot() ? DAMAGED : SOUND;
