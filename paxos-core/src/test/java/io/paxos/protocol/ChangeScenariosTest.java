@@ -214,6 +214,9 @@ class ChangeScenariosTest {
     void aLeaderThatReachesOnlyTheNewVotersResignsWhileOldSlotsAreOpen() {
         cluster.addLearners(A, D, E);
         cluster.choose(A, cluster.next(A, D, E));
+        long changeSlot = cluster.log().length();
+        cluster.await(() -> cluster.knownChosen(A) >= changeSlot);
+        assertTrue(cluster.knownChosen(A) < cluster.log().effectiveFrom() - 1, "old slots are open");
         cluster.lose(packet -> packet.to().equals(A) && Set.of(B, C).contains(packet.from()));
         cluster.awaitService(A, D, E);
     }

@@ -43,21 +43,41 @@ class ForgedHelloTest {
     private Path directory;
 
     @Test
-    void withoutTlsAForgedHelloKeepsAMemberOutStopsItAndSpeaksForIt() throws Exception {
+    void withoutTlsAForgedHelloKeepsARestartingMemberOut() throws Exception {
         try (TlsCluster cluster = new TlsCluster(directory)) {
             cluster.startAll(TlsMode.OFF);
             MemberId n2 = new MemberId(N2, cluster.node(N2).status().incarnation());
+            stopN2(cluster);
+            try (RawConnection forged = RawConnection.to(cluster.port(N1), null)) {
+                assertInstanceOf(ControlFrame.Welcome.class, forged.exchange(helloOf(n2, HIGH_BOOT)));
+                cluster.start(N2, TlsMode.OFF);
+                until(
+                        "n1 refuses the real n2, which stops",
+                        () -> !cluster.node(N2).health().isLive());
+                assertFalse(cluster.transport(N2).isReachable(N1));
+            }
+        }
+    }
 
+    @Test
+    void evenWithoutTlsAVoterDisplacesAForgedIncarnation() throws Exception {
+        try (TlsCluster cluster = new TlsCluster(directory)) {
+            cluster.startAll(TlsMode.OFF);
             stopN2(cluster);
             try (RawConnection forged = RawConnection.to(cluster.port(N1), null)) {
                 assertInstanceOf(ControlFrame.Welcome.class, forged.exchange(helloOf(OTHER_INCARNATION, 1)));
                 cluster.start(N2, TlsMode.OFF);
-                until(
-                        "n1 refuses the real n2",
-                        () -> cluster.transport(N2).counters().hellosRefused() >= 2);
-                assertFalse(cluster.transport(N2).isReachable(N1));
+                cluster.awaitConnected();
+                assertEquals(0, cluster.transport(N2).counters().hellosRefused());
             }
-            cluster.awaitConnected();
+        }
+    }
+
+    @Test
+    void withoutTlsAForgedHelloStopsAMemberAndSpeaksForIt() throws Exception {
+        try (TlsCluster cluster = new TlsCluster(directory)) {
+            cluster.startAll(TlsMode.OFF);
+            MemberId n2 = new MemberId(N2, cluster.node(N2).status().incarnation());
 
             try (RawConnection forged = RawConnection.to(cluster.port(N1), null)) {
                 assertInstanceOf(ControlFrame.Welcome.class, forged.exchange(helloOf(n2, HIGH_BOOT)));
@@ -80,6 +100,7 @@ class ForgedHelloTest {
             assertTrue(cluster.node(N2).health().isLive());
             stopN2(cluster);
             assertRefused(cluster, helloOf(OTHER_INCARNATION, 1));
+            assertRefused(cluster, helloOf(n2, HIGH_BOOT));
 
             cluster.start(N2, TlsMode.REQUIRED);
             cluster.awaitConnected();

@@ -68,6 +68,11 @@ class FramePriorityTest {
                         Message.ClientRefused.class,
                         Message.AppliedDigest.class,
                         Message.StateHashes.class,
+                        Message.Admission.class,
+                        Message.ChangeRequest.class,
+                        Message.ChangeAnswer.class,
+                        Message.ProgressRequest.class,
+                        Message.DurableProgress.class,
                         Message.Remembered.class));
         assertEquals(
                 Set.of(Message.class.getPermittedSubclasses()),
