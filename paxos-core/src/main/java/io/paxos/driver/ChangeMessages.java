@@ -97,7 +97,7 @@ final class ChangeMessages {
         String address = table.addressOf(node).member();
         return new Open(
                 Reason.UNREACHABLE,
-                node + " is not reachable: was it started with " + option
+                node + " is not reachable: was it started with " + option + " and this cluster's name"
                         + (address.isEmpty() ? "?" : ", and is " + address + " its address?"));
     }
 

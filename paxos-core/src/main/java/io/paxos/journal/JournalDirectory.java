@@ -113,7 +113,8 @@ final class JournalDirectory implements Closeable {
                         JournalException.Kind.FOREIGN,
                         "journal directory " + storage + ": belongs to node "
                                 + identity.self().node() + " of cluster " + identity.cluster() + ", not to node " + node
-                                + " of cluster " + cluster);
+                                + " of cluster " + cluster
+                                + "; correct the directory, the node id or the cluster name");
             }
             JournalDirectory directory = new JournalDirectory(storage, lock, identity);
             directory.removeLeftovers();

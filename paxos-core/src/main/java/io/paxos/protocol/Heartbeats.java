@@ -124,14 +124,15 @@ final class Heartbeats {
     /**
      * Whether the acknowledged heartbeat was sent in the last {@code withinMillis}. A member is <em>distant</em> if
      * even its shortest round trip reaches the minimum election timeout. For such a member, a limit of at least that
-     * timeout becomes the maximum election timeout. Otherwise each heartbeat would report a lost quorum, and the
+     * timeout rises to the maximum election timeout. Otherwise each heartbeat would report a lost quorum, and the
      * followers would depose every leader.
      */
     private boolean isRecent(Confirmed latest, long withinMillis, long nowMillis) {
         boolean distant =
                 latest.ageMillisMin != AGE_UNKNOWN && latest.ageMillisMin >= timing.electionTimeoutMinMillis();
         boolean usesMaxTimeout = distant && withinMillis >= timing.electionTimeoutMinMillis();
-        return nowMillis - latest.sentMillis < (usesMaxTimeout ? timing.electionTimeoutMaxMillis() : withinMillis);
+        long limitMillis = usesMaxTimeout ? Math.max(withinMillis, timing.electionTimeoutMaxMillis()) : withinMillis;
+        return nowMillis - latest.sentMillis < limitMillis;
     }
 
     /**

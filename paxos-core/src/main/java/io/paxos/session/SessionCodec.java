@@ -72,7 +72,7 @@ final class SessionCodec {
     /** @param sink receives each session, and returns false for a duplicate */
     static void read(DataInput in, Predicate<Session> sink) throws IOException {
         int countOrNegatedLevel = in.readInt();
-        int level = countOrNegatedLevel < 0 ? -countOrNegatedLevel : 1;
+        long level = countOrNegatedLevel < 0 ? -(long) countOrNegatedLevel : 1;
         if (level > LEVEL) {
             throw new IOException("session table: level " + level + " is unknown to this version");
         }

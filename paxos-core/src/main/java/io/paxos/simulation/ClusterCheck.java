@@ -56,7 +56,8 @@ final class ClusterCheck {
         try {
             Reduction.Reduced reduced = Reduction.of(simulation, options, failure, Reduction.RUNS_MAX_DEFAULT);
             long seed = reduced.result().seed();
-            reductionText = " | smaller: seed " + seed + " with " + reduced.options().toJava();
+            reductionText =
+                    " | smaller: seed " + seed + " with " + reduced.options().toJava();
             if (reports == null) {
                 return reductionText + " | no report: name a directory with reportingTo";
             }

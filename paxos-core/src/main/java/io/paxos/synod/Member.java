@@ -118,6 +118,7 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
         }
         Step<Acceptor> acceptorStep = acceptor.onAccept(self, new Accept(next.ballot(), value));
         return new Step<>(
-                new Member(self, acceptorStep.next(), next, learner), step.effects().and(acceptorStep.effects()));
+                new Member(self, acceptorStep.next(), next, learner),
+                step.effects().and(acceptorStep.effects()));
     }
 }

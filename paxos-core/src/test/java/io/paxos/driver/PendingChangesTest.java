@@ -235,7 +235,8 @@ class PendingChangesTest {
     void changeBetweenTheTwoStepsLeavesALearner() {
         assertEquals(
                 new Open(
-                        Reason.UNREACHABLE, "n4 is not reachable: was it started with --join, and is d:1 its address?"),
+                        Reason.UNREACHABLE,
+                        "n4 is not reachable: was it started with --join and this cluster's name, and is d:1 its address?"),
                 ask(1, ADD_N4));
         done(2, MembershipEdits.basedOn(2).demote(n(3)));
         assertEquals(

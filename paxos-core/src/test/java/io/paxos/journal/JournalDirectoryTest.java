@@ -155,13 +155,13 @@ final class JournalDirectoryTest {
         format(storage);
         assertEquals(
                 "journal directory memory: belongs to node n1 of cluster sample-cluster, not to node n2 of cluster"
-                        + " sample-cluster",
+                        + " sample-cluster; correct the directory, the node id or the cluster name",
                 assertRefused(
                         JournalException.Kind.FOREIGN,
                         () -> SegmentedJournal.open(storage, Samples.CLUSTER, new NodeId(2), SMALL)));
         assertEquals(
                 "journal directory memory: belongs to node n1 of cluster sample-cluster, not to node n1 of cluster"
-                        + " other",
+                        + " other; correct the directory, the node id or the cluster name",
                 assertRefused(
                         JournalException.Kind.FOREIGN,
                         () -> SegmentedJournal.open(storage, new ClusterId("other"), new NodeId(1), SMALL)));

@@ -162,9 +162,7 @@ final class LinearizationSearch<S, I, O> {
 
     private @Nullable Frame<S> placeOpen(Frame<S> frame, int k, int openCount) {
         int equivalent = earlierEquivalents[k];
-        if (k >= openCount
-                || BitSets.has(frame.used, k)
-                || (equivalent >= 0 && !BitSets.has(frame.used, equivalent))) {
+        if (k >= openCount || BitSets.has(frame.used, k) || (equivalent >= 0 && !BitSets.has(frame.used, equivalent))) {
             return null;
         }
         S next = step(frame.state, timeline.open(k));

@@ -117,9 +117,11 @@ public final class NothingGoesBack implements Property {
         for (Proposal chosen : recovered.chosen()) { // a chosen value also counts, as damage may erase the vote
             votes.merge(chosen.slot(), chosen.ballot(), Ballot::max);
         }
-        for (var expectedVote : expected.votes.tailMap(recovered.knownChosen(), false).entrySet()) {
+        for (var expectedVote :
+                expected.votes.tailMap(recovered.knownChosen(), false).entrySet()) {
             Ballot recoveredBallot = votes.getOrDefault(expectedVote.getKey(), Ballot.NONE);
-            if (!isUnknown(expectedVote.getKey(), recovered) && expectedVote.getValue().isAbove(recoveredBallot)) {
+            if (!isUnknown(expectedVote.getKey(), recovered)
+                    && expectedVote.getValue().isAbove(recoveredBallot)) {
                 return "starts with vote " + recoveredBallot + " in slot " + expectedVote.getKey()
                         + " and had voted at " + expectedVote.getValue();
             }

@@ -124,7 +124,7 @@ final class EventTimeline {
             leaders.put(changed.node(), changed);
         } else {
             addProcessEvent(event);
-            if (isInWindow || event instanceof TraceEvent.Paused) {
+            if (isInWindow || (event instanceof TraceEvent.Paused paused && paused.untilMicros() > firstMicros)) {
                 points.add(event);
             }
         }

@@ -24,8 +24,14 @@ final class Legend {
         StringBuilder style = new StringBuilder();
         for (MessageStyle kind : MessageStyle.values()) {
             String selector = ".k-" + kind.title();
-            style.append(selector).append(" path { stroke: ").append(kind.colour()).append("; fill: none; }\n");
-            style.append(selector).append(" text { fill: ").append(kind.colour()).append("; }\n");
+            style.append(selector)
+                    .append(" path { stroke: ")
+                    .append(kind.colour())
+                    .append("; fill: none; }\n");
+            style.append(selector)
+                    .append(" text { fill: ")
+                    .append(kind.colour())
+                    .append("; }\n");
             style.append(selector)
                     .append(" .head { marker-end: url(#h-")
                     .append(kind.title())

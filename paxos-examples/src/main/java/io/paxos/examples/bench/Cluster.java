@@ -195,7 +195,11 @@ final class Cluster implements AutoCloseable {
             for (NodeProcess node : nodes) {
                 statuses.add(node.status());
             }
-            if (statuses.stream().mapToLong(NodeProcess.Status::count).distinct().count() == 1) {
+            if (statuses.stream()
+                            .mapToLong(NodeProcess.Status::count)
+                            .distinct()
+                            .count()
+                    == 1) {
                 if (statuses.stream()
                                 .mapToLong(NodeProcess.Status::digest)
                                 .distinct()

@@ -53,7 +53,8 @@ record Costs(
         double writtenBytes = 0;
         for (int i = 0; i < nodes; i++) {
             nodesCpu += cpu(before.nodes.get(i), after.nodes.get(i));
-            writtenBytes += after.nodes.get(i).writtenBytes() - before.nodes.get(i).writtenBytes();
+            writtenBytes +=
+                    after.nodes.get(i).writtenBytes() - before.nodes.get(i).writtenBytes();
         }
         double leaderCpu = cpu(before.nodes.get(leader), after.nodes.get(leader));
         double ownCpu = cpu(before.own, after.own);

@@ -79,7 +79,9 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
                         "cluster: '" + member + "' is not of the form n1=host:port, members are separated by commas");
             }
             NodeId id = NodeId.parse(member.substring(0, equalsIndex).strip());
-            if (addresses.put(id, Address.parse(member.substring(equalsIndex + 1).strip())) != null) {
+            if (addresses.put(
+                            id, Address.parse(member.substring(equalsIndex + 1).strip()))
+                    != null) {
                 throw new IllegalArgumentException("cluster: " + id + " is named twice");
             }
         }

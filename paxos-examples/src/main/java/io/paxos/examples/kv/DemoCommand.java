@@ -269,10 +269,12 @@ final class DemoCommand implements Callable<Integer> {
         if (followersFirst.isEmpty()) {
             return;
         }
-        followersFirst.sort(Comparator.comparing((DemoNode member) -> member.id().equals(leader)));
+        followersFirst.sort(
+                Comparator.comparing((DemoNode member) -> member.id().equals(leader)));
         print("%nTry, in another terminal:%n");
         int firstPort = followersFirst.get(0).clientPort();
-        int secondPort = followersFirst.get(Math.min(1, followersFirst.size() - 1)).clientPort();
+        int secondPort =
+                followersFirst.get(Math.min(1, followersFirst.size() - 1)).clientPort();
         print("  redis-cli -p %d set greeting hello%n", firstPort);
         print("  redis-cli -p %d get greeting%n", secondPort);
         if (protocol.survivesOneFailure(nodes) && followersFirst.size() > 2) {

@@ -66,7 +66,8 @@ final class DemoNode {
     void start(Consumer<DemoNode> onExit) throws IOException {
         List<String> childCommand = new ArrayList<>(command);
         // The node watches the demo's process, so that the node stops even if the demo is killed.
-        childCommand.addAll(List.of("--parent", Long.toString(ProcessHandle.current().pid())));
+        childCommand.addAll(
+                List.of("--parent", Long.toString(ProcessHandle.current().pid())));
         Process child = new ProcessBuilder(childCommand)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))

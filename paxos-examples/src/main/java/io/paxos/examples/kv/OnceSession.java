@@ -186,7 +186,7 @@ final class OnceSession implements SessionReceiver {
             bringUpToDate(call);
         } else {
             call.reply.complete(
-                    expectedSequence == OPENING
+                    expectedSequence == OPENING && !isOpening()
                             ? OnceErrors.noSession(call.command)
                             : OnceErrors.gap(call.command, nextUnusedSequence() - 1));
         }

@@ -309,7 +309,8 @@ final class ServerCommand implements Callable<Integer> {
         if (ownAddress.port() == port && ownAddress.host().equals(host)) {
             throw invalidOption("--port", port + " is already the member port of " + id);
         }
-        if (clientPort == port || (ownAddress.port() == clientPort && ownAddress.host().equals(host))) {
+        if (clientPort == port
+                || (ownAddress.port() == clientPort && ownAddress.host().equals(host))) {
             throw invalidOption("--client-port", clientPort + " is already the Redis port or the member port");
         }
         admin.apply(spec.commandLine(), List.of(port, clientPort, ownAddress.port()));

@@ -74,7 +74,8 @@ final class OneSeed {
         }
         print("replay:  %s", replay);
         if (output.file() != null || !result.isGood()) {
-            Path reportPath = output.write(RunReport.of(result, recording, options).withReplay(replay), seed);
+            Path reportPath =
+                    output.write(RunReport.of(result, recording, options).withReplay(replay), seed);
             print("report:  %s", reportPath);
         }
         if (finding == Finding.VIOLATION) {
