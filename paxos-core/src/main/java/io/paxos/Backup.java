@@ -43,7 +43,7 @@ public final class Backup {
 
     /** Like {@link #copy(Path, Path)}, and reports to the listener. */
     public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener) throws IOException {
-        return new BackupWriter(nodeDirectory, listener).toFile(target);
+        return new BackupWriter(nodeDirectory, listener).writeToFile(target);
     }
 
     /**
@@ -51,7 +51,7 @@ public final class Backup {
      * the snapshot twice, because it must be verified before the first byte is written.
      */
     public static BackupInfo copy(Path nodeDirectory, OutputStream target, BackupListener listener) throws IOException {
-        return new BackupWriter(nodeDirectory, listener).toStream(target);
+        return new BackupWriter(nodeDirectory, listener).writeToStream(target);
     }
 
     /**
@@ -108,10 +108,10 @@ public final class Backup {
                 WallClock.epochMicros(),
                 listener);
         if (Files.isDirectory(source)) {
-            return writer.fromDirectory(new FileStorage(source));
+            return writer.restoreDirectory(new FileStorage(source));
         }
         try (SnapshotSource backup = open(source)) {
-            return writer.fromBackup(backup);
+            return writer.restoreBackup(backup);
         } catch (SnapshotException unusable) {
             throw explain(source, unusable);
         }

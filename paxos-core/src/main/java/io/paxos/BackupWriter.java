@@ -43,8 +43,8 @@ final class BackupWriter {
         this.listener = listener;
     }
 
-    BackupInfo toFile(Path target) throws IOException {
-        Path parent = parentOf(target);
+    BackupInfo writeToFile(Path target) throws IOException {
+        Path parent = checkedParentOf(target);
         return copyNewest(source -> {
             Path temporary = Files.createTempFile(parent, "backup-", ".new"); // has mode 0600
             temporary.toFile().deleteOnExit(); // in case a signal ends the process
@@ -64,7 +64,7 @@ final class BackupWriter {
      * Returns the target's parent directory, with symbolic links resolved. Refuses a target that a backup must not
      * replace.
      */
-    private Path parentOf(Path target) throws IOException {
+    private Path checkedParentOf(Path target) throws IOException {
         Path parent = target.toAbsolutePath().getParent();
         if (parent == null || Files.isSymbolicLink(target) || (Files.exists(target) && !Files.isRegularFile(target))) {
             throw new IOException(target + " is not a regular file");
@@ -78,7 +78,7 @@ final class BackupWriter {
         return parent.toRealPath();
     }
 
-    BackupInfo toStream(OutputStream out) throws IOException {
+    BackupInfo writeToStream(OutputStream out) throws IOException {
         return copyNewest(source -> {
             source.verify(bytes -> listener.progress(bytes, 2 * source.bytes()));
             try {

@@ -26,7 +26,7 @@ final class CommandSubmitter {
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
         if (command.length > configuration.commandBytesMax()) {
             runtime.instruments().commands().onRefused();
-            return CompletableFuture.failedFuture(new CommandTooLargeException(tooLarge(command)));
+            return CompletableFuture.failedFuture(new CommandTooLargeException(tooLargeMessage(command)));
         }
         byte[] copy = command.clone();
         InvalidCommandException invalid = validator.check(copy);
@@ -44,7 +44,8 @@ final class CommandSubmitter {
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
         if (command.length > configuration.commandBytesMax()) {
             runtime.instruments().commands().onRefused();
-            return CompletableFuture.completedFuture(new Outcome.Refused(Outcome.Reason.TOO_LARGE, tooLarge(command)));
+            return CompletableFuture.completedFuture(
+                    new Outcome.Refused(Outcome.Reason.TOO_LARGE, tooLargeMessage(command)));
         }
         byte[] copy = command.clone();
         InvalidCommandException invalid = validator.check(copy);
@@ -63,7 +64,7 @@ final class CommandSubmitter {
         long timeoutMillis =
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
         CompletableFuture<Outcome> future = new CompletableFuture<>();
-        runtime.ask(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
+        runtime.lookUpOutcome(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
             Outcome answer = outcomeMapper.outcomeOf(outcome, true);
             // Only LOST proves that the command had no effect. Any other refusal concerns the lookup, for example
             // because this node has stopped, so the command's outcome stays unknown.
@@ -78,7 +79,7 @@ final class CommandSubmitter {
         return future;
     }
 
-    private String tooLarge(byte[] command) {
+    private String tooLargeMessage(byte[] command) {
         return "command: " + command.length + " bytes is outside the allowed range 0.."
                 + configuration.commandBytesMax();
     }

@@ -17,7 +17,7 @@ final class HealthReasons {
     static List<String> of(NodeStatus status, List<NodeId> unreachable, boolean joining) {
         List<String> reasons = new ArrayList<>(status.diskReasons());
         if (!status.driverStatus().ready() && status.mayVote()) {
-            reasons.add(0, notReadyBecause(status, unreachable, joining));
+            reasons.add(0, describeNotReady(status, unreachable, joining));
         }
         reasons.addAll(0, status.stallReasons());
         if (!status.unknownSlots().isEmpty()) {
@@ -57,7 +57,7 @@ final class HealthReasons {
         return reason;
     }
 
-    private static String notReadyBecause(NodeStatus status, List<NodeId> unreachable, boolean joining) {
+    private static String describeNotReady(NodeStatus status, List<NodeId> unreachable, boolean joining) {
         ClusterView cluster = status.driverStatus().cluster();
         if (status.role() == NodeStatus.Role.REMOVED) {
             return "this node was removed from the cluster: stop it and delete its directory";

@@ -15,7 +15,7 @@ final class LocalRead<R extends @Nullable Object> implements ReadTask.Reader {
     private final Supplier<R> reader;
     private final OutcomeMapper outcomeMapper;
     private final CompletableFuture<ReadResult<R>> future = new CompletableFuture<>();
-    private @Nullable ReaderResult<R> latest;
+    private @Nullable ReaderResult<R> latestResult;
 
     /** The value that one run of the reader returned, or the exception that it threw. */
     private record ReaderResult<R extends @Nullable Object>(
@@ -34,15 +34,15 @@ final class LocalRead<R extends @Nullable Object> implements ReadTask.Reader {
     @SuppressWarnings("NullAway") // After an exception, the null value is never used.
     public void read() {
         try {
-            latest = new ReaderResult<>(reader.get(), null);
+            latestResult = new ReaderResult<>(reader.get(), null);
         } catch (Exception thrown) {
-            latest = new ReaderResult<>(null, thrown);
+            latestResult = new ReaderResult<>(null, thrown);
         }
     }
 
     @Override
     public void answered(long slot, long ageMillis) {
-        ReaderResult<R> last = latest;
+        ReaderResult<R> last = latestResult;
         if (last == null) {
             throw new IllegalStateException("a read was answered before its reader ran");
         }

@@ -34,7 +34,7 @@ record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
         if (stored != null && !plan.matches(stored)) {
             mistakes.add(PlanMismatch.ofMember(plan, stored));
         }
-        List<NodeId> missing = withoutAddress(stored == null ? plan : FoundingPlan.of(stored));
+        List<NodeId> missing = nodesWithoutAddress(stored == null ? plan : FoundingPlan.of(stored));
         if (!missing.isEmpty()) {
             mistakes.add(
                     "the transport has no address for " + missing + ". Add each member as a peer of the transport");
@@ -42,7 +42,7 @@ record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
         return mistakes;
     }
 
-    private List<NodeId> withoutAddress(FoundingPlan effectivePlan) {
+    private List<NodeId> nodesWithoutAddress(FoundingPlan effectivePlan) {
         Optional<Set<NodeId>> nodesWithAddress = transport.addressedNodes();
         if (nodesWithAddress.isEmpty()) {
             return List.of();

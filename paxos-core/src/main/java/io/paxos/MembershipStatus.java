@@ -24,12 +24,12 @@ public record MembershipStatus(
 
     /** Returns the ids of the voters. */
     public List<NodeId> voters() {
-        return nodesIn(MemberStatus.Role.VOTER);
+        return nodesWithRole(MemberStatus.Role.VOTER);
     }
 
     /** Returns the ids of the learners. */
     public List<NodeId> learners() {
-        return nodesIn(MemberStatus.Role.LEARNER);
+        return nodesWithRole(MemberStatus.Role.LEARNER);
     }
 
     /** Returns the member with this id, if there is one. */
@@ -37,7 +37,7 @@ public record MembershipStatus(
         return members.stream().filter(member -> member.node().equals(node)).findFirst();
     }
 
-    private List<NodeId> nodesIn(MemberStatus.Role role) {
+    private List<NodeId> nodesWithRole(MemberStatus.Role role) {
         return members.stream()
                 .filter(member -> member.role() == role)
                 .map(MemberStatus::node)

@@ -87,36 +87,39 @@ public final class NodeConfiguration {
         timing = timing(builder);
         limits = limits(builder);
         requirePageFitsFrame(limits, transport.frameBytesMax());
-        submittedCommandsMax = (int) require("submittedCommandsMax", builder.submittedCommandsMax, 1, 1 << 20);
-        submittedBytesMax =
-                requireBuffer("submittedBytesMax", builder.submittedBytesMax, "batchBytesMax", limits.batchBytesMax());
-        readsMax = (int) require("readsMax", builder.readsMax, 1, 1 << 24);
+        submittedCommandsMax = (int) requireInRange("submittedCommandsMax", builder.submittedCommandsMax, 1, 1 << 20);
+        submittedBytesMax = requireBufferSize(
+                "submittedBytesMax", builder.submittedBytesMax, "batchBytesMax", limits.batchBytesMax());
+        readsMax = (int) requireInRange("readsMax", builder.readsMax, 1, 1 << 24);
         Integer drift = builder.clockDriftPartsPerMillion;
         leases = drift == null ? LeaseTerms.OFF : leases(timing, drift);
-        inboxBytesMax = requireBuffer("inboxBytesMax", builder.inboxBytesMax, "pageBytesMax", limits.pageBytesMax());
-        applyBacklogBytesMax = requireBuffer(
+        inboxBytesMax =
+                requireBufferSize("inboxBytesMax", builder.inboxBytesMax, "pageBytesMax", limits.pageBytesMax());
+        applyBacklogBytesMax = requireBufferSize(
                 "applyBacklogBytesMax", builder.applyBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
-        journalBacklogBytesMax = requireBuffer(
+        journalBacklogBytesMax = requireBufferSize(
                 "journalBacklogBytesMax", builder.journalBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
         diskTimeouts = diskTimeouts(builder, timing);
-        snapshotWritePercentMax = (int) require("snapshotWritePercentMax", builder.snapshotWritePercentMax, 1, 100);
+        snapshotWritePercentMax =
+                (int) requireInRange("snapshotWritePercentMax", builder.snapshotWritePercentMax, 1, 100);
         long snapshotLimit = 1L << 50;
         snapshots = new SnapshotOptions(
-                require("snapshotEveryBytes", builder.snapshotEveryBytes, 0, snapshotLimit),
-                require("snapshotEverySlots", builder.snapshotEverySlots, 0, snapshotLimit),
-                require("snapshotRetainedBytesMax", builder.snapshotRetainedBytesMax, 0, snapshotLimit),
+                requireInRange("snapshotEveryBytes", builder.snapshotEveryBytes, 0, snapshotLimit),
+                requireInRange("snapshotEverySlots", builder.snapshotEverySlots, 0, snapshotLimit),
+                requireInRange("snapshotRetainedBytesMax", builder.snapshotRetainedBytesMax, 0, snapshotLimit),
                 // Snapshots are sent in pieces. A piece no larger than a page is certain to fit into a frame.
                 Math.min(SnapshotOptions.DEFAULT.pieceBytes(), limits.pageBytesMax()),
                 SnapshotOptions.DEFAULT.piecesMax(),
-                require("snapshotFetchBytesPerSecond", builder.snapshotFetchBytesPerSecond, 0, snapshotLimit));
+                requireInRange("snapshotFetchBytesPerSecond", builder.snapshotFetchBytesPerSecond, 0, snapshotLimit));
     }
 
     /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */
     private static Timing timing(NodeBuilder builder) {
-        long heartbeat = require("heartbeat", builder.heartbeat, INTERVAL_MAX).toMillis();
-        long min = require("electionTimeout", builder.electionTimeoutMin, INTERVAL_MAX)
+        long heartbeat =
+                requireInRange("heartbeat", builder.heartbeat, INTERVAL_MAX).toMillis();
+        long min = requireInRange("electionTimeout", builder.electionTimeoutMin, INTERVAL_MAX)
                 .toMillis();
-        long max = require("electionTimeout", builder.electionTimeoutMax, INTERVAL_MAX)
+        long max = requireInRange("electionTimeout", builder.electionTimeoutMax, INTERVAL_MAX)
                 .toMillis();
         if (min < 3 * heartbeat) {
             throw new IllegalArgumentException(
@@ -135,15 +138,15 @@ public final class NodeConfiguration {
                 heartbeat,
                 min,
                 max,
-                require("retransmit", builder.retransmit, INTERVAL_MAX).toMillis());
+                requireInRange("retransmit", builder.retransmit, INTERVAL_MAX).toMillis());
     }
 
     /** Checks the limits that depend on each other first, so that the messages name both settings. */
     private static ProtocolLimits limits(NodeBuilder builder) {
-        long batchBytes = require("batchBytesMax", builder.batchBytesMax, 1_024, 64 << 20);
-        long inFlightSlots = require("inFlightSlotsMax", builder.inFlightSlotsMax, 1, 65_536);
+        long batchBytes = requireInRange("batchBytesMax", builder.batchBytesMax, 1_024, 64 << 20);
+        long inFlightSlots = requireInRange("inFlightSlotsMax", builder.inFlightSlotsMax, 1, 65_536);
         requireAtLeast("pageBytesMax", builder.pageBytesMax, "batchBytesMax", batchBytes);
-        requireBuffer("leaderPendingBytesMax", builder.leaderPendingBytesMax, "batchBytesMax", batchBytes);
+        requireBufferSize("leaderPendingBytesMax", builder.leaderPendingBytesMax, "batchBytesMax", batchBytes);
         requireAtLeast("openVotesMax", builder.openVotesMax, "inFlightSlotsMax", inFlightSlots);
         // A leader may have alpha undecided slots. After a change of leader, a node may hold votes for the slots of
         // both the old and the new leader.
@@ -166,9 +169,9 @@ public final class NodeConfiguration {
         }
     }
 
-    private static long requireBuffer(String field, long bytes, String otherField, long otherBytes) {
+    private static long requireBufferSize(String field, long bytes, String otherField, long otherBytes) {
         requireAtLeast(field, bytes, otherField, otherBytes);
-        return require(field, bytes, otherBytes, 1L << 40);
+        return requireInRange(field, bytes, otherBytes, 1L << 40);
     }
 
     private static void requireAtLeast(String field, long value, String otherField, long otherValue) {
@@ -221,7 +224,7 @@ public final class NodeConfiguration {
         return value;
     }
 
-    private static long require(String field, long value, long min, long max) {
+    private static long requireInRange(String field, long value, long min, long max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(
                     field + ": " + value + " is outside the allowed range " + min + ".." + max);
@@ -229,7 +232,7 @@ public final class NodeConfiguration {
         return value;
     }
 
-    private static Duration require(String field, Duration value, Duration max) {
+    private static Duration requireInRange(String field, Duration value, Duration max) {
         if (value.compareTo(DURATION_MIN) < 0 || value.compareTo(max) > 0) {
             throw new IllegalArgumentException(
                     field + ": " + value + " is outside the allowed range " + DURATION_MIN + ".." + max);
@@ -239,7 +242,7 @@ public final class NodeConfiguration {
 
     /** Checks that a timeout is between 1 ms and 1 day. */
     static Duration requireTimeout(String field, Duration value) {
-        return require(field, value, TIMEOUT_MAX);
+        return requireInRange(field, value, TIMEOUT_MAX);
     }
 
     public ClusterId cluster() {

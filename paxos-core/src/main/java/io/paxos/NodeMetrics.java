@@ -36,7 +36,14 @@ public final class NodeMetrics {
 
     /** Returns all gauges and counters. The list changes when a member joins or leaves. */
     public List<Metric> all() {
-        return Stream.of(health(), log(), commands(), storage(), members(), network(), figures())
+        return Stream.of(
+                        healthMetrics(),
+                        logMetrics(),
+                        commandMetrics(),
+                        storageMetrics(),
+                        memberMetrics(),
+                        networkMetrics(),
+                        figures())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -66,7 +73,7 @@ public final class NodeMetrics {
                         () -> recent().availabilityPercent()));
     }
 
-    private List<Metric> health() {
+    private List<Metric> healthMetrics() {
         return List.of(
                 flag("paxos.live", "1 if the node runs", () -> node.health().isLive()),
                 flag("paxos.ready", "1 if a command is likely to succeed", () -> node.health()
@@ -87,15 +94,15 @@ public final class NodeMetrics {
                         () -> status().heartbeatGapMillis()));
     }
 
-    private List<Metric> log() {
+    private List<Metric> logMetrics() {
         return List.of(
                 gauge("paxos.slots.chosen", "The commit index", () -> status().knownChosen()),
                 gauge("paxos.slots.applied", "The last applied slot", () -> status().applied()),
                 gauge("paxos.slots.lag", "Chosen slots that are missing on this node", () -> status().lagSlots()),
-                gauge("paxos.unknown.slots", "Slots that this node has lost to damage", this::unknownSlots));
+                gauge("paxos.unknown.slots", "Slots that this node has lost to damage", this::unknownSlotCount));
     }
 
-    private List<Metric> commands() {
+    private List<Metric> commandMetrics() {
         String description = "Commands submitted through this node, by outcome";
         return List.of(
                 counter("paxos.commands", description, () -> counts().commandsDone())
@@ -109,7 +116,7 @@ public final class NodeMetrics {
                 gauge("paxos.sessions", "Open sessions", () -> node.clients().sessionCount()));
     }
 
-    private List<Metric> storage() {
+    private List<Metric> storageMetrics() {
         return List.of(
                 flag("paxos.disk.fit", "1 if the disk is fast enough to lead", () -> status().isFitToLead()),
                 flag("paxos.disk.writable", "1 if the disk has enough space to vote", () -> status().mayVote()),
@@ -118,7 +125,7 @@ public final class NodeMetrics {
                 seconds("paxos.snapshot.age", "Age of the newest snapshot", () -> orNaN(status().snapshotAgeMillis())));
     }
 
-    private List<Metric> members() {
+    private List<Metric> memberMetrics() {
         List<Metric> metrics = new ArrayList<>();
         metrics.add(gauge("paxos.membership.version", "Version of the membership", () -> membership()
                 .version()));
@@ -144,10 +151,12 @@ public final class NodeMetrics {
                 .withTag("member", id);
     }
 
-    private List<Metric> network() {
+    private List<Metric> networkMetrics() {
         List<Metric> metrics = new ArrayList<>();
         metrics.add(seconds(
-                "paxos.certificate.expiry", "Time until the member certificate expires", this::certificateMillis));
+                "paxos.certificate.expiry",
+                "Time until the member certificate expires",
+                this::certificateRemainingMillis));
         for (DropReason reason : DropReason.values()) {
             String tag = reason.name().toLowerCase(Locale.ROOT);
             metrics.add(counter(
@@ -172,13 +181,13 @@ public final class NodeMetrics {
                 && status.leader().equals(Optional.of(status.node()));
     }
 
-    private double unknownSlots() {
+    private double unknownSlotCount() {
         return status().unknownSlots().stream()
                 .mapToDouble(range -> range.last() - range.first() + 1)
                 .sum();
     }
 
-    private double certificateMillis() {
+    private double certificateRemainingMillis() {
         return node.configuration()
                 .transport()
                 .certificateExpiry()

@@ -110,7 +110,7 @@ final class OutcomeMapper {
     }
 
     /** Returns the exception that describes a stopped node without reference to a command. */
-    static PaxosException stoppedBy(CommandOutcome stopOutcome) {
+    static PaxosException stopExceptionOf(CommandOutcome stopOutcome) {
         return stopOutcome instanceof CommandOutcome.Failed failed
                 ? failureOf(failed, false)
                 : new NodeClosedException("the node was closed");

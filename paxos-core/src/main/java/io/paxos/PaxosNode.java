@@ -184,7 +184,7 @@ public final class PaxosNode implements AutoCloseable {
      * @throws PaxosException for the reasons that {@link #submit(byte[], Duration)} lists
      */
     public byte[] submitAndWait(byte[] command, Duration timeout) {
-        beforeWaiting();
+        prepareToBlock();
         try {
             return submit(command, timeout).get();
         } catch (InterruptedException interrupted) {
@@ -207,11 +207,11 @@ public final class PaxosNode implements AutoCloseable {
      * @throws InterruptedException if the caller is interrupted. The command may still take effect
      */
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
-        beforeWaiting();
+        prepareToBlock();
         return await(execute(command, timeout));
     }
 
-    private void beforeWaiting() {
+    private void prepareToBlock() {
         if (runtime.isCoreHeldByCurrentThread()) {
             throw new IllegalStateException("this thread runs the node and cannot wait for it; chain the next step to"
                     + " the future, or do not use completeInline()");
@@ -270,7 +270,7 @@ public final class PaxosNode implements AutoCloseable {
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         byte[] copy = query.clone();
         StateMachine machine = configuration.stateMachine();
-        return read(level, () -> QueryBatch.answer(machine, copy.clone()), timeout);
+        return read(level, () -> QueryBatch.runQuery(machine, copy.clone()), timeout);
     }
 
     /**
@@ -281,7 +281,7 @@ public final class PaxosNode implements AutoCloseable {
      */
     public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
             throws InterruptedException {
-        beforeWaiting();
+        prepareToBlock();
         return await(query(level, query, timeout));
     }
 
@@ -309,7 +309,7 @@ public final class PaxosNode implements AutoCloseable {
         }
         var stopOutcome = runtime.stopOutcome();
         if (stopOutcome != null) {
-            throw OutcomeMapper.stoppedBy(stopOutcome);
+            throw OutcomeMapper.stopExceptionOf(stopOutcome);
         }
         throw new NoLeaderException(outcomeMapper.withHealth(
                 interrupted ? "interrupted before the node was ready" : "not ready within " + timeout));
@@ -324,7 +324,7 @@ public final class PaxosNode implements AutoCloseable {
      * @throws IllegalStateException if the caller is a thread of this node
      */
     public NodeEnd awaitEnd() throws InterruptedException {
-        PaxosException stopReason = OutcomeMapper.stoppedBy(runtime.awaitEnd());
+        PaxosException stopReason = OutcomeMapper.stopExceptionOf(runtime.awaitEnd());
         return new NodeEnd(
                 stopReason instanceof NodeFailedException,
                 String.valueOf(stopReason.getMessage()),
@@ -444,7 +444,7 @@ public final class PaxosNode implements AutoCloseable {
      */
     public Runnable registerMBean() {
         Runnable unregister = NodeMBean.register(this);
-        runtime.atEnd(unregister);
+        runtime.runAtEnd(unregister);
         return unregister;
     }
 
@@ -466,7 +466,7 @@ public final class PaxosNode implements AutoCloseable {
         var stopOutcome = runtime.stopOutcome();
         return stopOutcome == null
                 ? NodeHealth.of(status(), configuration)
-                : NodeHealth.ended(OutcomeMapper.stoppedBy(stopOutcome));
+                : NodeHealth.ended(OutcomeMapper.stopExceptionOf(stopOutcome));
     }
 
     /**

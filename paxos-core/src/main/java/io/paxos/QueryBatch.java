@@ -32,7 +32,7 @@ final class QueryBatch implements ReadTask.Reader {
     }
 
     /** Runs a query and checks that the answer is not null. */
-    static byte[] answer(StateMachine machine, byte[] query) {
+    static byte[] runQuery(StateMachine machine, byte[] query) {
         byte[] answer = machine.query(query);
         if (answer == null) {
             throw new IllegalStateException("the state machine's query() returned null");
@@ -50,7 +50,7 @@ final class QueryBatch implements ReadTask.Reader {
             }
             try {
                 // Pass a copy, because the state machine owns its argument and the read may run again.
-                byte[] answer = answer(machine, queries.get(i).clone());
+                byte[] answer = runQuery(machine, queries.get(i).clone());
                 bytes += answer.length;
                 answers[i] = answer;
             } catch (Exception thrown) {

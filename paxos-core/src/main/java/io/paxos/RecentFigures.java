@@ -36,7 +36,7 @@ final class RecentFigures implements CommandMeter.AnswerListener {
     @Override
     public synchronized void answered(long nowNanos, long latencyNanos, int commands) {
         endWait(commands, micros(nowNanos - latencyNanos));
-        windows.succeeded(micros(nowNanos), latencyNanos / 1_000, commands);
+        windows.recordSuccesses(micros(nowNanos), latencyNanos / 1_000, commands);
     }
 
     @Override
@@ -51,14 +51,14 @@ final class RecentFigures implements CommandMeter.AnswerListener {
         long nowMicros = micros(counts.uptimeNanos());
         long failed = failures(counts) - failures(previous);
         endWait(failed, nowMicros);
-        windows.failed(nowMicros, failed);
-        windows.proposed(nowMicros, counts.proposals() - previous.proposals());
-        windows.rejected(nowMicros, counts.rejections() - previous.rejections());
+        windows.recordFailures(nowMicros, failed);
+        windows.recordProposals(nowMicros, counts.proposals() - previous.proposals());
+        windows.recordRejections(nowMicros, counts.rejections() - previous.rejections());
         if (counts.commandsWaiting() >= waiting) {
-            windows.began(nowMicros, counts.commandsWaiting() - waiting);
+            windows.recordStarts(nowMicros, counts.commandsWaiting() - waiting);
         } else {
             // A sample is not atomic, so the previous one can include commands that had just ended.
-            windows.withdrawn(micros(previous.uptimeNanos()), waiting - counts.commandsWaiting());
+            windows.recordWithdrawals(micros(previous.uptimeNanos()), waiting - counts.commandsWaiting());
         }
         waiting = counts.commandsWaiting();
         previous = counts;
@@ -73,7 +73,7 @@ final class RecentFigures implements CommandMeter.AnswerListener {
         ComputedFigures computed = cached;
         if (computed == null || computed.window() != window) {
             // Compute on a copy, so that the node's threads do not wait for this object's lock meanwhile.
-            computed = new ComputedFigures(window, sampleAndCopy(counts).whole());
+            computed = new ComputedFigures(window, sampleAndCopy(counts).overallFigures());
             cached = computed;
         }
         return computed.values();
@@ -92,7 +92,7 @@ final class RecentFigures implements CommandMeter.AnswerListener {
         long seen = Math.min(commands, waiting);
         waiting -= seen;
         if (commands > seen) {
-            windows.began(beganMicros, commands - seen);
+            windows.recordStarts(beganMicros, commands - seen);
         }
     }
 

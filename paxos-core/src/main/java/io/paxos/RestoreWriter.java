@@ -67,7 +67,7 @@ final class RestoreWriter {
         this.listener = listener;
     }
 
-    RestoreReport fromBackup(SnapshotSource backup) throws IOException {
+    RestoreReport restoreBackup(SnapshotSource backup) throws IOException {
         ClusterId oldCluster = backup.meta().cluster();
         if (oldCluster == null) {
             listener.warning(
@@ -78,7 +78,7 @@ final class RestoreWriter {
         return write(backup.meta().membership(), backup, null, bytes -> listener.progress(bytes, backup.bytes()));
     }
 
-    RestoreReport fromDirectory(Storage source) throws IOException {
+    RestoreReport restoreDirectory(Storage source) throws IOException {
         if (SurvivingLog.isInUse(source)) {
             throw new IOException(source + " is in use by a running node; stop it first");
         }

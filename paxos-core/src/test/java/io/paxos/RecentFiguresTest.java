@@ -24,11 +24,11 @@ class RecentFiguresTest {
     @Test
     void aNodeAndTheSimulatorAgreeOnTheSameHistory() {
         FigureWindows simulated = FigureWindows.unbounded(FigureWindows.WINDOW_MILLIS);
-        simulated.began(10_000, 2);
-        simulated.succeeded(395_000, 385_000, 1);
-        simulated.failed(550_000, 1);
-        simulated.began(790_000, 1);
-        simulated.succeeded(805_000, 15_000, 1);
+        simulated.recordStarts(10_000, 2);
+        simulated.recordSuccesses(395_000, 385_000, 1);
+        simulated.recordFailures(550_000, 1);
+        simulated.recordStarts(790_000, 1);
+        simulated.recordSuccesses(805_000, 15_000, 1);
         simulated.advanceTo(1_000_000);
 
         recent.sampled(counts(20, 0, 2));
@@ -36,8 +36,8 @@ class RecentFiguresTest {
         recent.sampled(counts(560, 1, 0));
         answer(805, 15);
 
-        assertEquals(new FigureValues(385, 385, Double.NaN, 2, 50), simulated.whole());
-        assertEquals(simulated.whole(), recent.values(counts(1_000, 1, 0)));
+        assertEquals(new FigureValues(385, 385, Double.NaN, 2, 50), simulated.overallFigures());
+        assertEquals(simulated.overallFigures(), recent.values(counts(1_000, 1, 0)));
     }
 
     @Test

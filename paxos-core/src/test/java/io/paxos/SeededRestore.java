@@ -23,6 +23,6 @@ public final class SeededRestore {
             }
         };
         return new RestoreWriter(to, cluster, new NodeId(1), new Random(epochMicros), epochMicros, listener)
-                .fromDirectory(from);
+                .restoreDirectory(from);
     }
 }

@@ -34,7 +34,7 @@ public record AppliedReport(
         @Nullable MemberTable members) {
 
     /** Whether the report concerns the node's session, so the driver must process it at once. */
-    public boolean isWaitedFor() {
+    public boolean concernsOwnSession() {
         return !results.isEmpty() || missingSequence != 0 || superseded;
     }
 }

@@ -76,9 +76,9 @@ public sealed interface ApplyTask {
          * @param read the read
          * @param leaseEndMillis when the permission to read expires, by the driver's clock. It comes from a leader
          *     lease or a reused read index. 0 if the read relies on neither
-         * @param freshMillis when the state was last known to be current, by the same clock; -1 if unknown
+         * @param freshAsOfMillis when the state was last known to be current, by the same clock; -1 if unknown
          */
-        public record Ready(ReadTask read, long leaseEndMillis, long freshMillis) {}
+        public record Ready(ReadTask read, long leaseEndMillis, long freshAsOfMillis) {}
 
         /**
          * Runs the reads in order.
@@ -103,11 +103,11 @@ public sealed interface ApplyTask {
 
         private static long ageOf(Ready each, long nowMillis) {
             if (each.read.ageMillisMax() > 0 && each.leaseEndMillis != 0) {
-                return nowMillis - each.freshMillis;
+                return nowMillis - each.freshAsOfMillis;
             }
             return switch (each.read.kind()) {
                 case LINEARIZABLE, LEASED -> 0;
-                case AT_LEAST, LOCAL -> each.freshMillis < 0 ? -1 : Math.max(0, nowMillis - each.freshMillis);
+                case AT_LEAST, LOCAL -> each.freshAsOfMillis < 0 ? -1 : Math.max(0, nowMillis - each.freshAsOfMillis);
             };
         }
     }

@@ -21,44 +21,44 @@ final class AttachedSessions {
     private final Map<SessionId, AttachedSession> clients = new LinkedHashMap<>();
 
     /** Client sessions with undelivered updates, in order of their first update. */
-    private final List<AttachedSession> withUpdates = new ArrayList<>();
+    private final List<AttachedSession> updatedSessions = new ArrayList<>();
 
     /** Caches the last lookup, because consecutive commands often belong to one session. */
-    private SessionId lastId;
+    private SessionId cachedId;
 
-    private @Nullable AttachedSession last;
+    private @Nullable AttachedSession cachedSession;
 
     AttachedSessions(AttachedSession own) {
         this.own = own;
-        this.lastId = own.id();
-        this.last = own;
+        this.cachedId = own.id();
+        this.cachedSession = own;
     }
 
     @Nullable
     AttachedSession find(SessionId id) {
-        if (!id.equals(lastId)) {
-            lastId = id;
-            last = id.equals(own.id()) ? own : clients.get(id);
+        if (!id.equals(cachedId)) {
+            cachedId = id;
+            cachedSession = id.equals(own.id()) ? own : clients.get(id);
         }
-        return last;
+        return cachedSession;
     }
 
     void put(AttachedSession session) {
         clients.put(session.id(), session);
-        forgetLast();
+        resetCache();
     }
 
     void remove(SessionId id, SessionReceiver receiver) {
         AttachedSession current = clients.get(id);
         if (current != null && current.receiver() == receiver) {
             clients.remove(id);
-            forgetLast();
+            resetCache();
         }
     }
 
-    private void forgetLast() {
-        lastId = own.id();
-        last = own;
+    private void resetCache() {
+        cachedId = own.id();
+        cachedSession = own;
     }
 
     void result(AttachedSession session, SessionResult result) {
@@ -66,23 +66,23 @@ final class AttachedSessions {
         session.add(result);
     }
 
-    void gap(AttachedSession session, long expectedSequence) {
+    void onGap(AttachedSession session, long expectedSequence) {
         markUpdated(session);
         session.gap(expectedSequence);
     }
 
     private void markUpdated(AttachedSession session) {
         if (session != own && !session.hasUpdates()) {
-            withUpdates.add(session);
+            updatedSessions.add(session);
         }
     }
 
     /** Delivers new results to the receivers of client sessions, and reports missing sequence numbers. */
     void notifyReceivers() {
-        if (withUpdates.isEmpty()) {
+        if (updatedSessions.isEmpty()) {
             return;
         }
-        for (AttachedSession session : withUpdates) {
+        for (AttachedSession session : updatedSessions) {
             SessionReceiver receiver = session.receiver();
             if (receiver == null) {
                 continue;
@@ -96,7 +96,7 @@ final class AttachedSessions {
                 receiver.gap(expectedSequence);
             }
         }
-        withUpdates.clear();
+        updatedSessions.clear();
     }
 
     void forEachReceiver(BiConsumer<AttachedSession, SessionReceiver> action) {

@@ -10,10 +10,10 @@ import java.util.List;
  * commands since its start.
  *
  * @param id the snapshot
- * @param older whether the snapshot was skipped because it is not newer than the applied state
+ * @param skipped whether the snapshot was skipped because it is not newer than the applied state
  * @param restored the new position of the state machine; meaningless if the snapshot was skipped
- * @param ownDue the sequence number of the own session's next command, according to the restored state. It is 1 if the
- *     session is not open in that state
+ * @param ownNextSequence the sequence number of the own session's next command, according to the restored state. It is
+ *     1 if the session is not open in that state
  * @param ownResults the cached results of the own session, in sequence order
  * @param nothingExpiresBeforeMillis the earliest log timestamp at which any session can expire
  * @param superseded whether a process with a higher boot number (count of starts) has run as this node
@@ -21,9 +21,9 @@ import java.util.List;
  */
 public record InstallResult(
         SnapshotId id,
-        boolean older,
+        boolean skipped,
         RestorePoint restored,
-        long ownDue,
+        long ownNextSequence,
         List<SessionResult> ownResults,
         long nothingExpiresBeforeMillis,
         boolean superseded,

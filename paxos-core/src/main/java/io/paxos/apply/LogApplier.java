@@ -51,7 +51,7 @@ public final class LogApplier {
     private final long ownBoot;
     private final int release;
     private final long digestEverySlots;
-    private final AttachedSession own;
+    private final AttachedSession ownAttachment;
     private final AttachedSessions attached;
     private SessionTable sessions = new SessionTable();
     private NodeProcesses processes = new NodeProcesses();
@@ -62,7 +62,7 @@ public final class LogApplier {
      */
     private @Nullable MemberTable members;
 
-    private volatile @Nullable Membership founding;
+    private volatile @Nullable Membership foundingMembership;
     private long applied;
     private long appliedCommands;
     private long agreedTimeMillis;
@@ -89,13 +89,13 @@ public final class LogApplier {
         this.ownBoot = ownBoot;
         this.release = application.release();
         this.digestEverySlots = digestEverySlots;
-        this.own = new AttachedSession(ownSession, ownBoot, null);
-        this.attached = new AttachedSessions(own);
+        this.ownAttachment = new AttachedSession(ownSession, ownBoot, null);
+        this.attached = new AttachedSessions(ownAttachment);
     }
 
     /** Sets the cluster's initial membership. Any thread may call this, before the first slot. */
-    public void founded(Membership membership) {
-        founding = membership;
+    public void setFoundingMembership(Membership membership) {
+        foundingMembership = membership;
     }
 
     /**
@@ -118,8 +118,8 @@ public final class LogApplier {
         AppliedReport report = new AppliedReport(
                 applied,
                 bytes,
-                own.takeResults(),
-                own.takeGap(),
+                ownAttachment.takeResults(),
+                ownAttachment.takeGap(),
                 superseded,
                 processes.processOf(ownSession, ownBoot),
                 agreedTimeMillis,
@@ -161,7 +161,7 @@ public final class LogApplier {
             applyCommand(new Position(slot, index), commands.get(index));
             nodeReturned |= isOpeningAfterRestart(commands.get(index));
         }
-        chain.slot(slot, proposal.value().checksum());
+        chain.endSlot(slot, proposal.value().checksum());
         applied = slot;
         boolean intervalEnds = slot % digestEverySlots == 0;
         if (intervalEnds || nodeReturned) {
@@ -183,7 +183,7 @@ public final class LogApplier {
     private void applyCommand(Position position, Command command) {
         switch (command.kind()) {
             case NO_OP, TICK -> {}
-            case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS -> judge(position, command);
+            case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS -> applySessionCommand(position, command);
             case MEMBERSHIP, MEMBERSHIP_COMPLETE, FEATURE_LEVEL -> changeMembers(position.slot(), command);
         }
     }
@@ -191,7 +191,8 @@ public final class LogApplier {
     private void changeMembers(long slot, Command command) {
         MemberTable before = members != null
                 ? members
-                : MemberTable.founded(Objects.requireNonNull(founding, "the founding membership was not set"));
+                : MemberTable.founded(
+                        Objects.requireNonNull(foundingMembership, "the founding membership was not set"));
         MemberTable after = before.after(slot, command);
         MembershipHistory history = after.history();
         if (history.featureLevel() > MembershipHistory.FEATURE_LEVEL) {
@@ -207,9 +208,9 @@ public final class LogApplier {
         }
     }
 
-    private void judge(Position position, Command command) {
+    private void applySessionCommand(Position position, Command command) {
         SessionTable.Verdict verdict = sessions.judge(command, agreedTimeMillis);
-        chain.verdict(verdict);
+        chain.addVerdict(verdict);
         if (command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() != 0) {
             processes.onOpening(command);
         }
@@ -220,13 +221,13 @@ public final class LogApplier {
                 attached.result(local, result);
             }
             // A later boot means that another process runs on a copy of this directory and has replaced this one.
-            superseded |= local == own && command.boot() > ownBoot;
+            superseded |= local == ownAttachment && command.boot() > ownBoot;
         } else if (local != null && local.boot() == command.boot()) {
-            SessionResult refused = refusal(verdict, position, command);
+            SessionResult refused = resultOfSkipped(verdict, position, command);
             if (refused != null) {
                 attached.result(local, refused);
             } else if (verdict == SessionTable.Verdict.GAP || verdict == SessionTable.Verdict.NOT_OPEN) {
-                attached.gap(local, sessions.nextSequence(command.session(), command.boot()));
+                attached.onGap(local, sessions.nextSequence(command.session(), command.boot()));
             }
         }
     }
@@ -244,7 +245,7 @@ public final class LogApplier {
             members = members.withAddress(entry.getKey(), entry.getValue());
         }
         byte[] result = command.kind() == Command.Kind.COMMAND ? callStateMachine(position, command) : NO_RESULT;
-        chain.result(result);
+        chain.addResult(result);
         return sessions.applied(position, result);
     }
 
@@ -253,7 +254,7 @@ public final class LogApplier {
      * {@code NOT_OPEN} is reported as expired: a client sends commands only after its session was opened, so the
      * session must have ended since.
      */
-    private @Nullable SessionResult refusal(SessionTable.Verdict verdict, Position position, Command command) {
+    private @Nullable SessionResult resultOfSkipped(SessionTable.Verdict verdict, Position position, Command command) {
         if (command.session().owner() != 0) {
             return null;
         }
@@ -384,7 +385,7 @@ public final class LogApplier {
             readSessions(reader.sessions());
             application.restore(reader.state());
         }
-        SnapshotFiles.requireNothingLeft(reader.id(), reader.readToEnd());
+        SnapshotFiles.requireFullyRead(reader.id(), reader.readToEnd());
         agreedTimeMillis = reader.meta().agreedTimeMillis();
         try {
             reader.readLog(this::applyOldSlot);

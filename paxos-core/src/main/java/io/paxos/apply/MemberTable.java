@@ -109,7 +109,7 @@ public record MemberTable(
     }
 
     /** Returns the version that removed or replaced this voter, or 0 if no remembered version did. */
-    public long removedIn(MemberId voter) {
+    public long removalVersionOf(MemberId voter) {
         for (int i = 1; i < versions.size(); i++) {
             Membership after = versions.get(i).membership();
             if (versions.get(i - 1).membership().isVoter(voter) && !after.contains(voter)) {
@@ -125,7 +125,7 @@ public record MemberTable(
             return false;
         }
         MemberId owner = new MemberId(new NodeId((int) session.owner()), new Incarnation(session.tag()));
-        return !isMember(owner.node()) || removedIn(owner) != 0;
+        return !isMember(owner.node()) || removalVersionOf(owner) != 0;
     }
 
     /** Returns the nodes of the voters, followed by the learners. */

@@ -39,7 +39,7 @@ public final class NodeProcesses {
     private final Map<SessionId, Opener> openers = new TreeMap<>();
 
     /** Returns the payload of the opening of a process. The id is positive. */
-    public static byte[] openingOf(long processId) {
+    public static byte[] openingPayloadOf(long processId) {
         return ByteBuffer.allocate(Long.BYTES).putLong(processId).array();
     }
 

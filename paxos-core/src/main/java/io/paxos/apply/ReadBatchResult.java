@@ -7,7 +7,7 @@ import java.util.List;
  * The report that the driver receives after a group of reads has run.
  *
  * @param id the id of the {@link ApplyTask.Reads} task
- * @param again the reads that must be repeated, because the leader lease or cached read index that they relied on
- *     expired before they finished
+ * @param readsToRepeat the reads that must be repeated, because the leader lease or cached read index that they relied
+ *     on expired before they finished
  */
-public record ReadBatchResult(long id, List<ReadTask> again) {}
+public record ReadBatchResult(long id, List<ReadTask> readsToRepeat) {}

@@ -116,13 +116,13 @@ public final class SnapshotFiles {
             }
             InstallResult report =
                     logApplier.restore(id, meta.agreedTimeMillis(), meta.chain(), reader.sessions(), reader.state());
-            long left = report.older() ? 0 : reader.readToEnd();
-            requireNothingLeft(id, left);
+            long left = report.skipped() ? 0 : reader.readToEnd();
+            requireFullyRead(id, left);
             return report;
         }
     }
 
-    static void requireNothingLeft(SnapshotId id, long left) throws IOException {
+    static void requireFullyRead(SnapshotId id, long left) throws IOException {
         if (left > 0) {
             throw new IOException("the state machine's restore left " + left + " bytes of snapshot " + id + " unread");
         }

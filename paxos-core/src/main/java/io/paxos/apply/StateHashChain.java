@@ -16,10 +16,10 @@ import java.util.zip.CRC32C;
  */
 final class StateHashChain {
 
-    private final CRC32C results = new CRC32C();
+    private final CRC32C resultsChecksum = new CRC32C();
     private long value;
-    private long intervalLog;
-    private long intervalResults;
+    private long intervalLogHash;
+    private long intervalResultsHash;
     private boolean intervalComplete;
 
     /**
@@ -31,21 +31,21 @@ final class StateHashChain {
         this.intervalComplete = atIntervalStart;
     }
 
-    void verdict(SessionTable.Verdict verdict) {
-        results.update(verdict.code());
-        intervalLog = 31 * intervalLog + verdict.code();
+    void addVerdict(SessionTable.Verdict verdict) {
+        resultsChecksum.update(verdict.code());
+        intervalLogHash = 31 * intervalLogHash + verdict.code();
     }
 
-    void result(byte[] result) {
-        results.update(result, 0, result.length);
+    void addResult(byte[] result) {
+        resultsChecksum.update(result, 0, result.length);
     }
 
     /** Ends a slot whose value has this checksum. */
-    void slot(long slot, int checksum) {
-        value = mix(mix(value, slot), ((long) checksum << 32) | results.getValue());
-        intervalLog = mix(intervalLog, checksum);
-        intervalResults = mix(intervalResults, results.getValue());
-        results.reset();
+    void endSlot(long slot, int checksum) {
+        value = mix(mix(value, slot), ((long) checksum << 32) | resultsChecksum.getValue());
+        intervalLogHash = mix(intervalLogHash, checksum);
+        intervalResultsHash = mix(intervalResultsHash, resultsChecksum.getValue());
+        resultsChecksum.reset();
     }
 
     long value() {
@@ -57,13 +57,14 @@ final class StateHashChain {
      */
     StateDigest digest(long slot, int release, OptionalLong state) {
         return intervalComplete
-                ? new StateDigest(slot, release, OptionalLong.of(intervalLog), OptionalLong.of(intervalResults), state)
+                ? new StateDigest(
+                        slot, release, OptionalLong.of(intervalLogHash), OptionalLong.of(intervalResultsHash), state)
                 : new StateDigest(slot, release, OptionalLong.empty(), OptionalLong.empty(), state);
     }
 
     void beginInterval() {
-        intervalLog = 0;
-        intervalResults = 0;
+        intervalLogHash = 0;
+        intervalResultsHash = 0;
         intervalComplete = true;
     }
 

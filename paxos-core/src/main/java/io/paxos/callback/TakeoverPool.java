@@ -59,7 +59,7 @@ final class TakeoverPool {
     private final String name;
     private final @Nullable ExecutorRelay relay;
     private final Consumer<Throwable> onError;
-    private final ThreadFactory threads;
+    private final ThreadFactory threadFactory;
     private final int blockedMax;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -68,8 +68,8 @@ final class TakeoverPool {
 
     // Guarded by the lock.
     private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
-    private final List<PoolWorker> active = new ArrayList<>();
-    private int blocked;
+    private final List<PoolWorker> activeWorkers = new ArrayList<>();
+    private int blockedCount;
     private boolean watchdogRunning;
     private boolean closed;
     private boolean loggedNoThread;
@@ -83,12 +83,12 @@ final class TakeoverPool {
             String name,
             @Nullable ExecutorRelay relay,
             Consumer<Throwable> onError,
-            ThreadFactory threads,
+            ThreadFactory threadFactory,
             int blockedMax) {
         this.name = name;
         this.relay = relay;
         this.onError = onError;
-        this.threads = threads;
+        this.threadFactory = threadFactory;
         this.blockedMax = blockedMax;
     }
 
@@ -139,7 +139,7 @@ final class TakeoverPool {
         List<Runnable> orphans;
         try {
             schedule(1);
-            if (!closed || queue.isEmpty() || workers() > 0) {
+            if (!closed || queue.isEmpty() || workerCount() > 0) {
                 return;
             }
             orphans = List.copyOf(queue);
@@ -165,8 +165,8 @@ final class TakeoverPool {
 
     // ---- with the lock ----------------------------------------------------------------------------------------------
 
-    private int workers() {
-        return active.size() + blocked;
+    private int workerCount() {
+        return activeWorkers.size() + blockedCount;
     }
 
     /** Wakes the threads. If tasks wait and no worker is active, starts up to the given number of workers. */
@@ -178,7 +178,7 @@ final class TakeoverPool {
             return;
         }
         try {
-            if (active.isEmpty()) {
+            if (activeWorkers.isEmpty()) {
                 startWorkers(Math.min(workersWanted, queue.size()));
             }
             if (!watchdogRunning) {
@@ -186,7 +186,7 @@ final class TakeoverPool {
                 watchdogRunning = true;
             }
         } catch (Throwable noThread) {
-            if (workers() == 0) {
+            if (workerCount() == 0) {
                 onError.accept(noThread);
             } else if (!loggedNoThread) {
                 loggedNoThread = true;
@@ -196,16 +196,16 @@ final class TakeoverPool {
     }
 
     private void startWorkers(int count) {
-        for (int i = 0; i < count && workers() < blockedMax + RESERVE_THREADS; i++) {
+        for (int i = 0; i < count && workerCount() < blockedMax + RESERVE_THREADS; i++) {
             PoolWorker worker = new PoolWorker();
             startThread(worker, "-callbacks");
-            active.add(worker);
-            saturated = workers() > blockedMax;
+            activeWorkers.add(worker);
+            saturated = workerCount() > blockedMax;
         }
     }
 
     private void startThread(Runnable body, String suffix) {
-        Thread thread = threads.newThread(body);
+        Thread thread = threadFactory.newThread(body);
         thread.setName(name + suffix);
         thread.setDaemon(true);
         thread.start();
@@ -230,7 +230,7 @@ final class TakeoverPool {
             do {
                 Thread.interrupted(); // An interrupted thread would not park.
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
-            } while (check(relay == null ? List.of() : relay.reclaimStalled(CHECK_MILLIS)));
+            } while (checkWorkers(relay == null ? List.of() : relay.reclaimStalled(CHECK_MILLIS)));
         } catch (Throwable thrown) {
             onError.accept(thrown);
         }
@@ -238,17 +238,17 @@ final class TakeoverPool {
 
     /** Replaces blocked workers. Returns false if the watchdog is no longer needed. */
     @SuppressWarnings("WaitNotInLoop") // The loop is in watch(). A spurious wake-up only causes another check.
-    private boolean check(List<Runnable> reclaimed) {
+    private boolean checkWorkers(List<Runnable> reclaimed) {
         lock.lock();
         try {
             for (int i = reclaimed.size() - 1; i >= 0; i--) {
                 queue.addFirst(reclaimed.get(i));
             }
-            for (int i = active.size() - 1; i >= 0; i--) {
-                active.get(i).checkProgress();
+            for (int i = activeWorkers.size() - 1; i >= 0; i--) {
+                activeWorkers.get(i).checkProgress();
             }
             if (!queue.isEmpty()) {
-                schedule(blocked < MANY_BLOCKED ? 1 : Math.min(blocked, STARTS_PER_CHECK_MAX));
+                schedule(blockedCount < MANY_BLOCKED ? 1 : Math.min(blockedCount, STARTS_PER_CHECK_MAX));
             } else if (isIdle()) {
                 // End the watchdog after a whole idle period without a signal. Each new task sends a signal, so the
                 // watchdog continues even if a worker has already finished that task.
@@ -264,8 +264,8 @@ final class TakeoverPool {
 
     private boolean isIdle() {
         return queue.isEmpty()
-                && blocked == 0
-                && active.stream().allMatch(worker -> worker.runningOn == null)
+                && blockedCount == 0
+                && activeWorkers.stream().allMatch(worker -> worker.runningOn == null)
                 && (relay == null || relay.isEmpty());
     }
 
@@ -276,12 +276,12 @@ final class TakeoverPool {
 
         // Guarded by the lock.
         private int checksInTask;
-        private boolean replaced;
+        private boolean markedBlocked;
 
         @Override
         public void run() {
             CURRENT.set(this);
-            for (Runnable task = next(); task != null; task = next()) {
+            for (Runnable task = takeTask(); task != null; task = takeTask()) {
                 Thread.interrupted(); // A callback must not inherit the interrupt status of the previous one.
                 runTask(task);
                 runningOn = null;
@@ -289,22 +289,22 @@ final class TakeoverPool {
         }
 
         /** Returns the next task, or null if this worker ends. */
-        private @Nullable Runnable next() {
+        private @Nullable Runnable takeTask() {
             lock.lock();
             try {
-                if (replaced) {
-                    replaced = false;
-                    blocked--;
-                    active.add(this);
+                if (markedBlocked) {
+                    markedBlocked = false;
+                    blockedCount--;
+                    activeWorkers.add(this);
                 }
-                boolean isOnlyActive = active.size() == 1;
+                boolean isOnlyActive = activeWorkers.size() == 1;
                 if (isOnlyActive) {
                     awaitTask();
                 }
-                Runnable task = isOnlyActive || blocked >= MANY_BLOCKED ? queue.poll() : null;
+                Runnable task = isOnlyActive || blockedCount >= MANY_BLOCKED ? queue.poll() : null;
                 if (task == null) {
-                    active.remove(this);
-                    saturated = workers() > blockedMax;
+                    activeWorkers.remove(this);
+                    saturated = workerCount() > blockedMax;
                     return null;
                 }
                 backlog = queue.size();
@@ -321,7 +321,7 @@ final class TakeoverPool {
             if (thread == null) {
                 return;
             }
-            boolean probablyBlocked = blocked >= MANY_BLOCKED || thread.getState() != Thread.State.RUNNABLE;
+            boolean probablyBlocked = blockedCount >= MANY_BLOCKED || thread.getState() != Thread.State.RUNNABLE;
             if (++checksInTask >= (probablyBlocked ? PARKED_CHECKS : RUNNABLE_CHECKS)) {
                 markBlocked();
             }
@@ -338,9 +338,9 @@ final class TakeoverPool {
         }
 
         private void markBlocked() {
-            if (active.remove(this)) {
-                replaced = true;
-                blocked++;
+            if (activeWorkers.remove(this)) {
+                markedBlocked = true;
+                blockedCount++;
             }
         }
     }

@@ -53,7 +53,7 @@ final class ApplyFeed {
      *
      * @throws IllegalStateException if the slots do not continue the previous ones
      */
-    List<Proposal> chosen(List<Proposal> chosen) {
+    List<Proposal> onChosen(List<Proposal> chosen) {
         List<Proposal> toApply = new ArrayList<>(chosen.size());
         for (Proposal proposal : chosen) {
             if (proposal.slot() != knownChosen + 1) {
@@ -97,7 +97,7 @@ final class ApplyFeed {
      * Takes the values read from the journal and returns those to apply. The page is empty if the journal has not yet
      * recorded the slots as chosen. The read is then retried at {@code readAgainAtMillis}.
      */
-    List<Proposal> read(List<Proposal> page, long readAgainAtMillis) {
+    List<Proposal> onPageRead(List<Proposal> page, long readAgainAtMillis) {
         reading = false;
         if (suspended) {
             return List.of();
@@ -139,7 +139,7 @@ final class ApplyFeed {
      *
      * @throws IllegalStateException if the slot is already applied or the backlog is not empty
      */
-    void installed(long slot) {
+    void onSnapshotInstalled(long slot) {
         if (slot <= applied || backlogBytes != 0) {
             throw new IllegalStateException("a snapshot of slot " + slot + " was installed after slot " + applied
                     + " was applied, with " + backlogBytes + " bytes still queued");

@@ -79,7 +79,7 @@ final class ChangeMessages {
         Set<MemberId> needed = new TreeSet<>(history.current().voters());
         needed.addAll(history.forSlot(knownChosen + 1).voters());
         String causes = needed.stream()
-                .map(voter -> reports.describeIfBefore(voter, history.effectiveFrom() - 1))
+                .map(voter -> reports.describeIfLagging(voter, history.effectiveFrom() - 1))
                 .filter(Objects::nonNull)
                 .distinct()
                 .collect(Collectors.joining("; "));

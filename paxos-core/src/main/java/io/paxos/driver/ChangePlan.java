@@ -27,7 +27,7 @@ final class ChangePlan {
     private final Map<NodeId, MemberId> baseVoters = new TreeMap<>();
     private final Set<NodeId> voters = new TreeSet<>();
     private final Set<NodeId> learners = new TreeSet<>();
-    private final Set<NodeId> replaced = new TreeSet<>();
+    private final Set<NodeId> replacedVoters = new TreeSet<>();
     private final Map<NodeId, String> addresses = new TreeMap<>();
     private final @Nullable Membership learnerStep;
 
@@ -68,7 +68,7 @@ final class ChangePlan {
             }
             case REPLACE -> {
                 require(voters.contains(node), node + " is not a voter");
-                replaced.add(node);
+                replacedVoters.add(node);
             }
             case REMOVE_ALL_VOTERS -> voters.clear();
         }
@@ -124,7 +124,7 @@ final class ChangePlan {
     }
 
     private boolean isNewVoter(NodeId node) {
-        return replaced.contains(node) || !baseVoters.containsKey(node);
+        return replacedVoters.contains(node) || !baseVoters.containsKey(node);
     }
 
     /** Returns the membership of the final step, given the member id of each of the {@link #newVoters}. */

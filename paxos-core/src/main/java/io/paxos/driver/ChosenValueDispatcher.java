@@ -52,8 +52,8 @@ final class ChosenValueDispatcher {
     }
 
     /** Delivers newly chosen slots, which must continue the previous ones. */
-    void chosen(List<Proposal> chosen) {
-        apply(feed.chosen(chosen));
+    void onChosen(List<Proposal> chosen) {
+        apply(feed.onChosen(chosen));
     }
 
     private void apply(List<Proposal> chosen) {
@@ -76,7 +76,7 @@ final class ChosenValueDispatcher {
      *
      * @return false if a read for that member is in progress; its earlier request will still be answered
      */
-    boolean readFor(Notice.CatchUpRead request) {
+    boolean readForCatchUp(Notice.CatchUpRead request) {
         for (Notice.CatchUpRead running : catchUpReads.values()) {
             if (running.to().equals(request.to())) {
                 return false;
@@ -92,9 +92,9 @@ final class ChosenValueDispatcher {
     }
 
     /** Delivers the result of a journal read to the state machine or to the requesting member. */
-    void read(JournalRead read, List<Proposal> chosen) {
+    void onPageRead(JournalRead read, List<Proposal> chosen) {
         if (read.id() == feedReadId) {
-            apply(feed.read(chosen, clock.iterationMillis() + retryMillis));
+            apply(feed.onPageRead(chosen, clock.iterationMillis() + retryMillis));
             return;
         }
         Notice.CatchUpRead request = catchUpReads.remove(read.id());
@@ -110,7 +110,7 @@ final class ChosenValueDispatcher {
      * Ignores the result of any journal read in progress for the state machine, because a snapshot has replaced its
      * state.
      */
-    void replaced() {
+    void onStateReplaced() {
         feedReadId = 0;
     }
 }

@@ -45,9 +45,9 @@ final class CommandFeeder {
         while (!chunk.isEmpty() && !core.isStopped()) {
             RefusalReason refusal = core.submit(session.id(), chunk);
             if (refusal == null) {
-                session.chunkAccepted(chunk, clock.iterationMillis());
+                session.onChunkAccepted(chunk, clock.iterationMillis());
             } else {
-                session.chunkRejected(chunk, refusal, clock.iterationMillis());
+                session.onChunkRejected(chunk, refusal, clock.iterationMillis());
             }
             core.deliverToSelf();
             chunk = session.nextChunk(clock.iterationMillis());

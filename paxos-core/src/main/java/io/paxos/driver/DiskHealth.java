@@ -19,17 +19,17 @@ final class DiskHealth {
 
     private final DiskTimeouts timeouts;
     private boolean slow;
-    private long oldestMillis;
-    private long worstMillis;
+    private long oldestAgeMillis;
+    private long worstAgeMillis;
 
     /** When the slow disk last had a write older than half of {@code resignAfterMillis}. */
-    private long lastOldMillis;
+    private long lastSlowWriteAtMillis;
 
-    private long observedMillis;
+    private long observedAtMillis;
     private @Nullable String fullReason;
 
     /** When the journal last regained space after it was full. */
-    private long resumedMillis = Long.MIN_VALUE / 2;
+    private long spaceRegainedAtMillis = Long.MIN_VALUE / 2;
 
     DiskHealth(DiskTimeouts timeouts) {
         this.timeouts = timeouts;
@@ -43,8 +43,8 @@ final class DiskHealth {
      */
     void observe(long ageMillis, long nowMillis) {
         long oldest = delayMillis(ageMillis, nowMillis);
-        observedMillis = nowMillis;
-        oldestMillis = oldest;
+        observedAtMillis = nowMillis;
+        oldestAgeMillis = oldest;
         if (oldest > timeouts.resignAfterMillis()) {
             slow = true;
         }
@@ -52,18 +52,18 @@ final class DiskHealth {
             return;
         }
         if (2 * oldest > timeouts.resignAfterMillis()) {
-            lastOldMillis = nowMillis;
-            worstMillis = Math.max(worstMillis, oldest);
-        } else if (nowMillis - lastOldMillis >= timeouts.healthyAfterMillis()) {
+            lastSlowWriteAtMillis = nowMillis;
+            worstAgeMillis = Math.max(worstAgeMillis, oldest);
+        } else if (nowMillis - lastSlowWriteAtMillis >= timeouts.healthyAfterMillis()) {
             slow = false;
-            worstMillis = 0;
+            worstAgeMillis = 0;
         }
     }
 
     /** Records whether the journal has space. If it has none, {@code detail} explains why to the operator. */
-    void space(boolean hasNextSegment, String detail) {
+    void onJournalSpace(boolean hasNextSegment, String detail) {
         if (hasNextSegment && fullReason != null) {
-            resumedMillis = observedMillis;
+            spaceRegainedAtMillis = observedAtMillis;
         }
         fullReason = hasNextSegment ? null : detail;
     }
@@ -72,7 +72,7 @@ final class DiskHealth {
      * Returns the age of a write, excluding the time that it waited for disk space. A full disk does not count as slow.
      */
     long delayMillis(long ageMillis, long nowMillis) {
-        return fullReason == null ? Math.min(ageMillis, nowMillis - resumedMillis) : 0;
+        return fullReason == null ? Math.min(ageMillis, nowMillis - spaceRegainedAtMillis) : 0;
     }
 
     boolean isFitToLead() {
@@ -91,11 +91,11 @@ final class DiskHealth {
         if (fullReason != null) {
             reasons.add("disk full: " + fullReason);
         }
-        if (slow && 2 * oldestMillis > timeouts.resignAfterMillis()) {
-            reasons.add("disk slow: oldest write " + oldestMillis + " ms");
+        if (slow && 2 * oldestAgeMillis > timeouts.resignAfterMillis()) {
+            reasons.add("disk slow: oldest write " + oldestAgeMillis + " ms");
         } else if (slow) {
-            reasons.add("disk slow: oldest write was " + worstMillis + " ms, healthy again for "
-                    + (observedMillis - lastOldMillis) + " of " + timeouts.healthyAfterMillis() + " ms");
+            reasons.add("disk slow: oldest write was " + worstAgeMillis + " ms, healthy again for "
+                    + (observedAtMillis - lastSlowWriteAtMillis) + " of " + timeouts.healthyAfterMillis() + " ms");
         }
         return new DiskStatus(isFitToLead(), mayVote(), reasons);
     }

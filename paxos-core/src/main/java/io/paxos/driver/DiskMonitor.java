@@ -38,13 +38,13 @@ final class DiskMonitor {
 
     /** Records that all writes up to this one are durable. */
     void forced(long writeSequence) {
-        health.observe(unforced.oldestMillis(clock.coreMillis()), clock.coreMillis());
-        unforced.forced(writeSequence);
+        health.observe(unforced.oldestAgeMillis(clock.coreMillis()), clock.coreMillis());
+        unforced.onForced(writeSequence);
     }
 
-    /** Records whether the journal has space. See {@link Driver#journalSpace}. */
-    void space(boolean hasNextSegment, String detail) {
-        health.space(hasNextSegment, detail);
+    /** Records whether the journal has space. See {@link Driver#onJournalSpace}. */
+    void onJournalSpace(boolean hasNextSegment, String detail) {
+        health.onJournalSpace(hasNextSegment, detail);
     }
 
     /**
@@ -93,7 +93,7 @@ final class DiskMonitor {
 
     /** Returns the age of the oldest unforced write by {@link PauseAwareClock#coreMillis}, or 0. */
     long oldestMillis() {
-        return unforced.oldestMillis(clock.coreMillis());
+        return unforced.oldestAgeMillis(clock.coreMillis());
     }
 
     DiskStatus report() {

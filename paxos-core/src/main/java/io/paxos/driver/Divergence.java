@@ -8,11 +8,11 @@ import io.paxos.model.MemberId;
  *
  * @param subject what differs
  * @param slot the slot of the comparison; the difference arose at or before it
- * @param here this member's hash
+ * @param ownHash this member's hash
  * @param member the other member
- * @param there the other member's hash
+ * @param otherHash the other member's hash
  */
-public record Divergence(Subject subject, long slot, long here, MemberId member, long there) {
+public record Divergence(Subject subject, long slot, long ownHash, MemberId member, long otherHash) {
 
     /** The values that members compare, the most serious first. */
     public enum Subject {
@@ -33,11 +33,12 @@ public record Divergence(Subject subject, long slot, long here, MemberId member,
     /**
      * Returns the error message for a member that stops because a majority disagrees with its hash.
      *
-     * @param voters the number of voters that reported the hash {@link #there}
+     * @param voters the number of voters that reported the hash {@link #otherHash}
      */
     String reasonToStop(int voters) {
-        return "this member's state differs from the majority's: " + subject.label + " " + Long.toHexString(here)
-                + " at slot " + slot + " here, " + Long.toHexString(there) + " on " + voters + " members. " + causes()
+        return "this member's state differs from the majority's: " + subject.label + " " + Long.toHexString(ownHash)
+                + " at slot " + slot + " here, " + Long.toHexString(otherHash) + " on " + voters + " members. "
+                + causes()
                 + ". To replace this node's state, write and call snapshot() on the healthy nodes until their logs"
                 + " begin after this node's last slot. Then start this node. See docs/operations.md";
     }
@@ -52,7 +53,7 @@ public record Divergence(Subject subject, long slot, long here, MemberId member,
 
     @Override
     public String toString() {
-        return "the state at slot " + slot + " differs: " + subject.label + " " + Long.toHexString(here) + " here, "
-                + Long.toHexString(there) + " on " + member.node() + ". " + causes() + ". See docs/operations.md";
+        return "the state at slot " + slot + " differs: " + subject.label + " " + Long.toHexString(ownHash) + " here, "
+                + Long.toHexString(otherHash) + " on " + member.node() + ". " + causes() + ". See docs/operations.md";
     }
 }

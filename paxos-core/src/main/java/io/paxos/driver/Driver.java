@@ -65,15 +65,15 @@ public final class Driver {
     private final DiskMonitor disk;
     private final FrameSender outbox;
     private final EffectExecutor core;
-    private final LeaderMonitor leader;
+    private final LeaderMonitor leaderMonitor;
     private final ApplyFeed feed;
     private final NodeSession session;
-    private final CommandFeeder commands;
+    private final CommandFeeder commandFeeder;
     private final ReadScheduler reads;
     private final OutcomeQueries outcomeQueries = new OutcomeQueries();
     private final DivergenceDetector divergenceDetector;
     private final SnapshotCoordinator snapshots;
-    private final ChosenValueDispatcher chosen;
+    private final ChosenValueDispatcher chosenDispatcher;
     private final KnownMembers members;
     private final PendingChanges changes;
 
@@ -83,7 +83,7 @@ public final class Driver {
      */
     private @Nullable String divergedReason;
 
-    private boolean begun;
+    private boolean started;
     private boolean removed;
     private @Nullable MemberId refusedBy;
     private @Nullable Membership refusingMembership;
@@ -117,7 +117,7 @@ public final class Driver {
         this.disk = new DiskMonitor(options, clock);
         this.outbox = new FrameSender(recovered, ports);
         this.core = new EffectExecutor(replica, self, outbox, disk, ports, new Host());
-        this.leader = new LeaderMonitor(self, clock, heartbeatMillis);
+        this.leaderMonitor = new LeaderMonitor(self, clock, heartbeatMillis);
         this.feed = new ApplyFeed(
                 restored.slot(),
                 recovered.knownChosen(),
@@ -134,7 +134,7 @@ public final class Driver {
                 chunkBytesMax,
                 limiter,
                 new RetryBackoff(options.retryMillis(), options.retryMillisMax(), seed));
-        this.commands = new CommandFeeder(core, session, clock, chunkBytesMax);
+        this.commandFeeder = new CommandFeeder(core, session, clock, chunkBytesMax);
         this.reads = new ReadScheduler(
                 core::stepAndDrain,
                 ports::read,
@@ -144,7 +144,7 @@ public final class Driver {
                 self,
                 options.retryMillis(),
                 outbox::send,
-                new HashComparison(self, ports::diverged, reason -> divergedReason = reason));
+                new HashComparison(self, ports::onDiverged, reason -> divergedReason = reason));
         divergenceDetector.onRestored(restored.slot());
         this.snapshots = new SnapshotCoordinator(
                 recovered,
@@ -157,11 +157,11 @@ public final class Driver {
                 feed,
                 session,
                 seed);
-        this.chosen = new ChosenValueDispatcher(options, ports, clock, feed, snapshots, outbox);
+        this.chosenDispatcher = new ChosenValueDispatcher(options, ports, clock, feed, snapshots, outbox);
         var reports = new ProgressReports(self, clock, 2 * options.timing().electionTimeoutMaxMillis());
         this.members = new KnownMembers(self, ports, filter, snapshots, divergenceDetector, reports);
         this.changes = new PendingChanges(members, core, outbox, session, feed, clock, options.timing());
-        outbox.reportSnapshotsOf(snapshots::report);
+        outbox.setSnapshotStatusSource(snapshots::status);
         members.recover(recovered, restored);
     }
 
@@ -182,12 +182,12 @@ public final class Driver {
         }
         snapshots.setTime(nowMillis);
         boolean timeAdvanced = clock.advance(nowMillis);
-        boolean isFirst = !begun;
+        boolean isFirst = !started;
         if (isFirst) {
-            begun = true;
+            started = true;
             Founding founding = outbox.founding();
             if (founding != null) {
-                ports.founded(founding.membership());
+                ports.onFounded(founding.membership());
             }
             members.publishPeers();
             snapshots.begin(); // needs the clock for its writes, and must precede the first chosen slot
@@ -203,7 +203,7 @@ public final class Driver {
     /** Processes a received frame. */
     public void receive(Frame frame) {
         if (disk.isBlocked()) { // replies would pile up behind the write that waits for space
-            filter.count(DropReason.JOURNAL_FULL, 1);
+            filter.countDropped(DropReason.JOURNAL_FULL, 1);
             return;
         }
         long knownBoot = filter.bootOf(frame.sender());
@@ -224,7 +224,7 @@ public final class Driver {
     private void route(MemberId from, Message message) {
         if (message instanceof SnapshotRequest request) {
             if (!snapshots.onRequest(from.node(), request)) {
-                filter.count(DropReason.READS_BUSY, 1);
+                filter.countDropped(DropReason.READS_BUSY, 1);
             }
         } else if (message instanceof SnapshotPiece piece) {
             snapshots.onPiece(from.node(), piece);
@@ -232,11 +232,11 @@ public final class Driver {
             divergenceDetector.onHashes(from, hashes);
         } else if (!(message instanceof AppliedDigest)) {
             if (message instanceof Heartbeat heartbeat) {
-                leader.onLeaderContact(heartbeat);
+                leaderMonitor.onHeartbeatReceived(heartbeat);
             } else if (message instanceof Message.DurableProgress progress) {
                 members.reports().add(from, progress, feed.knownChosen());
             } else if (message instanceof Message.ChangeRequest request
-                    && changes.defersForUpgrade(from.node(), request)) {
+                    && changes.deferIfUpgradeRequired(from.node(), request)) {
                 return;
             }
             core.stepAndDrain(new Event.MessageArrived(from, message));
@@ -244,18 +244,18 @@ public final class Driver {
     }
 
     /** Stops this node, because a peer knows another process with the same member id. */
-    public void refusedAsCopy(CopyRefusal refusal) {
+    public void onRefusedAsCopy(CopyRefusal refusal) {
         core.stopAsCopy(refusal.reason());
     }
 
     /** Counts frames that were dropped before they reached {@link #receive}. */
-    public void dropped(DropReason reason, long frames) {
-        filter.count(reason, frames);
+    public void onFramesDropped(DropReason reason, long frames) {
+        filter.countDropped(reason, frames);
     }
 
     /** Reports that all writes up to this sequence number are durable. */
-    public void forced(long writeSequence) {
-        core.forced(writeSequence);
+    public void onForced(long writeSequence) {
+        core.onForced(writeSequence);
     }
 
     /**
@@ -265,8 +265,8 @@ public final class Driver {
      * @param hasNextSegment whether a segment is ready for when the current one is full
      * @param detail the path and the missing bytes, for the operator; ignored if there is space
      */
-    public void journalSpace(boolean hasNextSegment, String detail) {
-        disk.space(hasNextSegment, detail);
+    public void onJournalSpace(boolean hasNextSegment, String detail) {
+        disk.onJournalSpace(hasNextSegment, detail);
         reportHealth();
     }
 
@@ -294,20 +294,20 @@ public final class Driver {
     }
 
     /** Reports applied slots. */
-    public void applied(AppliedReport report) {
+    public void onApplied(AppliedReport report) {
         if (core.isStopped()) {
             return;
         }
         if (session.showsAnotherProcess(report)) {
-            core.stopAsCopy(session.copyReason());
+            core.stopAsCopy(session.reasonToStopAsCopy());
             return;
         }
-        snapshots.applied(report);
+        snapshots.onApplied(report);
         feed.applied(report.slot(), report.bytes());
-        session.applied(report, clock.iterationMillis());
-        nextExpiry(report.nothingExpiresBeforeMillis());
+        session.onApplied(report, clock.iterationMillis());
+        reportNextExpiry(report.nothingExpiresBeforeMillis());
         members.onApplied(report.members());
-        MembershipHistory missed = members.missedByCore();
+        MembershipHistory missed = members.historyMissedByCore();
         if (missed != null) {
             core.stepAndDrain(new Event.MembershipApplied(missed));
         }
@@ -321,8 +321,8 @@ public final class Driver {
      *
      * @param chosen the first requested slots, as far as they were available and fit the bound; may be empty
      */
-    public void chosenRead(JournalRead read, List<Proposal> chosen) {
-        this.chosen.read(read, chosen);
+    public void onChosenRead(JournalRead read, List<Proposal> chosen) {
+        this.chosenDispatcher.onPageRead(read, chosen);
     }
 
     /**
@@ -330,8 +330,8 @@ public final class Driver {
      *
      * @param unknown the lost slots, which the core then fetches from another member
      */
-    public void chosenUnknown(JournalRead read, SlotRange unknown) {
-        chosen.read(read, List.of());
+    public void onChosenLost(JournalRead read, SlotRange unknown) {
+        chosenDispatcher.onPageRead(read, List.of());
         core.stepAndDrain(new Event.ValuesUnknown(unknown));
     }
 
@@ -361,7 +361,7 @@ public final class Driver {
      * @param timeoutOutcome the outcome at the timeout
      * @return the id of the lookup
      */
-    public long lookUp(long timeoutMillis, SubmittedCommand.Completion completion, CommandOutcome timeoutOutcome) {
+    public long beginLookup(long timeoutMillis, SubmittedCommand.Completion completion, CommandOutcome timeoutOutcome) {
         return outcomeQueries.begin(clock.iterationMillis() + timeoutMillis, completion, timeoutOutcome);
     }
 
@@ -372,10 +372,10 @@ public final class Driver {
 
     /**
      * Submits commands of attached client sessions. They reach the core at the end of the iteration and are not
-     * retried. The applying thread reports outcomes, and {@link DriverPorts#notice} reports refusals.
+     * retried. The applying thread reports outcomes, and {@link DriverPorts#onNotice} reports refusals.
      */
     public void submitForClients(List<Command> commands) {
-        this.commands.addClientCommands(commands);
+        this.commandFeeder.addClientCommands(commands);
     }
 
     /** Schedules a read. */
@@ -384,7 +384,7 @@ public final class Driver {
     }
 
     /** Reports that the applying thread has run a group of reads. */
-    public void readsDone(ReadBatchResult report) {
+    public void onReadsDone(ReadBatchResult report) {
         reads.done(report);
     }
 
@@ -399,12 +399,12 @@ public final class Driver {
         if (!core.isStopped()) {
             advanceMembership();
         }
-        commands.endIteration();
+        commandFeeder.endIteration();
         if (!core.isStopped()) {
             snapshots.endIteration();
         }
         if (!core.isStopped()) {
-            chosen.readForApply();
+            chosenDispatcher.readForApply();
         }
         if (!core.isStopped()) {
             startReads();
@@ -436,11 +436,14 @@ public final class Driver {
     }
 
     private void startReads() {
-        if (leader.isHere() && members.isOnlyVoterOf(feed.knownChosen() + 1)) {
-            leader.leadsAlone(feed.knownChosen());
+        if (leaderMonitor.isSelfLeading() && members.isOnlyVoterOf(feed.knownChosen() + 1)) {
+            leaderMonitor.onLeadingAlone(feed.knownChosen());
         }
         reads.endIteration(
-                clock.iterationMillis(), leader.isKnown(), feed.lastFedSlot(), leader.freshMillis(feed.applied()));
+                clock.iterationMillis(),
+                leaderMonitor.isKnown(),
+                feed.lastFedSlot(),
+                leaderMonitor.freshAsOfMillis(feed.applied()));
     }
 
     private void reportHealth() {
@@ -462,13 +465,13 @@ public final class Driver {
 
     private void onNotice(Notice notice) {
         if (notice instanceof Notice.LeaderChanged changed) {
-            leader.changed(changed);
+            leaderMonitor.onLeaderChanged(changed);
             snapshots.leader(changed.leader().owner().node());
             reads.leaderChanged(clock.iterationMillis());
-            session.leaderChanged(leader.takesCommands());
+            session.onLeaderChanged(leaderMonitor.takesCommands());
         } else if (notice instanceof Notice.CommandsRefused refused) {
             if (refused.session().equals(session.id())) {
-                session.rejectedRemotely(refused.firstSequence(), refused.reason(), clock.iterationMillis());
+                session.onRejectedRemotely(refused.firstSequence(), refused.reason(), clock.iterationMillis());
                 return;
             }
         } else if (notice instanceof Notice.ReadPointReady ready) {
@@ -477,12 +480,12 @@ public final class Driver {
             reads.ready(ready.nonce(), ready.point(), leaseEndMillis);
             return;
         } else if (notice instanceof Notice.CatchUpRead read) {
-            if (!chosen.readFor(read)) {
-                filter.count(DropReason.READS_BUSY, 1);
+            if (!chosenDispatcher.readForCatchUp(read)) {
+                filter.countDropped(DropReason.READS_BUSY, 1);
             }
             return;
         } else if (notice instanceof Notice.SnapshotNeeded needed) {
-            snapshots.needed(needed);
+            snapshots.onSnapshotNeeded(needed);
             return;
         } else if (notice instanceof Notice.ChangeDeferred deferred) {
             changes.onDeferred(deferred.answer());
@@ -500,11 +503,11 @@ public final class Driver {
             }
             return;
         }
-        ports.notice(notice);
+        ports.onNotice(notice);
     }
 
     /** Reports a changed session expiry time to the core. */
-    private void nextExpiry(long agreedMillis) {
+    private void reportNextExpiry(long agreedMillis) {
         if (agreedMillis != nextExpiryMillis) {
             nextExpiryMillis = agreedMillis;
             core.step(new Event.NextExpiry(agreedMillis));
@@ -512,34 +515,34 @@ public final class Driver {
     }
 
     private void onSnapshotInstalled(InstallResult report) {
-        chosen.replaced();
+        chosenDispatcher.onStateReplaced();
         members.onApplied(report.restored().members());
         divergenceDetector.onRestored(report.restored().slot());
-        nextExpiry(report.nothingExpiresBeforeMillis());
+        reportNextExpiry(report.nothingExpiresBeforeMillis());
     }
 
     /** Receives the callbacks of the {@link EffectExecutor} and passes them to the driver's other components. */
     private final class Host implements EffectExecutor.Host {
         @Override
-        public void adopts(Founding founding) {
-            snapshots.adopted(founding);
+        public void onAdopting(Founding founding) {
+            snapshots.setFounding(founding);
             members.onFounded(founding.membership());
-            ports.founded(founding.membership());
+            ports.onFounded(founding.membership());
         }
 
         @Override
-        public void leads(Heartbeat heartbeat) {
-            leader.sent(heartbeat);
+        public void onHeartbeatSent(Heartbeat heartbeat) {
+            leaderMonitor.onHeartbeatSent(heartbeat);
         }
 
         @Override
-        public void chosen(List<Proposal> values) {
-            ports.chosen(values);
-            chosen.chosen(values);
+        public void onChosen(List<Proposal> values) {
+            ports.onChosen(values);
+            chosenDispatcher.onChosen(values);
         }
 
         @Override
-        public void noticed(Notice notice) {
+        public void onNotice(Notice notice) {
             Driver.this.onNotice(notice);
         }
     }
@@ -553,7 +556,7 @@ public final class Driver {
     public boolean isReady() {
         return !core.isStopped()
                 && !removed
-                && leader.isKnown()
+                && leaderMonitor.isKnown()
                 && session.isOpen()
                 && disk.mayVote()
                 && feed.isCaughtUp();
@@ -561,7 +564,7 @@ public final class Driver {
 
     /** Whether this node leads, and takes commands. */
     public boolean isLeading() {
-        return leader.isHere();
+        return leaderMonitor.isSelfLeading();
     }
 
     public DriverStatus status() {
@@ -578,10 +581,10 @@ public final class Driver {
                 limiter.bytes(),
                 refusedBy,
                 snapshots.floor(),
-                snapshots.report(),
+                snapshots.status(),
                 divergenceDetector.divergence(),
-                leader.longestGapMillis(),
-                leader.lateHeartbeats(),
+                leaderMonitor.longestGapMillis(),
+                leaderMonitor.lateHeartbeats(),
                 filter.dropped(),
                 clusterView());
     }
@@ -590,7 +593,8 @@ public final class Driver {
         MembersView view =
                 outbox.founding() == null ? null : members.view(changes.progress(), replica.memberProgress());
         Membership membership = view == null ? null : view.history().current();
-        List<NodeId> replaced = membership == null || leader.isKnown() ? List.of() : filter.replacedVoters(membership);
+        List<NodeId> replaced =
+                membership == null || leaderMonitor.isKnown() ? List.of() : filter.replacedVoters(membership);
         return new ClusterView(membership, refusingMembership, replaced, view);
     }
 }

@@ -19,8 +19,8 @@ import java.util.List;
 public interface DriverPorts {
 
     /**
-     * Appends the records in call order, forces them, and then calls {@link Driver#forced}. One force may cover several
-     * calls and report only the highest sequence number.
+     * Appends the records in call order, forces them, and then calls {@link Driver#onForced}. One force may cover
+     * several calls and report only the highest sequence number.
      *
      * @param writeSequence increases by one with each call
      */
@@ -40,42 +40,42 @@ public interface DriverPorts {
     }
 
     /**
-     * Passes the cluster's initial membership to {@link io.paxos.apply.LogApplier#founded}. Precedes the first
-     * {@link #apply}.
+     * Passes the cluster's initial membership to {@link io.paxos.apply.LogApplier#setFoundingMembership}. Precedes the
+     * first {@link #apply}.
      */
-    default void founded(Membership membership) {}
+    default void onFounded(Membership membership) {}
 
     /** Passes the peers to {@link io.paxos.transport.Transport#members}, once they are known and at each change. */
-    default void members(List<Peer> peers) {}
+    default void setPeers(List<Peer> peers) {}
 
     /** Reports newly chosen slots, for monitoring. */
-    default void chosen(List<Proposal> values) {}
+    default void onChosen(List<Proposal> values) {}
 
     /**
      * Passes the values to {@link io.paxos.apply.LogApplier#apply} in call order, and then calls
-     * {@link Driver#applied}.
+     * {@link Driver#onApplied}.
      *
      * @param chosen consecutive slots that continue those of the previous call
      */
     void apply(List<Proposal> chosen);
 
-    /** Runs the reads after all earlier tasks of the applying thread, and then calls {@link Driver#readsDone}. */
+    /** Runs the reads after all earlier tasks of the applying thread, and then calls {@link Driver#onReadsDone}. */
     void read(ApplyTask.Reads reads);
 
-    /** Reads from the journal, and then calls {@link Driver#chosenRead}. */
+    /** Reads from the journal, and then calls {@link Driver#onChosenRead}. */
     void readChosen(JournalRead read);
 
     /** Returns the operations on this member's snapshots. */
     SnapshotPorts snapshots();
 
     /** Reports an event of interest to the operator or the application. */
-    void notice(Notice notice);
+    void onNotice(Notice notice);
 
     /**
      * Reports that this member's state differs from another member's. The node keeps running. The call is not repeated
      * while the same difference lasts.
      */
-    void diverged(Divergence divergence);
+    void onDiverged(Divergence divergence);
 
     /**
      * Stops the node because continuing would be unsafe. The driver no longer steps the core.

@@ -27,17 +27,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class EffectExecutor {
 
-    /** Callbacks to the driver. They must not step the core, but {@link #noticed} may stop it. */
+    /** Callbacks to the driver. They must not step the core, but {@link #onNotice} may stop it. */
     interface Host {
         /** Called before this node stores the {@link Founding}: the id and initial membership of its cluster. */
-        void adopts(Founding founding);
+        void onAdopting(Founding founding);
 
         /** Called for each heartbeat that this node sends as leader. */
-        void leads(Heartbeat heartbeat);
+        void onHeartbeatSent(Heartbeat heartbeat);
 
-        void chosen(List<Proposal> chosen);
+        void onChosen(List<Proposal> chosen);
 
-        void noticed(Notice notice);
+        void onNotice(Notice notice);
     }
 
     private final Replica replica;
@@ -47,8 +47,8 @@ final class EffectExecutor {
     private final DriverPorts ports;
     private final Host host;
 
-    private final ReleaseQueue release = new ReleaseQueue();
-    private final ArrayDeque<Message> toSelf = new ArrayDeque<>();
+    private final ReleaseQueue releaseQueue = new ReleaseQueue();
+    private final ArrayDeque<Message> messagesToSelf = new ArrayDeque<>();
     private boolean stopped;
 
     EffectExecutor(Replica replica, MemberId self, FrameSender outbox, DiskMonitor disk, DriverPorts ports, Host host) {
@@ -70,7 +70,7 @@ final class EffectExecutor {
     void step(Event event) {
         List<Notice> notices = execute(event);
         for (int i = 0; i < notices.size(); i++) {
-            host.noticed(notices.get(i));
+            host.onNotice(notices.get(i));
         }
     }
 
@@ -88,7 +88,7 @@ final class EffectExecutor {
                     && refused.session().equals(session)) {
                 refusal = refused.reason();
             } else {
-                host.noticed(notices.get(i));
+                host.onNotice(notices.get(i));
             }
         }
         return refusal;
@@ -107,32 +107,32 @@ final class EffectExecutor {
         for (int i = 0; i < effects.sendNow().size(); i++) {
             Effects.Envelope envelope = effects.sendNow().get(i);
             if (envelope.message() instanceof Heartbeat heartbeat) {
-                host.leads(heartbeat);
+                host.onHeartbeatSent(heartbeat);
             }
             dispatch(envelope);
         }
         if (!effects.sendAfterWrites().isEmpty()) {
-            release.hold(effects.sendAfterWrites());
+            releaseQueue.hold(effects.sendAfterWrites());
             releaseHeld();
         }
         if (!effects.chosen().isEmpty()) {
-            host.chosen(effects.chosen());
+            host.onChosen(effects.chosen());
         }
         return effects.notices();
     }
 
     void deliverToSelf() {
-        for (Message message = toSelf.pollFirst(); message != null; message = toSelf.pollFirst()) {
+        for (Message message = messagesToSelf.pollFirst(); message != null; message = messagesToSelf.pollFirst()) {
             step(new Event.MessageArrived(self, message));
         }
     }
 
     private void write(List<DurableRecord> records) {
-        long sequence = release.nextWrite();
+        long sequence = releaseQueue.nextWrite();
         for (int i = 0; i < records.size(); i++) {
             if (records.get(i) instanceof DurableRecord.FoundingAdopted adopted) {
-                outbox.adopts(adopted.founding(), sequence);
-                host.adopts(adopted.founding());
+                outbox.onFoundingWrite(adopted.founding(), sequence);
+                host.onAdopting(adopted.founding());
             }
         }
         disk.onWrite(sequence, records);
@@ -140,16 +140,16 @@ final class EffectExecutor {
     }
 
     /** Releases the messages that waited for writes up to this sequence number. */
-    void forced(long writeSequence) {
-        release.forced(writeSequence);
+    void onForced(long writeSequence) {
+        releaseQueue.forced(writeSequence);
         disk.forced(writeSequence);
-        outbox.forced(writeSequence);
+        outbox.onForced(writeSequence);
         releaseHeld();
         deliverToSelf();
     }
 
     private void releaseHeld() {
-        for (List<Effects.Envelope> released = release.poll(); released != null; released = release.poll()) {
+        for (List<Effects.Envelope> released = releaseQueue.poll(); released != null; released = releaseQueue.poll()) {
             for (int i = 0; i < released.size(); i++) {
                 dispatch(released.get(i));
             }
@@ -158,7 +158,7 @@ final class EffectExecutor {
 
     private void dispatch(Effects.Envelope envelope) {
         if (envelope.to().equals(self.node())) {
-            toSelf.addLast(envelope.message());
+            messagesToSelf.addLast(envelope.message());
         } else {
             outbox.send(envelope.to(), envelope.message());
         }

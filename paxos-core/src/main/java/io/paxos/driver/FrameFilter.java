@@ -36,7 +36,7 @@ final class FrameFilter {
     private final NodeId self;
     private final Map<DropReason, Long> dropped = new EnumMap<>(DropReason.class);
     private @Nullable Map<DropReason, Long> droppedCopy;
-    private final TreeMap<MemberId, Long> boots = new TreeMap<>();
+    private final TreeMap<MemberId, Long> highestBoots = new TreeMap<>();
 
     private final Predicate<NodeId> supportsChanges;
     private boolean changesEnabled;
@@ -62,7 +62,7 @@ final class FrameFilter {
         if (reason == null) {
             return true;
         }
-        count(reason, 1);
+        countDropped(reason, 1);
         return false;
     }
 
@@ -93,19 +93,19 @@ final class FrameFilter {
     void onHistory(MembershipHistory history) {
         changesEnabled = history.allowsChanges();
         if (changesEnabled && history.isComplete()) {
-            boots.keySet().removeIf(sender -> !history.current().contains(sender));
+            highestBoots.keySet().removeIf(sender -> !history.current().contains(sender));
         }
     }
 
     /** Returns the member's highest boot number (count of starts) that {@link #admits} has seen, or 0. */
     long bootOf(MemberId member) {
-        return boots.getOrDefault(member, 0L);
+        return highestBoots.getOrDefault(member, 0L);
     }
 
     /** Returns the voters whose node has sent frames from another data directory (incarnation). */
     List<NodeId> replacedVoters(Membership membership) {
         return membership.voters().stream()
-                .filter(voter -> boots.keySet().stream()
+                .filter(voter -> highestBoots.keySet().stream()
                         .anyMatch(sender -> sender.node().equals(voter.node()) && !sender.equals(voter)))
                 .map(MemberId::node)
                 .toList();
@@ -129,18 +129,18 @@ final class FrameFilter {
                 return DropReason.NO_VOTE;
             }
         }
-        Long known = boots.get(frame.sender());
+        Long known = highestBoots.get(frame.sender());
         if (known != null && frame.boot() < known) {
             return DropReason.OLDER_BOOT;
         }
-        if ((known == null && boots.size() < MEMBERS_MAX) || (known != null && frame.boot() > known)) {
-            boots.put(frame.sender(), frame.boot());
+        if ((known == null && highestBoots.size() < MEMBERS_MAX) || (known != null && frame.boot() > known)) {
+            highestBoots.put(frame.sender(), frame.boot());
         }
-        boolean needsWrite = bringsValues(frame.message()) || frame.message() instanceof Message.Prepare;
+        boolean needsWrite = carriesValues(frame.message()) || frame.message() instanceof Message.Prepare;
         if (journalFull && needsWrite) {
             return DropReason.JOURNAL_FULL;
         }
-        return journalBehind && bringsValues(frame.message()) ? DropReason.JOURNAL_BEHIND : null;
+        return journalBehind && carriesValues(frame.message()) ? DropReason.JOURNAL_BEHIND : null;
     }
 
     private static boolean isAboutFounding(Message message) {
@@ -162,13 +162,13 @@ final class FrameFilter {
     }
 
     /** Whether processing the message would add values to the write backlog. */
-    private static boolean bringsValues(Message message) {
+    private static boolean carriesValues(Message message) {
         return message instanceof Message.Accept
                 || message instanceof Message.CatchUpPage
                 || message instanceof Message.ChosenValues;
     }
 
-    void count(DropReason reason, long frames) {
+    void countDropped(DropReason reason, long frames) {
         dropped.merge(reason, frames, Long::sum);
         droppedCopy = null;
     }

@@ -28,8 +28,8 @@ final class FrameSender {
 
     private @Nullable Founding founding;
     private @Nullable Founding pendingFounding;
-    private long foundingWrite;
-    private @Nullable Supplier<SnapshotStatus> snapshots;
+    private long foundingWriteSequence;
+    private @Nullable Supplier<SnapshotStatus> snapshotStatusSource;
 
     FrameSender(DurableState recovered, DriverPorts ports) {
         this.self = recovered.self();
@@ -51,13 +51,13 @@ final class FrameSender {
     }
 
     /** Sets the source of the snapshot progress, which the core cannot put into a {@link DurableProgress} itself. */
-    void reportSnapshotsOf(Supplier<SnapshotStatus> status) {
-        snapshots = status;
+    void setSnapshotStatusSource(Supplier<SnapshotStatus> status) {
+        snapshotStatusSource = status;
     }
 
     private Message withSnapshotProgress(Message message) {
-        if (message instanceof DurableProgress progress && snapshots != null) {
-            SnapshotStatus status = snapshots.get();
+        if (message instanceof DurableProgress progress && snapshotStatusSource != null) {
+            SnapshotStatus status = snapshotStatusSource.get();
             return new DurableProgress(
                     progress.knownChosen(),
                     progress.featureLevel(),
@@ -69,14 +69,14 @@ final class FrameSender {
     }
 
     /** Records the write that stores the founding on disk. */
-    void adopts(Founding adopted, long writeSequence) {
+    void onFoundingWrite(Founding adopted, long writeSequence) {
         pendingFounding = adopted;
-        foundingWrite = writeSequence;
+        foundingWriteSequence = writeSequence;
     }
 
     /** Starts using the founding once its write is durable. */
-    void forced(long writeSequence) {
-        if (pendingFounding != null && writeSequence >= foundingWrite) {
+    void onForced(long writeSequence) {
+        if (pendingFounding != null && writeSequence >= foundingWriteSequence) {
             founding = pendingFounding;
             pendingFounding = null;
         }

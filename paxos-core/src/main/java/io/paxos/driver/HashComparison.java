@@ -45,11 +45,11 @@ final class HashComparison {
         private final Subject subject;
 
         /** Members that were reported as different and still differ. Prevents a new report at every comparison. */
-        private final Set<MemberId> reported = new TreeSet<>();
+        private final Set<MemberId> reportedMembers = new TreeSet<>();
 
-        private @Nullable Divergence open;
+        private @Nullable Divergence openDifference;
 
-        /** The newest slot that decided {@link #open}. Late hashes of earlier slots do not change it. */
+        /** The newest slot that decided {@link #recordDifference}. Late hashes of earlier slots do not change it. */
         private long slot;
 
         Finding(Subject subject) {
@@ -89,14 +89,14 @@ final class HashComparison {
                     return false;
                 }
             } else if (subject != Subject.LOG && own.slot() >= finding.slot) {
-                finding.reported.remove(other.getKey());
+                finding.reportedMembers.remove(other.getKey());
             }
         }
         if (subject != Subject.LOG) {
             int agreeing = Collections.frequency(hashes.values(), ownHash) + (membership.isVoter(self) ? 1 : 0);
             update(finding, own.slot(), difference, agreeing >= majority, others.keySet());
         } else if (difference != null) {
-            open(finding, difference);
+            recordDifference(finding, difference);
         }
         return true;
     }
@@ -121,19 +121,21 @@ final class HashComparison {
         if (slot < finding.slot) {
             return;
         }
-        boolean differenceEnded = difference == null && finding.open != null && senders.contains(finding.open.member());
+        boolean differenceEnded = difference == null
+                && finding.openDifference != null
+                && senders.contains(finding.openDifference.member());
         if (majorityAgrees || differenceEnded) {
             finding.slot = slot;
-            finding.open = null;
+            finding.openDifference = null;
         } else if (difference != null) {
             finding.slot = slot;
-            open(finding, difference);
+            recordDifference(finding, difference);
         }
     }
 
-    private void open(Finding finding, Divergence difference) {
-        boolean isNew = finding.reported.add(difference.member()) && finding.open == null;
-        finding.open = difference;
+    private void recordDifference(Finding finding, Divergence difference) {
+        boolean isNew = finding.reportedMembers.add(difference.member()) && finding.openDifference == null;
+        finding.openDifference = difference;
         if (isNew) {
             report.accept(difference);
         }
@@ -142,9 +144,10 @@ final class HashComparison {
     /** Ends the reports about a node that has restarted. Its new process is compared again. */
     void forget(NodeId node) {
         for (Finding finding : findings) {
-            finding.reported.removeIf(member -> member.node().equals(node));
-            if (finding.open != null && finding.open.member().node().equals(node)) {
-                finding.open = null;
+            finding.reportedMembers.removeIf(member -> member.node().equals(node));
+            if (finding.openDifference != null
+                    && finding.openDifference.member().node().equals(node)) {
+                finding.openDifference = null;
             }
         }
     }
@@ -153,8 +156,8 @@ final class HashComparison {
     @Nullable
     Divergence divergence() {
         for (int i = 0; i < findings.size(); i++) {
-            if (findings.get(i).open != null) {
-                return findings.get(i).open;
+            if (findings.get(i).openDifference != null) {
+                return findings.get(i).openDifference;
             }
         }
         return null;

@@ -12,17 +12,17 @@ import java.util.Arrays;
  */
 final class HeartbeatGaps {
 
-    private static final int SECONDS = 10;
+    private static final int WINDOW_SECONDS = 10;
 
     private final long lateAfterMillis;
     private Ballot leaderBallot = Ballot.NONE;
     private long lastContactMillis;
-    private long late;
+    private long lateCount;
 
     /** Ring buffer with the longest gap that ended in each of the last ten seconds. */
-    private final long[] longest = new long[SECONDS];
+    private final long[] longestGapBySecond = new long[WINDOW_SECONDS];
 
-    private long second;
+    private long newestSecond;
 
     /** @param heartbeatMillis the leader's heartbeat interval */
     HeartbeatGaps(long heartbeatMillis) {
@@ -41,7 +41,7 @@ final class HeartbeatGaps {
     }
 
     /** When the leader changes, records the time since the old leader's last heartbeat as its final gap. */
-    void leader(Ballot newLeader, long nowMillis) {
+    void onLeaderChanged(Ballot newLeader, long nowMillis) {
         if (!leaderBallot.isNone() && !newLeader.equals(leaderBallot)) {
             recordGap(nowMillis - lastContactMillis, nowMillis);
             leaderBallot = Ballot.NONE;
@@ -50,30 +50,33 @@ final class HeartbeatGaps {
 
     private void recordGap(long gapMillis, long nowMillis) {
         forgetOld(nowMillis);
-        int index = (int) (second % SECONDS);
-        longest[index] = Math.max(longest[index], gapMillis);
+        int index = (int) (newestSecond % WINDOW_SECONDS);
+        longestGapBySecond[index] = Math.max(longestGapBySecond[index], gapMillis);
         if (gapMillis > lateAfterMillis) {
-            late++;
+            lateCount++;
         }
     }
 
     private void forgetOld(long nowMillis) {
         long currentSecond = nowMillis / 1_000;
-        for (long each = Math.max(second + 1, currentSecond - SECONDS + 1); each <= currentSecond; each++) {
-            longest[(int) (each % SECONDS)] = 0;
+        for (long each = Math.max(newestSecond + 1, currentSecond - WINDOW_SECONDS + 1);
+                each <= currentSecond;
+                each++) {
+            longestGapBySecond[(int) (each % WINDOW_SECONDS)] = 0;
         }
-        second = Math.max(second, currentSecond);
+        newestSecond = Math.max(newestSecond, currentSecond);
     }
 
     /** Returns the longest gap of the last ten seconds, including the time since the last heartbeat. */
     long longestMillis(long nowMillis) {
         forgetOld(nowMillis);
         long currentGapMillis = leaderBallot.isNone() ? 0 : nowMillis - lastContactMillis;
-        return Math.max(currentGapMillis, Arrays.stream(longest).max().orElse(0));
+        return Math.max(
+                currentGapMillis, Arrays.stream(longestGapBySecond).max().orElse(0));
     }
 
     /** Returns the number of heartbeats since startup that were more than one interval late. */
-    long late() {
-        return late;
+    long lateCount() {
+        return lateCount;
     }
 }

@@ -4,7 +4,7 @@ package io.paxos.driver;
 import io.paxos.model.SlotRange;
 
 /**
- * A request to read a page of chosen values from the journal. {@link Driver#chosenRead} receives the result.
+ * A request to read a page of chosen values from the journal. {@link Driver#onChosenRead} receives the result.
  *
  * @param id matches the result to the request
  * @param slots the slots to read, all known chosen

@@ -104,7 +104,7 @@ final class KnownMembers {
 
     /** Returns the applied history if it is newer than the core's, and otherwise null. */
     @Nullable
-    MembershipHistory missedByCore() {
+    MembershipHistory historyMissedByCore() {
         return history != null && table != null && table.history().lastChangeSlot() > history.lastChangeSlot()
                 ? table.history()
                 : null;
@@ -117,7 +117,7 @@ final class KnownMembers {
             List<Peer> latest = peersOf(history, table);
             if (!latest.equals(peers)) {
                 peers = latest;
-                ports.members(latest);
+                ports.setPeers(latest);
             }
         }
     }
@@ -173,7 +173,7 @@ final class KnownMembers {
         announcedVersion = table.history().current().version();
         NodeAddress stored = table.addressOf(self.node());
         if (table.isMember(self.node())
-                && table.removedIn(self) == 0
+                && table.removalVersionOf(self) == 0
                 && !stored.updatedBy(ownAddress).equals(stored)) {
             session.submitAddress(self.node(), ownAddress);
         }
@@ -191,7 +191,7 @@ final class KnownMembers {
      * returns null, so that a change can remove an outdated member.
      */
     @Nullable
-    NodeId blockingUpgrade() {
+    NodeId memberNeedingUpgrade() {
         return history == null || history.allowsChanges()
                 ? null
                 : others.stream().filter(this::isOutdated).findFirst().orElse(null);
@@ -230,6 +230,10 @@ final class KnownMembers {
         return history == null || table == null
                 ? null
                 : new MembersView(
-                        history, table.addresses(), openChanges, reports.addTo(progress), reports.snapshotPercent());
+                        history,
+                        table.addresses(),
+                        openChanges,
+                        reports.mergeWith(progress),
+                        reports.snapshotPercent());
     }
 }

@@ -28,33 +28,33 @@ final class LeaderMonitor {
         this.gaps = new HeartbeatGaps(heartbeatMillis);
     }
 
-    void changed(Notice.LeaderChanged changed) {
+    void onLeaderChanged(Notice.LeaderChanged changed) {
         known = !changed.leader().isNone();
         electedHere = changed.leader().owner().equals(self);
         leadsHere = electedHere && changed.leadsHere();
-        gaps.leader(changed.leader(), clock.iterationMillis());
+        gaps.onLeaderChanged(changed.leader(), clock.iterationMillis());
     }
 
     /**
      * Records a received heartbeat. The heartbeat may have waited in a queue, so the staleness estimate assumes that it
      * arrived when the driver's previous iteration began.
      */
-    void onLeaderContact(Heartbeat heartbeat) {
+    void onHeartbeatReceived(Heartbeat heartbeat) {
         gaps.onHeartbeat(heartbeat.ballot(), clock.iterationMillis());
         if (heartbeat.hasQuorum()) {
-            staleness.record(heartbeat.knownChosen(), clock.lastIterationMillis());
+            staleness.record(heartbeat.knownChosen(), clock.previousIterationMillis());
         }
     }
 
     /** Records a heartbeat that this node sends as leader. */
-    void sent(Heartbeat heartbeat) {
+    void onHeartbeatSent(Heartbeat heartbeat) {
         if (heartbeat.hasQuorum()) {
             staleness.record(heartbeat.knownChosen(), clock.iterationMillis());
         }
     }
 
     /** Records that the log is current, on a leader that is the only voter and sends no heartbeats to other voters. */
-    void leadsAlone(long knownChosen) {
+    void onLeadingAlone(long knownChosen) {
         staleness.record(knownChosen, clock.iterationMillis());
     }
 
@@ -62,7 +62,7 @@ final class LeaderMonitor {
         return known;
     }
 
-    boolean isHere() {
+    boolean isSelfLeading() {
         return leadsHere;
     }
 
@@ -72,7 +72,7 @@ final class LeaderMonitor {
     }
 
     /** Returns when the applied state was last known to be current, or -1. See {@link StalenessTracker}. */
-    long freshMillis(long applied) {
+    long freshAsOfMillis(long applied) {
         return staleness.freshAsOfMillis(applied);
     }
 
@@ -81,6 +81,6 @@ final class LeaderMonitor {
     }
 
     long lateHeartbeats() {
-        return gaps.late();
+        return gaps.lateCount();
     }
 }

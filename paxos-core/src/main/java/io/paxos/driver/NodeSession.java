@@ -63,8 +63,8 @@ final class NodeSession {
     private long cursorAfterProbe;
 
     private boolean leaderTakesCommands;
-    private boolean leaderWasFull;
-    private long notBeforeMillis = Long.MIN_VALUE;
+    private boolean leaderWasOverloaded;
+    private long pausedUntilMillis = Long.MIN_VALUE;
     private long probeAtMillis = Long.MAX_VALUE;
     private long nextDeadlineMillis = Long.MAX_VALUE;
 
@@ -92,7 +92,8 @@ final class NodeSession {
         this.chunkBytesMax = chunkBytesMax;
         this.limiter = limiter;
         this.backoff = backoff;
-        waiting.add(new Pending(Command.Kind.SESSION_OPEN, NodeProcesses.openingOf(processId), null, Long.MAX_VALUE));
+        waiting.add(new Pending(
+                Command.Kind.SESSION_OPEN, NodeProcesses.openingPayloadOf(processId), null, Long.MAX_VALUE));
     }
 
     void submit(SubmittedCommand submission, long nowMillis) {
@@ -118,23 +119,23 @@ final class NodeSession {
      *
      * @param takesCommands whether a leader is known and takes commands
      */
-    void leaderChanged(boolean takesCommands) {
+    void onLeaderChanged(boolean takesCommands) {
         leaderTakesCommands = takesCommands;
         if (takesCommands) {
             // The old leader may have lost any command. The session table skips duplicates of chosen ones.
             sendAgainFrom(firstUnapplied());
             backoff.reset();
-            notBeforeMillis = Long.MIN_VALUE;
-            leaderWasFull = false;
+            pausedUntilMillis = Long.MIN_VALUE;
+            leaderWasOverloaded = false;
         }
     }
 
     /**
      * Returns the next chunk of commands for the core, or an empty list if nothing can be sent. The caller must report
-     * the result with {@link #chunkAccepted} or {@link #chunkRejected} before it asks again.
+     * the result with {@link #onChunkAccepted} or {@link #onChunkRejected} before it asks again.
      */
     List<Command> nextChunk(long nowMillis) {
-        if (!leaderTakesCommands || nowMillis < notBeforeMillis) {
+        if (!leaderTakesCommands || nowMillis < pausedUntilMillis) {
             return List.of();
         }
         if (nowMillis >= probeAtMillis && cursor == nextSequence && !sent.isEmpty()) {
@@ -185,7 +186,7 @@ final class NodeSession {
     }
 
     /** Records that the core accepted the chunk. The chunk can still be lost in transit. */
-    void chunkAccepted(List<Command> chunk, long nowMillis) {
+    void onChunkAccepted(List<Command> chunk, long nowMillis) {
         long last = chunk.get(chunk.size() - 1).sequence();
         for (Iterator<Pending> newestFirst = sent.descendingIterator(); newestFirst.hasNext(); ) {
             Pending pending = newestFirst.next();
@@ -196,7 +197,7 @@ final class NodeSession {
         }
         cursor = Math.max(last + 1, cursorAfterProbe);
         cursorAfterProbe = 0;
-        leaderWasFull = false;
+        leaderWasOverloaded = false;
         if (probeAtMillis == Long.MAX_VALUE) {
             probeAtMillis = nowMillis + backoff.nextMillis();
         }
@@ -206,7 +207,7 @@ final class NodeSession {
      * Records that the core refused the chunk immediately. Commands on their first attempt have not left this node.
      * They return to waiting, so their callers can still get a definite failure.
      */
-    void chunkRejected(List<Command> chunk, RefusalReason reason, long nowMillis) {
+    void onChunkRejected(List<Command> chunk, RefusalReason reason, long nowMillis) {
         cursor = chunk.get(0).sequence();
         cursorAfterProbe = 0;
         Pending newest = sent.peekLast();
@@ -225,7 +226,7 @@ final class NodeSession {
      * Handles a refusal by another member. The commands stay in {@link #sent}, because a leader may have accepted an
      * earlier transmission of them.
      */
-    void rejectedRemotely(long firstSequence, RefusalReason reason, long nowMillis) {
+    void onRejectedRemotely(long firstSequence, RefusalReason reason, long nowMillis) {
         if (firstSequence >= firstUnapplied() && firstSequence < nextSequence) {
             sendAgainFrom(firstSequence);
             pause(reason, nowMillis);
@@ -233,9 +234,9 @@ final class NodeSession {
     }
 
     private void pause(RefusalReason reason, long nowMillis) {
-        leaderWasFull = reason == RefusalReason.OVERLOADED;
-        if (nowMillis >= notBeforeMillis) { // back off once per burst, although each chunk is refused separately
-            notBeforeMillis = nowMillis + backoff.nextMillis();
+        leaderWasOverloaded = reason == RefusalReason.OVERLOADED;
+        if (nowMillis >= pausedUntilMillis) { // back off once per burst, although each chunk is refused separately
+            pausedUntilMillis = nowMillis + backoff.nextMillis();
         }
     }
 
@@ -259,7 +260,9 @@ final class NodeSession {
      * so this also checks for sequence numbers that this process has never used.
      */
     boolean showsAnotherProcess(InstallResult report) {
-        return report.superseded() || isAnotherProcess(report.ownProcessId()) || report.ownDue() > nextSequence;
+        return report.superseded()
+                || isAnotherProcess(report.ownProcessId())
+                || report.ownNextSequence() > nextSequence;
     }
 
     private boolean isAnotherProcess(long opener) {
@@ -267,7 +270,7 @@ final class NodeSession {
     }
 
     /** Returns the error message for a node that stops because another process has run as this member. */
-    String copyReason() {
+    String reasonToStopAsCopy() {
         return "another process of this member has used boot " + boot
                 + " or a later one: this process runs on a copy of"
                 + " its directory, and may have lost promises and votes. Do not start it again."
@@ -275,7 +278,7 @@ final class NodeSession {
     }
 
     /** Completes the applied commands, and resends after a gap. */
-    void applied(AppliedReport report, long nowMillis) {
+    void onApplied(AppliedReport report, long nowMillis) {
         for (SessionResult result : report.results()) {
             Pending pending = sent.pollFirst();
             if (pending == null || pending.sequence != result.sequence()) {
@@ -283,14 +286,14 @@ final class NodeSession {
                         + " was applied, where " + (pending == null ? "none" : pending.sequence) + " was due");
             }
             open = true;
-            release(pending);
+            releaseCapacity(pending);
             finish(pending, CommandOutcome.of(result));
         }
         if (!report.results().isEmpty()) {
             cursor = Math.max(cursor, firstUnapplied());
             backoff.reset();
-            if (notBeforeMillis > nowMillis) {
-                notBeforeMillis = Math.min(notBeforeMillis, nowMillis + backoff.nextMillis());
+            if (pausedUntilMillis > nowMillis) {
+                pausedUntilMillis = Math.min(pausedUntilMillis, nowMillis + backoff.nextMillis());
             }
             probeAtMillis = sent.isEmpty() ? Long.MAX_VALUE : nowMillis + backoff.nextMillis();
         }
@@ -307,7 +310,7 @@ final class NodeSession {
      * @param restoredNextSequence the next sequence number in the restored table
      * @param cachedResults the table's cached results in sequence order, all below {@code restoredNextSequence}
      */
-    void restored(long restoredNextSequence, List<SessionResult> cachedResults, long nowMillis) {
+    void onSnapshotInstalled(long restoredNextSequence, List<SessionResult> cachedResults, long nowMillis) {
         Iterator<SessionResult> results = cachedResults.iterator();
         SessionResult next = results.hasNext() ? results.next() : null;
         while (!sent.isEmpty() && firstUnapplied() < restoredNextSequence) {
@@ -315,7 +318,7 @@ final class NodeSession {
             while (next != null && next.sequence() < pending.sequence) {
                 next = results.hasNext() ? results.next() : null;
             }
-            release(pending);
+            releaseCapacity(pending);
             finish(
                     pending,
                     next != null && next.sequence() == pending.sequence
@@ -345,8 +348,8 @@ final class NodeSession {
             Pending pending = iterator.next();
             if (nowMillis >= pending.deadlineMillis) {
                 iterator.remove();
-                release(pending);
-                finish(pending, leaderWasFull ? NodeOutcomes.OVERLOADED : NodeOutcomes.NO_LEADER);
+                releaseCapacity(pending);
+                finish(pending, leaderWasOverloaded ? NodeOutcomes.OVERLOADED : NodeOutcomes.NO_LEADER);
             } else {
                 noteDeadline(pending);
             }
@@ -370,7 +373,7 @@ final class NodeSession {
             Pending pending = iterator.next();
             if (pending.kind == Command.Kind.COMMAND) {
                 iterator.remove();
-                release(pending);
+                releaseCapacity(pending);
                 finish(pending, NodeOutcomes.REMOVED);
             }
         }
@@ -388,7 +391,7 @@ final class NodeSession {
         waiting.clear();
     }
 
-    private void release(Pending pending) {
+    private void releaseCapacity(Pending pending) {
         if (pending.kind == Command.Kind.COMMAND) {
             limiter.release(pending.payload.length);
         }

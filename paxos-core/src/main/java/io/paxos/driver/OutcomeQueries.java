@@ -13,8 +13,9 @@ import java.util.TreeMap;
  */
 final class OutcomeQueries {
 
-    /** @param otherwise the outcome if the deadline passes */
-    private record Waiting(long deadlineMillis, SubmittedCommand.Completion completion, CommandOutcome otherwise) {}
+    /** @param timeoutOutcome the outcome if the deadline passes */
+    private record Waiting(
+            long deadlineMillis, SubmittedCommand.Completion completion, CommandOutcome timeoutOutcome) {}
 
     private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
     private long lastId;
@@ -45,7 +46,7 @@ final class OutcomeQueries {
             Waiting each = iterator.next();
             if (nowMillis >= each.deadlineMillis) {
                 iterator.remove();
-                each.completion.complete(each.otherwise);
+                each.completion.complete(each.timeoutOutcome);
             } else {
                 nextDeadlineMillis = Math.min(nextDeadlineMillis, each.deadlineMillis);
             }

@@ -7,21 +7,21 @@ package io.paxos.driver;
  */
 final class PauseAwareClock {
 
-    private final long pauseMillis;
-    private final long countedMillis;
+    private final long pauseThresholdMillis;
+    private final long advancePerPauseMillis;
     private long iterationMillis;
-    private long lastIterationMillis;
+    private long previousIterationMillis;
     private long coreMillis;
     private boolean started;
     private boolean paused;
 
     /**
-     * @param pauseMillis a longer time between two iterations is a pause
-     * @param countedMillis how far the core's time advances for a pause
+     * @param pauseThresholdMillis a longer time between two iterations is a pause
+     * @param advancePerPauseMillis how far the core's time advances for a pause
      */
-    PauseAwareClock(long pauseMillis, long countedMillis) {
-        this.pauseMillis = pauseMillis;
-        this.countedMillis = countedMillis;
+    PauseAwareClock(long pauseThresholdMillis, long advancePerPauseMillis) {
+        this.pauseThresholdMillis = pauseThresholdMillis;
+        this.advancePerPauseMillis = advancePerPauseMillis;
     }
 
     /**
@@ -33,7 +33,7 @@ final class PauseAwareClock {
     boolean advance(long nowMillis) {
         if (!started) {
             started = true;
-            lastIterationMillis = nowMillis;
+            previousIterationMillis = nowMillis;
             iterationMillis = nowMillis;
             coreMillis = nowMillis;
             return true;
@@ -42,10 +42,10 @@ final class PauseAwareClock {
         if (elapsedMillis < 0) {
             throw new IllegalArgumentException("time went back by " + -elapsedMillis + " ms");
         }
-        paused = elapsedMillis > pauseMillis;
-        lastIterationMillis = iterationMillis;
+        paused = elapsedMillis > pauseThresholdMillis;
+        previousIterationMillis = iterationMillis;
         iterationMillis = nowMillis;
-        coreMillis += paused ? countedMillis : elapsedMillis;
+        coreMillis += paused ? advancePerPauseMillis : elapsedMillis;
         return elapsedMillis > 0;
     }
 
@@ -60,8 +60,8 @@ final class PauseAwareClock {
     }
 
     /** Returns when the previous iteration began. */
-    long lastIterationMillis() {
-        return lastIterationMillis;
+    long previousIterationMillis() {
+        return previousIterationMillis;
     }
 
     long coreMillis() {

@@ -49,7 +49,7 @@ final class PendingChanges {
         private final Set<NodeId> correctedAddresses = new TreeSet<>();
         private Open progress = ChangeMessages.NO_LEADER;
         /** The membership that the leader was last asked for. Each one has its own nonce. */
-        private @Nullable Membership requested;
+        private @Nullable Membership requestedMembership;
 
         private long nonce;
         private Message.@Nullable ChangeAnswer answer;
@@ -110,8 +110,8 @@ final class PendingChanges {
     }
 
     /** Answers another node's request if a member must be upgraded first. Returns whether it did. */
-    boolean defersForUpgrade(NodeId from, Message.ChangeRequest request) {
-        NodeId outdated = members.blockingUpgrade();
+    boolean deferIfUpgradeRequired(NodeId from, Message.ChangeRequest request) {
+        NodeId outdated = members.memberNeedingUpgrade();
         if (outdated != null) {
             outbox.send(
                     from,
@@ -174,16 +174,16 @@ final class PendingChanges {
                     ? ChangeMessages.stale(request, current, List.of())
                     : ChangeMessages.invalid(String.valueOf(invalid.getMessage()), table.history());
         }
-        return follow(change, plan, table);
+        return followPlan(change, plan, table);
     }
 
-    private ChangeOutcome follow(Waiting change, ChangePlan plan, MemberTable table) {
+    private ChangeOutcome followPlan(Waiting change, ChangePlan plan, MemberTable table) {
         Membership current = table.history().current();
         Membership learnerStep = plan.learnerStep();
         if (learnerStep != null) {
             ChosenMembership chosenStep = table.version(learnerStep.version());
             if (chosenStep == null) {
-                return request(change, learnerStep, table);
+                return requestStep(change, learnerStep, table);
             }
             if (!chosenStep.membership().equals(learnerStep)) {
                 return ChangeMessages.stale(change.request, current, List.of());
@@ -224,7 +224,7 @@ final class PendingChanges {
             if (!table.isMember(node) || stored.equals(wanted.getValue())) {
                 continue;
             }
-            boolean silent = mayCorrect && reports.answeredSince(node, change.startMillis) == null;
+            boolean silent = mayCorrect && reports.memberAnsweringSince(node, change.startMillis) == null;
             if (stored.isEmpty() || (silent && change.correctedAddresses.add(node))) {
                 session.submitAddress(node, new NodeAddress(wanted.getValue(), ""));
             }
@@ -242,31 +242,31 @@ final class PendingChanges {
                 return ChangeMessages.upgradeRequired(node);
             }
             // Ignore answers from before this request, because the operator may have wiped the node's directory since.
-            MemberId voter = reports.answeredSince(node, change.startMillis);
+            MemberId voter = reports.memberAnsweringSince(node, change.startMillis);
             if (voter == null) {
                 return ChangeMessages.unreachable(node, table);
             }
             if (table.history().current().isVoter(voter)) {
                 return ChangeMessages.notReplaced(node);
             }
-            if (table.removedIn(voter) != 0) {
-                return ChangeMessages.alreadyRemoved(node, table.removedIn(voter));
+            if (table.removalVersionOf(voter) != 0) {
+                return ChangeMessages.alreadyRemoved(node, table.removalVersionOf(voter));
             }
             newVoters.add(voter);
         }
-        return request(change, plan.finalStep(newVoters), table);
+        return requestStep(change, plan.finalStep(newVoters), table);
     }
 
-    private Open request(Waiting change, Membership next, MemberTable table) {
+    private Open requestStep(Waiting change, Membership next, MemberTable table) {
         if (!table.history().isComplete()) {
             return incomplete(table);
         }
-        NodeId outdated = members.blockingUpgrade();
+        NodeId outdated = members.memberNeedingUpgrade();
         if (outdated != null) {
             return ChangeMessages.upgradeRequired(outdated);
         }
-        if (!next.equals(change.requested)) {
-            change.requested = next;
+        if (!next.equals(change.requestedMembership)) {
+            change.requestedMembership = next;
             change.nonce = ++lastNonce;
             change.answer = null;
         }

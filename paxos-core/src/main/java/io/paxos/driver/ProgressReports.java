@@ -21,14 +21,14 @@ final class ProgressReports {
 
     private final MemberId self;
     private final PauseAwareClock clock;
-    private final long silenceMillis;
+    private final long unreachableAfterMillis;
     private final Map<NodeId, Received> reports = new TreeMap<>();
 
-    /** @param silenceMillis a node whose last report is older counts as unreachable */
-    ProgressReports(MemberId self, PauseAwareClock clock, long silenceMillis) {
+    /** @param unreachableAfterMillis a node whose last report is older counts as unreachable */
+    ProgressReports(MemberId self, PauseAwareClock clock, long unreachableAfterMillis) {
         this.self = self;
         this.clock = clock;
-        this.silenceMillis = silenceMillis;
+        this.unreachableAfterMillis = unreachableAfterMillis;
     }
 
     void add(MemberId sender, DurableProgress progress, long knownChosen) {
@@ -42,7 +42,7 @@ final class ProgressReports {
 
     /** Returns the member id under which the node last answered, or null if it has not answered since that time. */
     @Nullable
-    MemberId answeredSince(NodeId node, long sinceMillis) {
+    MemberId memberAnsweringSince(NodeId node, long sinceMillis) {
         if (node.equals(self.node())) {
             return self;
         }
@@ -51,12 +51,12 @@ final class ProgressReports {
     }
 
     boolean isReachable(MemberId member) {
-        return member.equals(answeredSince(member.node(), clock.iterationMillis() - silenceMillis));
+        return member.equals(memberAnsweringSince(member.node(), clock.iterationMillis() - unreachableAfterMillis));
     }
 
     /** Describes the voter if it is unreachable or lacks slots up to the given one. Otherwise returns null. */
     @Nullable
-    String describeIfBefore(MemberId voter, long slot) {
+    String describeIfLagging(MemberId voter, long slot) {
         if (!isReachable(voter)) {
             return voter.node() + " is not reachable";
         }
@@ -76,7 +76,7 @@ final class ProgressReports {
      * Merges recent reports into the progress that the core knows. A follower's core lacks the progress of voters,
      * because they report to a follower only on request.
      */
-    List<MemberProgress> addTo(List<MemberProgress> coreProgress) {
+    List<MemberProgress> mergeWith(List<MemberProgress> coreProgress) {
         if (reports.isEmpty()) {
             return coreProgress;
         }
@@ -85,7 +85,7 @@ final class ProgressReports {
         reports.forEach((node, report) -> {
             long ageMillis = clock.iterationMillis() - report.atMillis;
             MemberProgress other = all.get(node);
-            if (ageMillis <= silenceMillis && (other == null || other.silentMillis() > ageMillis)) {
+            if (ageMillis <= unreachableAfterMillis && (other == null || other.silentMillis() > ageMillis)) {
                 all.put(node, new MemberProgress(node, report.progress.knownChosen(), ageMillis));
             }
         });

@@ -119,7 +119,7 @@ final class ReadScheduler {
 
     private void addLinearizable(Waiting waiting, long nowMillis) {
         long ageMillisMax = waiting.read.ageMillisMax();
-        ConfirmedPoint point = ageMillisMax > 0 ? recent.within(ageMillisMax, nowMillis) : null;
+        ConfirmedPoint point = ageMillisMax > 0 ? recent.pointWithin(ageMillisMax, nowMillis) : null;
         if (point == null) {
             arrived.add(waiting);
             return;
@@ -168,11 +168,11 @@ final class ReadScheduler {
     /** Removes a finished group. Reads whose lease or read point has expired start again as linearizable reads. */
     void done(ReadBatchResult report) {
         List<Waiting> group = dispatched.remove(report.id());
-        if (group == null || report.again().isEmpty()) {
+        if (group == null || report.readsToRepeat().isEmpty()) {
             return;
         }
         Set<ReadTask> again = Collections.newSetFromMap(new IdentityHashMap<>());
-        again.addAll(report.again());
+        again.addAll(report.readsToRepeat());
         for (Waiting each : group) {
             if (again.contains(each.read)) {
                 each.leaseEndMillis = 0;
@@ -239,7 +239,7 @@ final class ReadScheduler {
         }
         List<ApplyTask.Reads.Ready> ready = new ArrayList<>(group.size());
         for (Waiting each : group) {
-            long currentAtMillis = each.reused == null ? freshMillis : each.reused.askedMillis();
+            long currentAtMillis = each.reused == null ? freshMillis : each.reused.requestedAtMillis();
             ready.add(new ApplyTask.Reads.Ready(each.read, each.leaseEndMillis, currentAtMillis));
         }
         dispatched.put(++lastGroupId, group);

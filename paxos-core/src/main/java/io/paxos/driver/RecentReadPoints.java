@@ -14,17 +14,17 @@ final class RecentReadPoints {
     /** Larger bounds are reduced to this one, which prevents an overflow. */
     private static final long AGE_MILLIS_MAX = 1L << 40;
 
-    /** @param askedMillis a time at or before the first request for the point */
-    record ConfirmedPoint(long slot, long askedMillis) {
+    /** @param requestedAtMillis a time at or before the first request for the point */
+    record ConfirmedPoint(long slot, long requestedAtMillis) {
         /** Returns when the point is too old for the bound. Allows for rounding and a clock that is 10 percent slow. */
         long expiryMillis(long ageMillisMax) {
-            return askedMillis + Math.min(ageMillisMax, AGE_MILLIS_MAX) * 9 / 10 - 1;
+            return requestedAtMillis + Math.min(ageMillisMax, AGE_MILLIS_MAX) * 9 / 10 - 1;
         }
     }
 
     private @Nullable ConfirmedPoint newest;
     /** The newest point whose slot is known to have been fed to the state machine. */
-    private @Nullable ConfirmedPoint fed;
+    private @Nullable ConfirmedPoint newestFed;
 
     void add(ConfirmedPoint point) {
         newest = point;
@@ -32,7 +32,7 @@ final class RecentReadPoints {
 
     void onFed(long slot) {
         if (newest != null && newest.slot() <= slot) {
-            fed = newest;
+            newestFed = newest;
         }
     }
 
@@ -41,9 +41,9 @@ final class RecentReadPoints {
      * machine.
      */
     @Nullable
-    ConfirmedPoint within(long ageMillisMax, long nowMillis) {
-        if (fed != null && nowMillis < fed.expiryMillis(ageMillisMax)) {
-            return fed;
+    ConfirmedPoint pointWithin(long ageMillisMax, long nowMillis) {
+        if (newestFed != null && nowMillis < newestFed.expiryMillis(ageMillisMax)) {
+            return newestFed;
         }
         return hasPointWithin(ageMillisMax, nowMillis) ? newest : null;
     }

@@ -52,13 +52,13 @@ final class ReleaseQueue {
     @Nullable
     List<Envelope> poll() {
         Held first = held.peekFirst();
-        if (first == null || first.after > forced) {
+        if (first == null || first.writeSequence > forced) {
             return null;
         }
         held.removeFirst();
         return first.messages;
     }
 
-    /** @param after the sequence number of the last write that the messages wait for */
-    private record Held(long after, List<Envelope> messages) {}
+    /** @param writeSequence the sequence number of the last write that the messages wait for */
+    private record Held(long writeSequence, List<Envelope> messages) {}
 }

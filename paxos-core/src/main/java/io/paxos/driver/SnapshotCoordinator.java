@@ -50,7 +50,7 @@ public final class SnapshotCoordinator {
     /** The last slot that was trimmed from the journal and exists only in snapshots. */
     private long floor;
 
-    private SnapshotId held = SnapshotId.NONE;
+    private SnapshotId heldSnapshot = SnapshotId.NONE;
     private @Nullable Founding founding;
     private List<NodeId> members = List.of();
     private NodeId leader = NodeId.NONE;
@@ -92,7 +92,7 @@ public final class SnapshotCoordinator {
         }
         Founding adopted = recovered.founding();
         if (adopted != null) {
-            adopted(adopted);
+            setFounding(adopted);
         }
     }
 
@@ -118,7 +118,7 @@ public final class SnapshotCoordinator {
         if (knowsMore || knowsTheTime) {
             reportInstalled(restored);
         } else if (restored.slot() < floor) {
-            fetch.needed(NodeId.NONE, floor, restored.slot(), nowMillis);
+            fetch.onSnapshotNeeded(NodeId.NONE, floor, restored.slot(), nowMillis);
         }
     }
 
@@ -130,7 +130,7 @@ public final class SnapshotCoordinator {
         retainServed();
     }
 
-    void adopted(Founding adopted) {
+    void setFounding(Founding adopted) {
         founding = adopted;
     }
 
@@ -160,15 +160,15 @@ public final class SnapshotCoordinator {
     /**
      * Counts newly applied slots. Call it before {@link ApplyFeed#applied}, because it needs the previous applied slot.
      */
-    void applied(AppliedReport report) {
+    void onApplied(AppliedReport report) {
         schedule.applied(report.slot() - feed.applied(), report.bytes());
-        fetch.applied(report.slot());
+        fetch.onApplied(report.slot());
     }
 
-    void needed(Notice.SnapshotNeeded needed) {
+    void onSnapshotNeeded(Notice.SnapshotNeeded needed) {
         trimmedBy = needed.from();
         updateSources();
-        fetch.needed(needed.from(), needed.floor(), feed.applied(), nowMillis);
+        fetch.onSnapshotNeeded(needed.from(), needed.floor(), feed.applied(), nowMillis);
     }
 
     // ---- taking ---------------------------------------------------------------------------------------------
@@ -198,7 +198,7 @@ public final class SnapshotCoordinator {
      *
      * @param allowedFloor the slot of the oldest retained snapshot, or 0 if the whole log is still needed
      */
-    public void taken(SnapshotId id, long allowedFloor) {
+    public void onTaken(SnapshotId id, long allowedFloor) {
         schedule.taken(id.slot(), id.bytes());
         long newFloor = schedule.floorWithin(allowedFloor, nowMillis);
         if (newFloor > floor) {
@@ -212,7 +212,7 @@ public final class SnapshotCoordinator {
      *
      * @param supported true to try again when the next snapshot is due, false to disable snapshots
      */
-    public void notTaken(boolean supported) {
+    public void onNotTaken(boolean supported) {
         schedule.notTaken(supported);
     }
 
@@ -220,7 +220,7 @@ public final class SnapshotCoordinator {
 
     /** Starts a read for the request. Returns false if the request is dropped, so that its sender must retry. */
     boolean onRequest(NodeId from, SnapshotRequest request) {
-        SnapshotReadRequest read = server.read(from, request);
+        SnapshotReadRequest read = server.beginRead(from, request);
         if (read != null) {
             ports.read(read);
         }
@@ -232,11 +232,11 @@ public final class SnapshotCoordinator {
      *
      * @param id the snapshot, or {@link SnapshotId#NONE} if it does not exist
      */
-    public void read(SnapshotReadRequest read, SnapshotId id, Value piece) {
-        SnapshotServer.Answer answer = server.answer(read, id, piece);
+    public void onPieceRead(SnapshotReadRequest read, SnapshotId id, Value piece) {
+        SnapshotServer.Answer answer = server.finishRead(read, id, piece);
         if (answer != null) {
             if (!id.isNone()) {
-                schedule.serves(id, nowMillis);
+                schedule.onPieceSent(id, nowMillis);
                 retainServed();
             }
             outbox.send(answer.to(), answer.piece());
@@ -245,14 +245,14 @@ public final class SnapshotCoordinator {
 
     /** Records that another member reads the log from the given slot. */
     void onCatchUpRead(long first) {
-        schedule.catchesUp(first, nowMillis);
+        schedule.onLogRead(first, nowMillis);
     }
 
     /** Retains the snapshot that a member is fetching, even if newer ones replace it. */
     private void retainServed() {
         SnapshotId now = schedule.held(nowMillis);
-        if (!now.equals(held)) {
-            held = now;
+        if (!now.equals(heldSnapshot)) {
+            heldSnapshot = now;
             ports.hold(now);
         }
     }
@@ -264,7 +264,7 @@ public final class SnapshotCoordinator {
     }
 
     /** Records that the incoming snapshot is stored up to the offset. */
-    public void stored(SnapshotId id, long offset) {
+    public void onStored(SnapshotId id, long offset) {
         fetch.stored(id, offset, nowMillis);
         if (fetch.isInstalling()) {
             feed.suspend();
@@ -272,28 +272,28 @@ public final class SnapshotCoordinator {
     }
 
     /** Records that the incoming snapshot could not be stored or failed verification. */
-    public void notStored(SnapshotId id) {
+    public void onStoreFailed(SnapshotId id) {
         if (fetch.isInstalling() && feed.applied() >= floor) {
             feed.resume();
         }
-        fetch.notStored(id, nowMillis);
+        fetch.onStoreFailed(id, nowMillis);
     }
 
     /** Continues after the apply thread has installed or skipped a received snapshot. */
-    public void installed(InstallResult report) {
-        fetch.installed(report.id());
-        if (report.older()) {
+    public void onInstallFinished(InstallResult report) {
+        fetch.onInstallFinished(report.id());
+        if (report.skipped()) {
             feed.resume();
             return;
         }
         if (session.showsAnotherProcess(report)) {
-            core.stopAsCopy(session.copyReason());
+            core.stopAsCopy(session.reasonToStopAsCopy());
             return;
         }
         onInstalled.accept(report);
-        feed.installed(report.restored().slot());
+        feed.onSnapshotInstalled(report.restored().slot());
         schedule.installed(report.restored().slot(), report.restored().bytes());
-        session.restored(report.ownDue(), report.ownResults(), nowMillis);
+        session.onSnapshotInstalled(report.ownNextSequence(), report.ownResults(), nowMillis);
         if (report.restored().slot() >= floor) {
             reportInstalled(report.restored());
         }
@@ -312,7 +312,7 @@ public final class SnapshotCoordinator {
         return floor;
     }
 
-    SnapshotStatus report() {
+    SnapshotStatus status() {
         return new SnapshotStatus(
                 schedule.newest(),
                 schedule.newestBytes(),

@@ -65,7 +65,7 @@ final class SnapshotFetch {
     private SnapshotId partial = SnapshotId.NONE;
 
     /** Whether the files are open for {@link #id}. */
-    private boolean opened;
+    private boolean filesOpen;
 
     /** Number of members asked for {@link #id} since the transfer last started or resumed. */
     private int sourcesTried;
@@ -74,28 +74,28 @@ final class SnapshotFetch {
     private long floor;
 
     private long nonce;
-    private long askedMillis;
+    private long sourceAskedAtMillis;
 
     /** Number of members without a suitable snapshot since the last timeout. */
     private int failedAttempts;
 
-    private long progressMillis;
+    private long lastProgressMillis;
     private long notBeforeMillis;
     private long startedMillis;
     private long startOffset;
-    private long budgetMillis;
+    private long budgetRefilledAtMillis;
     private long budgetBytes;
 
     /** The fraction of a byte that the rate limit allows in addition to {@link #budgetBytes}, in thousandths. */
     private long budgetFraction;
 
-    /** Outstanding requests by offset. {@link #arrived} holds the pieces that wait for an earlier one. */
+    /** Outstanding requests by offset. {@link #arrivedPieces} holds the pieces that wait for an earlier one. */
     private final TreeMap<Long, Asked> requests = new TreeMap<>();
 
-    private final TreeMap<Long, Value> arrived = new TreeMap<>();
+    private final TreeMap<Long, Value> arrivedPieces = new TreeMap<>();
 
-    private long nextOffset;
-    private long storing;
+    private long nextRequestOffset;
+    private long nextWriteOffset;
 
     /** The number of bytes whose write has completed. */
     private long stored;
@@ -133,18 +133,18 @@ final class SnapshotFetch {
      *
      * @param applied the last slot applied on this node
      */
-    void needed(NodeId from, long trimmedSlot, long applied, long nowMillis) {
+    void onSnapshotNeeded(NodeId from, long trimmedSlot, long applied, long nowMillis) {
         if (trimmedSlot <= applied || state == State.INSTALLING) {
             return;
         }
         floor = Math.max(floor, trimmedSlot);
         if (state == State.NONE && nowMillis >= notBeforeMillis) {
-            ask(from.isNone() || from.equals(leader) ? nextSource(from) : from, nowMillis);
+            askSource(from.isNone() || from.equals(leader) ? nextSource(from) : from, nowMillis);
         }
     }
 
     /** Cancels the fetch if the needed slots have been applied from the log. */
-    void applied(long slot) {
+    void onApplied(long slot) {
         if (floor > 0 && slot >= floor && state != State.INSTALLING) {
             stopReceiving();
             reset();
@@ -152,8 +152,8 @@ final class SnapshotFetch {
     }
 
     private void stopReceiving() {
-        if (opened) {
-            opened = false;
+        if (filesOpen) {
+            filesOpen = false;
             ports.stopReceiving();
         }
     }
@@ -162,12 +162,12 @@ final class SnapshotFetch {
         state = State.NONE;
         source = NodeId.NONE;
         id = SnapshotId.NONE;
-        opened = false;
+        filesOpen = false;
         sourcesTried = 0;
         stored = 0;
         floor = 0;
         requests.clear();
-        arrived.clear();
+        arrivedPieces.clear();
     }
 
     /** Returns the next source in cyclic order. The leader is included last, because it may be the only source. */
@@ -179,20 +179,20 @@ final class SnapshotFetch {
         return order.isEmpty() ? after : order.get((order.indexOf(after) + 1) % order.size());
     }
 
-    private void ask(NodeId target, long nowMillis) {
+    private void askSource(NodeId target, long nowMillis) {
         if (target.isNone()) {
             return; // the cluster has no other member
         }
         state = State.ASKING;
         source = target;
         requests.clear();
-        arrived.clear();
-        if (!opened) {
+        arrivedPieces.clear();
+        if (!filesOpen) {
             id = partial.slot() >= floor ? partial : SnapshotId.NONE;
         }
         sourcesTried++;
         nonce = newNonce();
-        askedMillis = nowMillis;
+        sourceAskedAtMillis = nowMillis;
         send.accept(target, new SnapshotRequest(nonce, id, stored, options.pieceBytes()));
     }
 
@@ -209,7 +209,7 @@ final class SnapshotFetch {
         } else if (state == State.FETCHING && piece.id().isNone()) {
             // This answer has no offset, so only its nonce identifies the request.
             if (requests.values().stream().anyMatch(request -> request.nonces().contains(piece.nonce()))) {
-                ask(nextSource(source), nowMillis);
+                askSource(nextSource(source), nowMillis);
             }
         } else if (state == State.FETCHING) {
             Asked request = requests.get(piece.offset());
@@ -217,54 +217,54 @@ final class SnapshotFetch {
                 return;
             }
             if (!piece.id().equals(id) || piece.piece().length() == 0) {
-                ask(nextSource(source), nowMillis); // the source cannot serve this snapshot
+                askSource(nextSource(source), nowMillis); // the source cannot serve this snapshot
                 return;
             }
             requests.remove(piece.offset());
-            progressMillis = nowMillis;
+            lastProgressMillis = nowMillis;
             if (request.nonces().indexOf(piece.nonce()) == request.nonces().size() - 1) {
                 askForLost(request.atMillis(), nowMillis);
             }
-            arrived.put(piece.offset(), piece.piece());
+            arrivedPieces.put(piece.offset(), piece.piece());
             int missingBytes = request.length() - piece.piece().length();
             if (missingBytes > 0) {
-                request(piece.offset() + piece.piece().length(), missingBytes, nowMillis);
+                requestPiece(piece.offset() + piece.piece().length(), missingBytes, nowMillis);
             }
-            store();
+            storeArrivedPieces();
         }
     }
 
     /** Handles a source's first answer. Only its snapshot id is used; its bytes are requested again later. */
     private void onSourceSnapshot(SnapshotPiece piece, long nowMillis) {
-        if (opened && piece.id().equals(id)) {
+        if (filesOpen && piece.id().equals(id)) {
             state = State.FETCHING; // this member has the same snapshot, so resume
             sourcesTried = 0;
-            progressMillis = nowMillis;
-            nextOffset = storing;
+            lastProgressMillis = nowMillis;
+            nextRequestOffset = nextWriteOffset;
             requestMore(nowMillis);
         } else if (!id.isNone() && !piece.id().equals(id)) {
             if (sourcesTried < members.size()) {
-                ask(nextSource(source), nowMillis); // another member may have the partly stored snapshot
+                askSource(nextSource(source), nowMillis); // another member may have the partly stored snapshot
                 return;
             }
             partial = SnapshotId.NONE; // no member has it, so fetch the newest instead
             stopReceiving();
             stored = 0;
-            ask(source, nowMillis);
+            askSource(source, nowMillis);
         } else if (piece.id().slot() >= floor && !piece.id().isNone()) {
             id = piece.id();
             partial = SnapshotId.NONE;
-            opened = true;
+            filesOpen = true;
             sourcesTried = 0;
             state = State.OPENING;
             startedMillis = nowMillis;
             ports.receive(id);
         } else if (++failedAttempts < members.size()) {
-            ask(nextSource(source), nowMillis); // try each member once, then wait for the timeout
+            askSource(nextSource(source), nowMillis); // try each member once, then wait for the timeout
         }
     }
 
-    private void request(long offset, int length, long nowMillis) {
+    private void requestPiece(long offset, int length, long nowMillis) {
         Asked previous = requests.get(offset);
         List<Long> nonces = new ArrayList<>(previous == null ? List.of() : previous.nonces());
         if (nonces.size() == NONCES_MAX) {
@@ -279,21 +279,21 @@ final class SnapshotFetch {
     private void requestMore(long nowMillis) {
         refillBudget(nowMillis);
         if (requests.isEmpty()) {
-            progressMillis = nowMillis; // no request is outstanding, so the source is not overdue
+            lastProgressMillis = nowMillis; // no request is outstanding, so the source is not overdue
         }
         while (state == State.FETCHING
-                && nextOffset < id.bytes()
-                && requests.size() + arrived.size() + piecesStoring() < options.piecesMax()
+                && nextRequestOffset < id.bytes()
+                && requests.size() + arrivedPieces.size() + piecesBeingStored() < options.piecesMax()
                 && budgetBytes > 0) {
-            int length = (int) Math.min(options.pieceBytes(), id.bytes() - nextOffset);
-            request(nextOffset, length, nowMillis);
-            nextOffset += length;
+            int length = (int) Math.min(options.pieceBytes(), id.bytes() - nextRequestOffset);
+            requestPiece(nextRequestOffset, length, nowMillis);
+            nextRequestOffset += length;
             budgetBytes -= length;
         }
     }
 
-    private long piecesStoring() {
-        return (storing - stored + options.pieceBytes() - 1) / options.pieceBytes();
+    private long piecesBeingStored() {
+        return (nextWriteOffset - stored + options.pieceBytes() - 1) / options.pieceBytes();
     }
 
     private void refillBudget(long nowMillis) {
@@ -301,21 +301,21 @@ final class SnapshotFetch {
             budgetBytes = Long.MAX_VALUE;
             return;
         }
-        long elapsedMillis = Math.min(1_000, nowMillis - budgetMillis);
-        budgetMillis = nowMillis;
+        long elapsedMillis = Math.min(1_000, nowMillis - budgetRefilledAtMillis);
+        budgetRefilledAtMillis = nowMillis;
         long burstBytesMax = Math.max(options.pieceBytes(), options.bytesPerSecond() / 10);
         long earnedThousandths = budgetFraction + elapsedMillis * options.bytesPerSecond();
         budgetFraction = earnedThousandths % 1_000;
         budgetBytes = Math.min(burstBytesMax, budgetBytes + earnedThousandths / 1_000);
     }
 
-    private void store() {
-        for (Map.Entry<Long, Value> first = arrived.firstEntry();
-                first != null && first.getKey() == storing;
-                first = arrived.firstEntry()) {
-            arrived.remove(first.getKey());
-            ports.store(id, storing, first.getValue());
-            storing += first.getValue().length();
+    private void storeArrivedPieces() {
+        for (Map.Entry<Long, Value> first = arrivedPieces.firstEntry();
+                first != null && first.getKey() == nextWriteOffset;
+                first = arrivedPieces.firstEntry()) {
+            arrivedPieces.remove(first.getKey());
+            ports.store(id, nextWriteOffset, first.getValue());
+            nextWriteOffset += first.getValue().length();
         }
     }
 
@@ -327,10 +327,10 @@ final class SnapshotFetch {
         stored = offset;
         if (state == State.OPENING) {
             startOffset = offset;
-            storing = offset;
-            nextOffset = offset;
+            nextWriteOffset = offset;
+            nextRequestOffset = offset;
             state = State.FETCHING;
-            progressMillis = nowMillis;
+            lastProgressMillis = nowMillis;
         }
         if (state == State.FETCHING || state == State.ASKING) {
             if (stored == id.bytes()) {
@@ -344,7 +344,7 @@ final class SnapshotFetch {
     }
 
     /** Restarts the fetch after a delay, because storing or verifying the snapshot failed. */
-    void notStored(SnapshotId snapshot, long nowMillis) {
+    void onStoreFailed(SnapshotId snapshot, long nowMillis) {
         if (snapshot.equals(id)) {
             long needed = floor;
             NodeId from = source;
@@ -356,7 +356,7 @@ final class SnapshotFetch {
     }
 
     /** Ends the fetch after the snapshot was installed or skipped as too old. */
-    void installed(SnapshotId snapshot) {
+    void onInstallFinished(SnapshotId snapshot) {
         if (snapshot.equals(id)) {
             reset();
         }
@@ -364,42 +364,42 @@ final class SnapshotFetch {
 
     void onTime(long nowMillis) {
         if (state == State.ASKING || state == State.NONE) {
-            failedAttempts = nowMillis - askedMillis >= timeoutMillis ? 0 : failedAttempts;
+            failedAttempts = nowMillis - sourceAskedAtMillis >= timeoutMillis ? 0 : failedAttempts;
         }
-        if (state == State.ASKING && nowMillis - askedMillis >= timeoutMillis) {
-            ask(nextSource(source), nowMillis);
+        if (state == State.ASKING && nowMillis - sourceAskedAtMillis >= timeoutMillis) {
+            askSource(nextSource(source), nowMillis);
         } else if (state == State.NONE && floor > 0 && nowMillis >= notBeforeMillis) {
-            ask(nextSource(source), nowMillis);
+            askSource(nextSource(source), nowMillis);
         } else if (state == State.FETCHING) {
-            askOverdueAgain(nowMillis);
+            repeatOverdueRequests(nowMillis);
             requestMore(nowMillis);
-        } else if (state == State.INSTALLING && nowMillis - askedMillis >= KEEPALIVE_MILLIS) {
+        } else if (state == State.INSTALLING && nowMillis - sourceAskedAtMillis >= KEEPALIVE_MILLIS) {
             // Verifying and restoring may take long. This request makes the source retain the snapshot and the log
             // after it.
-            askedMillis = nowMillis;
+            sourceAskedAtMillis = nowMillis;
             send.accept(source, new SnapshotRequest(newNonce(), id, Math.max(0, id.bytes() - 1), 1));
         }
     }
 
-    private void askOverdueAgain(long nowMillis) {
+    private void repeatOverdueRequests(long nowMillis) {
         Map.Entry<Long, Asked> first = requests.firstEntry();
         if (first == null) {
             return;
         }
-        if (nowMillis - progressMillis >= 4 * timeoutMillis) {
-            ask(nextSource(source), nowMillis); // another member may have the same snapshot
+        if (nowMillis - lastProgressMillis >= 4 * timeoutMillis) {
+            askSource(nextSource(source), nowMillis); // another member may have the same snapshot
             return;
         }
         // Repeat an overdue request if a later piece has arrived, because its answer was then lost. If no pieces arrive
         // at all, repeat only the first request. Its answer makes askForLost repeat the others.
-        boolean stalled = nowMillis - progressMillis >= timeoutMillis;
-        long highestArrivedOffset = arrived.isEmpty() ? 0 : arrived.lastKey();
+        boolean stalled = nowMillis - lastProgressMillis >= timeoutMillis;
+        long highestArrivedOffset = arrivedPieces.isEmpty() ? 0 : arrivedPieces.lastKey();
         for (Map.Entry<Long, Asked> each : List.copyOf(requests.entrySet())) {
             boolean overdue = nowMillis - each.getValue().atMillis() >= timeoutMillis;
             if (overdue
                     && (each.getKey() < highestArrivedOffset
                             || (stalled && each.getKey().equals(first.getKey())))) {
-                request(each.getKey(), each.getValue().length(), nowMillis);
+                requestPiece(each.getKey(), each.getValue().length(), nowMillis);
             }
         }
     }
@@ -411,7 +411,7 @@ final class SnapshotFetch {
     private void askForLost(long beforeMillis, long nowMillis) {
         for (Map.Entry<Long, Asked> each : List.copyOf(requests.entrySet())) {
             if (each.getValue().atMillis() < beforeMillis) {
-                request(each.getKey(), each.getValue().length(), nowMillis);
+                requestPiece(each.getKey(), each.getValue().length(), nowMillis);
             }
         }
     }
@@ -435,8 +435,8 @@ final class SnapshotFetch {
 
     /** Returns the size of the pieces that have arrived but are not yet stored. */
     long bufferedBytes() {
-        long bytes = opened && state != State.OPENING ? storing - stored : 0;
-        for (Value piece : arrived.values()) {
+        long bytes = filesOpen && state != State.OPENING ? nextWriteOffset - stored : 0;
+        for (Value piece : arrivedPieces.values()) {
             bytes += piece.length();
         }
         return bytes;

@@ -14,13 +14,13 @@ public interface SnapshotPorts {
 
     /**
      * Captures the state after all slots queued so far, and writes it durably. Then calls
-     * {@link SnapshotCoordinator#taken} or {@link SnapshotCoordinator#notTaken}.
+     * {@link SnapshotCoordinator#onTaken} or {@link SnapshotCoordinator#onNotTaken}.
      *
      * @param founding the id and initial membership of the cluster
      */
     void take(Founding founding);
 
-    /** Reads a piece for another member, and then calls {@link SnapshotCoordinator#read}. */
+    /** Reads a piece for another member, and then calls {@link SnapshotCoordinator#onPieceRead}. */
     void read(SnapshotReadRequest read);
 
     /**
@@ -30,12 +30,15 @@ public interface SnapshotPorts {
     void hold(SnapshotId id);
 
     /**
-     * Starts or resumes receiving a snapshot. Then calls {@link SnapshotCoordinator#stored} with the offset to continue
-     * at, or {@link SnapshotCoordinator#notStored}.
+     * Starts or resumes receiving a snapshot. Then calls {@link SnapshotCoordinator#onStored} with the offset to
+     * continue at, or {@link SnapshotCoordinator#onStoreFailed}.
      */
     void receive(SnapshotId id);
 
-    /** Appends a piece, and then calls {@link SnapshotCoordinator#stored} or {@link SnapshotCoordinator#notStored}. */
+    /**
+     * Appends a piece, and then calls {@link SnapshotCoordinator#onStored} or
+     * {@link SnapshotCoordinator#onStoreFailed}.
+     */
     void store(SnapshotId id, long offset, Value piece);
 
     /** Closes the files of the snapshot being received, and keeps their content. Reports no result. */
@@ -43,8 +46,8 @@ public interface SnapshotPorts {
 
     /**
      * Verifies a completely received snapshot and makes it durable. Restores from it after all slots queued so far,
-     * unless the state is then at least as new. Then calls {@link SnapshotCoordinator#installed} or
-     * {@link SnapshotCoordinator#notStored}.
+     * unless the state is then at least as new. Then calls {@link SnapshotCoordinator#onInstallFinished} or
+     * {@link SnapshotCoordinator#onStoreFailed}.
      */
     void install(SnapshotId id);
 }

@@ -105,7 +105,7 @@ final class SnapshotSchedule {
      * Records that a piece of the snapshot was sent to another member. If members fetch different snapshots at the same
      * time, only the oldest snapshot is retained for them.
      */
-    void serves(SnapshotId id, long nowMillis) {
+    void onPieceSent(SnapshotId id, long nowMillis) {
         if (!id.equals(served)) {
             if (id.slot() > served.slot() && !held(nowMillis).isNone()) {
                 return;
@@ -121,7 +121,7 @@ final class SnapshotSchedule {
      * snapshot and need the log after it, so the retention is extended. If the reader is already past a newer snapshot,
      * the log that it needs is kept anyway, and the retention is not extended.
      */
-    void catchesUp(long first, long nowMillis) {
+    void onLogRead(long first, long nowMillis) {
         SnapshotId held = held(nowMillis);
         if (!held.isNone() && first > held.slot() && (first <= newest || newest <= held.slot())) {
             servedMillis = nowMillis;

@@ -20,7 +20,7 @@ final class SnapshotServer {
     private static final int READS_MAX = 64;
 
     private final int pieceBytesMax;
-    private final TreeMap<Long, Asked> asked = new TreeMap<>();
+    private final TreeMap<Long, Asked> pendingRequests = new TreeMap<>();
     private long lastId;
 
     private record Asked(NodeId requester, long nonce) {}
@@ -34,20 +34,20 @@ final class SnapshotServer {
 
     /** Returns the read for a request, or null if too many are in progress. The requester then retries. */
     @Nullable
-    SnapshotReadRequest read(NodeId requester, SnapshotRequest request) {
-        if (asked.size() >= READS_MAX) {
+    SnapshotReadRequest beginRead(NodeId requester, SnapshotRequest request) {
+        if (pendingRequests.size() >= READS_MAX) {
             return null;
         }
         lastId++;
-        asked.put(lastId, new Asked(requester, request.nonce()));
+        pendingRequests.put(lastId, new Asked(requester, request.nonce()));
         return new SnapshotReadRequest(
                 lastId, request.wanted(), request.offset(), Math.min(request.length(), pieceBytesMax));
     }
 
     /** Returns the answer for a finished read, or null if the read is unknown. */
     @Nullable
-    Answer answer(SnapshotReadRequest read, SnapshotId id, Value piece) {
-        Asked request = asked.remove(read.id());
+    Answer finishRead(SnapshotReadRequest read, SnapshotId id, Value piece) {
+        Asked request = pendingRequests.remove(read.id());
         if (request == null) {
             return null;
         }

@@ -34,7 +34,7 @@ final class UnforcedWrites {
         return proposal == null ? 0 : proposal.value().length();
     }
 
-    void forced(long sequence) {
+    void onForced(long sequence) {
         Write first = writes.peekFirst();
         while (first != null && first.sequence <= sequence) {
             bytes -= first.bytes;
@@ -48,7 +48,7 @@ final class UnforcedWrites {
     }
 
     /** Age of the oldest write that is not forced, in milliseconds; 0 if there is none. */
-    long oldestMillis(long nowMillis) {
+    long oldestAgeMillis(long nowMillis) {
         Write first = writes.peekFirst();
         return first == null ? 0 : nowMillis - first.sinceMillis;
     }

@@ -61,12 +61,12 @@ public final class FigureWindows {
     }
 
     /** Counts operations that start. They are in progress until they succeed, fail or are withdrawn. */
-    public void began(long atMicros, long operations) {
+    public void recordStarts(long atMicros, long operations) {
         windowAt(atMicros, operations).begun += operations;
     }
 
     /** Counts operations that succeeded with the same latency. */
-    public void succeeded(long atMicros, long latencyMicros, long operations) {
+    public void recordSuccesses(long atMicros, long latencyMicros, long operations) {
         Counts window = windowAt(atMicros, -operations);
         for (long i = 0; i < operations; i++) {
             window.latencies.add(latencyMicros);
@@ -74,22 +74,22 @@ public final class FigureWindows {
     }
 
     /** Counts operations that were refused, or whose outcome is unknown. */
-    public void failed(long atMicros, long operations) {
+    public void recordFailures(long atMicros, long operations) {
         windowAt(atMicros, -operations).failed += operations;
     }
 
     /** Ends operations that count neither as a success nor as a failure. */
-    public void withdrawn(long atMicros, long operations) {
+    public void recordWithdrawals(long atMicros, long operations) {
         windowAt(atMicros, -operations);
     }
 
     /** Counts proposals. */
-    public void proposed(long atMicros, long count) {
+    public void recordProposals(long atMicros, long count) {
         windowAt(atMicros, 0).proposals += count;
     }
 
     /** Counts rejections. */
-    public void rejected(long atMicros, long count) {
+    public void recordRejections(long atMicros, long count) {
         windowAt(atMicros, 0).rejections += count;
     }
 
@@ -122,12 +122,12 @@ public final class FigureWindows {
     }
 
     /** Returns the figures of all windows that this instance keeps. */
-    public FigureValues whole() {
-        return between(0, windowCount());
+    public FigureValues overallFigures() {
+        return figuresBetween(0, windowCount());
     }
 
     /** Returns the figures of the kept windows from {@code fromWindow} up to, but excluding, {@code untilWindow}. */
-    public FigureValues between(long fromWindow, long untilWindow) {
+    public FigureValues figuresBetween(long fromWindow, long untilWindow) {
         long from = Math.max(fromWindow, oldestWindow());
         long until = Math.min(untilWindow, windowCount());
         List<LatencySample> latencies = new ArrayList<>();

@@ -87,11 +87,11 @@ final class ChosenValueReader {
         try (OpenSegments segments = new OpenSegments(end)) {
             long next = first;
             while (next <= last && !page.isFull) {
-                long windowLast = Math.min(last, windowLast(next, end));
+                long windowLast = Math.min(last, lastSlotOfWindow(next, end));
                 ValueLocations locations = locate(segments, next, windowLast);
                 for (long slot = next; slot <= windowLast; slot++) {
                     if (unknownSlots.contains(slot)) {
-                        return page.valuesOrThrowUnknown(unknownSlots.around(slot, slot, last));
+                        return page.valuesOrThrowUnknown(unknownSlots.rangeAround(slot, slot, last));
                     }
                     if (!page.add(segments, slot, locations)) {
                         return page.values;
@@ -107,7 +107,7 @@ final class ChosenValueReader {
      * Returns the last slot of the window that begins at {@code first}. The window ends where a block of the index
      * ends, so that sequential reads visit each block about once.
      */
-    private long windowLast(long first, SlotIndex.End end) {
+    private long lastSlotOfWindow(long first, SlotIndex.End end) {
         long last = first;
         for (SlotIndex.Block block : index.overlapping(first, first, end)) {
             last = Math.max(last, block.slotLast());
@@ -179,7 +179,7 @@ final class ChosenValueReader {
                     if (header == null) {
                         locations.unreadable.add(new UnreadableRegion(
                                 block, offset, "the record header does not match its checksum", true));
-                        offset = reader.find(offset + 1, block.to(), each -> each != null);
+                        offset = reader.findHeader(offset + 1, block.to(), each -> each != null);
                     } else {
                         if (header.type().holdsValue()) {
                             locations.add(new ValueLocation(block.segment(), offset, header));
@@ -188,7 +188,7 @@ final class ChosenValueReader {
                     }
                 }
             } catch (IOException failed) {
-                rethrowIfFileIsIntact(failed);
+                rethrowIfUnrelatedToFile(failed);
                 locations.unreadable.add(new UnreadableRegion(
                         block, offset, "it cannot be read: " + IoFailures.describe(failed), isDamage(failed)));
             }
@@ -203,7 +203,7 @@ final class ChosenValueReader {
     /**
      * Rethrows failures that are no sign of damage: a lack of file descriptors, or a channel that an interrupt closed.
      */
-    private static void rethrowIfFileIsIntact(IOException failed) throws IOException {
+    private static void rethrowIfUnrelatedToFile(IOException failed) throws IOException {
         if (failed instanceof ResourceShortageException
                 || failed instanceof ClosedChannelException
                 || failed.getCause() instanceof ClosedChannelException) {
@@ -244,7 +244,7 @@ final class ChosenValueReader {
             try {
                 record = segments.get(location.segment).recordAt(location.offset, location.header);
             } catch (IOException readFailure) {
-                rethrowIfFileIsIntact(readFailure);
+                rethrowIfUnrelatedToFile(readFailure);
                 Ballot ballot = location.header.ballot();
                 String reason = IoFailures.describe(readFailure);
                 return endPageOrThrowDamaged(
@@ -281,24 +281,24 @@ final class ChosenValueReader {
     private final class OpenSegments implements AutoCloseable {
 
         private final SlotIndex.End end;
-        private final TreeMap<Long, SegmentReader> open = new TreeMap<>();
+        private final TreeMap<Long, SegmentReader> readers = new TreeMap<>();
 
         OpenSegments(SlotIndex.End end) {
             this.end = end;
         }
 
         SegmentReader get(long segment) throws IOException {
-            SegmentReader reader = open.get(segment);
+            SegmentReader reader = readers.get(segment);
             if (reader == null) {
                 reader = SegmentReader.open(storage, incarnation, segment, end.offsetIn(segment), null);
-                open.put(segment, reader);
+                readers.put(segment, reader);
             }
             return reader;
         }
 
         @Override
         public void close() throws IOException {
-            for (SegmentReader reader : open.values()) {
+            for (SegmentReader reader : readers.values()) {
                 reader.close();
             }
         }

@@ -31,15 +31,15 @@ final class DurableStateBuilder {
         summary.apply(record);
         if (record instanceof DurableRecord.Accepted accepted) {
             keep(votes, accepted.proposal());
-            unknownSlots.voted(accepted.proposal(), summary.knownChosen());
+            unknownSlots.onVote(accepted.proposal(), summary.knownChosen());
         } else if (record instanceof DurableRecord.Chosen fetched) {
             keep(chosen, fetched.proposal());
-            unknownSlots.known(fetched.proposal().slot());
+            unknownSlots.markKnown(fetched.proposal().slot());
         } else if (record instanceof DurableRecord.KnownChosen) {
-            forgetChosen();
+            forgetUpToKnownChosen();
         } else if (record instanceof DurableRecord.Trimmed) {
-            unknownSlots.trimmed(summary.floor());
-            forgetChosen();
+            unknownSlots.onTrimmed(summary.floor());
+            forgetUpToKnownChosen();
         }
     }
 
@@ -50,20 +50,20 @@ final class DurableStateBuilder {
         }
     }
 
-    private void forgetChosen() {
+    private void forgetUpToKnownChosen() {
         votes.headMap(summary.knownChosen(), true).clear();
         chosen.headMap(summary.knownChosen(), true).clear();
     }
 
     /** Handles a damaged value. Returns the slot that becomes unknown, or null. */
     @Nullable
-    SlotRange valueLost(RecordHeader header) {
+    SlotRange onValueLost(RecordHeader header) {
         summary.raiseTo(header.promised(), header.highestSlot());
         long slot = header.slot();
         if (slot <= summary.floor() || chosen.containsKey(slot)) {
             return null;
         }
-        unknownSlots.valueLost(slot, header.ballot());
+        unknownSlots.onValueLost(slot, header.ballot());
         return new SlotRange(slot, slot);
     }
 
@@ -75,23 +75,23 @@ final class DurableStateBuilder {
      * @return the range that contains all newly unknown slots, or null
      */
     @Nullable
-    SlotRange recordsLost(Ballot promised, long highestSlot) {
+    SlotRange onRecordsLost(Ballot promised, long highestSlot) {
         summary.raiseTo(promised, highestSlot);
         long first = Math.max(summary.floor(), summary.knownChosen()) + 1;
         if (highestSlot < first) {
             return null;
         }
         SlotRange lost = new SlotRange(first, highestSlot);
-        unknownSlots.recordsLost(lost);
-        chosen.keySet().forEach(unknownSlots::known);
+        unknownSlots.onRecordsLost(lost);
+        chosen.keySet().forEach(unknownSlots::markKnown);
         return lost;
     }
 
     /** Continues from a checkpoint. */
     void raiseTo(Checkpoint checkpoint) {
         summary.raiseTo(checkpoint);
-        unknownSlots.trimmed(summary.floor());
-        forgetChosen();
+        unknownSlots.onTrimmed(summary.floor());
+        forgetUpToKnownChosen();
     }
 
     /** See {@link SkippedChanges#missingHistory}. The reader must cover the whole log. */
@@ -115,7 +115,7 @@ final class DurableStateBuilder {
     long knownChosen() {
         long mark = summary.knownChosen();
         return mark > summary.floor() && unknownSlots.contains(mark)
-                ? unknownSlots.around(mark, 1, mark).first() - 1
+                ? unknownSlots.rangeAround(mark, 1, mark).first() - 1
                 : mark;
     }
 

@@ -68,7 +68,7 @@ record Identity(
     private static final int FLAG_ACTIVATED = 2;
     private static final int FLAG_VOTELESS = 4;
     private static final int FLAG_HISTORY = 8;
-    private static final int FLAGS = FLAG_ADOPTED | FLAG_ACTIVATED | FLAG_VOTELESS | FLAG_HISTORY;
+    private static final int KNOWN_FLAGS = FLAG_ADOPTED | FLAG_ACTIVATED | FLAG_VOTELESS | FLAG_HISTORY;
     private static final byte QUORUM_MAJORITY = 1;
     private static final byte QUORUM_FLEXIBLE = 2;
 
@@ -212,7 +212,7 @@ record Identity(
         in.getLong();
         int version = Short.toUnsignedInt(in.getShort());
         int flags = Short.toUnsignedInt(in.getShort());
-        if (version != FORMAT_VERSION || (flags & ~FLAGS) != 0) {
+        if (version != FORMAT_VERSION || (flags & ~KNOWN_FLAGS) != 0) {
             throw new JournalException(
                     JournalException.Kind.UNSUPPORTED,
                     "journal file " + file + ": format version " + version + " with flags " + flags
@@ -220,7 +220,7 @@ record Identity(
         }
         try {
             in.getInt();
-            byte[] name = new byte[bounded(in.getInt(), ClusterId.LENGTH_MAX)];
+            byte[] name = new byte[requireCountInRange(in.getInt(), ClusterId.LENGTH_MAX)];
             in.get(name);
             ClusterId cluster = new ClusterId(new String(name, StandardCharsets.US_ASCII));
             MemberId self = decodeMember(in);
@@ -276,7 +276,7 @@ record Identity(
     }
 
     private static List<MemberId> decodeVoters(ByteBuffer in) {
-        int count = bounded(in.getInt(), Membership.VOTERS_MAX);
+        int count = requireCountInRange(in.getInt(), Membership.VOTERS_MAX);
         List<MemberId> voters = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             voters.add(decodeMember(in));
@@ -285,7 +285,7 @@ record Identity(
     }
 
     private static List<NodeId> decodeLearners(ByteBuffer in) {
-        int count = bounded(in.getInt(), Membership.LEARNERS_MAX);
+        int count = requireCountInRange(in.getInt(), Membership.LEARNERS_MAX);
         List<NodeId> learners = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             NodeId learner = new NodeId(in.getInt());
@@ -302,7 +302,7 @@ record Identity(
         return new MemberId(node, new Incarnation(in.getLong()));
     }
 
-    private static int bounded(int count, int max) {
+    private static int requireCountInRange(int count, int max) {
         if (count < 0 || count > max) {
             throw new IllegalArgumentException("count " + count + " is outside 0.." + max);
         }

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 /** Builds one {@link JournalInspection} by observing a {@link Recovery} on a read-only storage. */
 final class Inspector implements RecoveryObserver {
 
-    private static final int DAMAGE_DESCRIBED_MAX = 1_000;
-    private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int DAMAGE_REPORTS_MAX = 1_000;
+    private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final ReadOnlyStorage storage;
     private final LongSupplier nanoClock;
@@ -46,7 +46,7 @@ final class Inspector implements RecoveryObserver {
     private final List<Damage> damage = new ArrayList<>();
     private long damageCount;
     private long bytesTotal;
-    private long progressNanos;
+    private long lastProgressNanos;
     private @Nullable Identity identity;
     private @Nullable Recovery recovery;
     private @Nullable Summary summary;
@@ -87,7 +87,7 @@ final class Inspector implements RecoveryObserver {
         this.storage = new ReadOnlyStorage(storage, this::onBytesRead);
         this.nanoClock = nanoClock;
         this.listener = listener;
-        this.progressNanos = nanoClock.getAsLong();
+        this.lastProgressNanos = nanoClock.getAsLong();
     }
 
     JournalInspection run() throws IOException {
@@ -99,7 +99,7 @@ final class Inspector implements RecoveryObserver {
         segments.values().forEach(this::noteHeader);
         if (!isRunning && directory != null) {
             read(directory);
-            isRunning = isRunningNow(directory);
+            isRunning = hasNodeStarted(directory);
         }
         if (isRunning) {
             // A running node changes the files, so the findings are unreliable.
@@ -108,7 +108,7 @@ final class Inspector implements RecoveryObserver {
             summary = null;
             end = null;
             refusingRow = RecoveryTable.IN_USE;
-            refuse(new JournalException(
+            recordRefusal(new JournalException(
                     JournalException.Kind.LOCKED, "journal directory " + storage + ": a node has it open"));
         }
         return new JournalInspection(
@@ -138,17 +138,17 @@ final class Inspector implements RecoveryObserver {
                     };
             refusingRow = RecoveryTable.rowFor(
                     new RecoveryCase(state, SegmentState.MISSING, Place.LAST, RecordState.END_OF_FILE, Proof.NONE));
-            refuse(refused);
+            recordRefusal(refused);
         } catch (AccessDeniedException | ResourceShortageException denied) {
             throw denied;
         } catch (IOException unreadable) {
-            refuse(unreadable);
+            recordRefusal(unreadable);
         }
         return null;
     }
 
     /** Returns whether a node has started during the inspection, even if it has stopped again. */
-    private boolean isRunningNow(JournalDirectory directory) throws IOException {
+    private boolean hasNodeStarted(JournalDirectory directory) throws IOException {
         if (JournalDirectory.isLocked(storage)) {
             return true;
         }
@@ -195,7 +195,7 @@ final class Inspector implements RecoveryObserver {
         } catch (AccessDeniedException | ResourceShortageException denied) {
             throw denied; // the node's own process may be able to read the file
         } catch (IOException refused) {
-            refuse(refused);
+            recordRefusal(refused);
         }
         Recovery.Log log = newRecovery.log();
         for (long sequence : log.superseded()) {
@@ -215,7 +215,7 @@ final class Inspector implements RecoveryObserver {
                 log.provenRecord());
     }
 
-    private void refuse(IOException refused) {
+    private void recordRefusal(IOException refused) {
         JournalException.Kind kind = refused instanceof JournalException known ? known.kind() : null;
         String label = refusingRow == null ? null : refusingRow.label();
         // The message of a file system exception may be only a path. Its type gives the reason.
@@ -230,12 +230,12 @@ final class Inspector implements RecoveryObserver {
     // ---- events of the recovery ----
 
     @Override
-    public void segment(long segment) {
+    public void onSegment(long segment) {
         notes(segment).reading = Reading.READ;
     }
 
     @Override
-    public void record(long segment, long offset, RecordHeader header) {
+    public void onRecord(long segment, long offset, RecordHeader header) {
         SegmentNotes notes = notes(segment);
         if (notes.firstRecord == 0) {
             notes.firstRecord = header.sequence();
@@ -255,26 +255,26 @@ final class Inspector implements RecoveryObserver {
     }
 
     @Override
-    public void damage(JournalDamage place, RecoveryTable row) {
+    public void onDamage(JournalDamage place, RecoveryTable row) {
         // Recovery still accepts the records of a segment with a damaged header, so it reports that damage with the
         // table row RECORD_WHOLE.
         boolean isHeader = row == RecoveryTable.RECORD_WHOLE;
         Damage report = new Damage(place, place.kind(), isHeader ? "take its records" : row.decision().description);
         damageCount++;
-        if (damage.size() < DAMAGE_DESCRIBED_MAX) {
+        if (damage.size() < DAMAGE_REPORTS_MAX) {
             damage.add(report);
         }
         listener.damage(report);
     }
 
     @Override
-    public void end(String file, long offset, long trailingBytes, long lastRecord, RecoveryTable row, String detail) {
+    public void onEnd(String file, long offset, long trailingBytes, long lastRecord, RecoveryTable row, String detail) {
         boolean isTorn = row == RecoveryTable.TORN_TAIL;
         end = new End(file, offset, Math.max(0, trailingBytes), isTorn, row.label(), detail);
     }
 
     @Override
-    public void refused(RecoveryTable row) {
+    public void onRefusal(RecoveryTable row) {
         refusingRow = row;
     }
 
@@ -283,8 +283,8 @@ final class Inspector implements RecoveryObserver {
             return; // only segment headers have been read
         }
         long now = nanoClock.getAsLong();
-        if (now - progressNanos >= PROGRESS_NANOS) {
-            progressNanos = now;
+        if (now - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
+            lastProgressNanos = now;
             listener.progress(Math.min(bytes, bytesTotal), bytesTotal);
         }
     }

@@ -34,7 +34,7 @@ final class JournalDirectory implements Closeable {
     static final String LOCK = "lock";
     private static final String IDENTITY = "identity";
     private static final String TEMPORARY_SUFFIX = ".new";
-    private static final String SNAPSHOT = "snapshot-";
+    private static final String SNAPSHOT_PREFIX = "snapshot-";
 
     private final Storage storage;
     private final Closeable lock;
@@ -44,7 +44,7 @@ final class JournalDirectory implements Closeable {
     private @Nullable FileStatus identityStatus;
 
     /** The open temporary file for the next identity. */
-    private @Nullable StorageFile nextIdentity;
+    private @Nullable StorageFile nextIdentityFile;
 
     private int nextIdentityBytes;
 
@@ -74,7 +74,7 @@ final class JournalDirectory implements Closeable {
     static boolean isDataFile(String file) {
         String name =
                 file.endsWith(TEMPORARY_SUFFIX) ? file.substring(0, file.length() - TEMPORARY_SUFFIX.length()) : file;
-        return name.equals(IDENTITY) || SegmentHeader.sequenceOf(name) > 0 || name.startsWith(SNAPSHOT);
+        return name.equals(IDENTITY) || SegmentHeader.sequenceOf(name) > 0 || name.startsWith(SNAPSHOT_PREFIX);
     }
 
     /** Creates an empty journal. Refuses a directory that holds a journal or its remains. */
@@ -84,7 +84,7 @@ final class JournalDirectory implements Closeable {
             List<String> files = storage.list();
             RestoreDirectory.requireNoMarker(storage, files);
             for (String file : files) {
-                if (file.equals(IDENTITY) || SegmentHeader.sequenceOf(file) > 0 || file.startsWith(SNAPSHOT)) {
+                if (file.equals(IDENTITY) || SegmentHeader.sequenceOf(file) > 0 || file.startsWith(SNAPSHOT_PREFIX)) {
                     throw new JournalException(
                             JournalException.Kind.ALREADY_FORMATTED,
                             "journal directory " + storage + ": cannot be formatted, it already holds " + file);
@@ -242,15 +242,15 @@ final class JournalDirectory implements Closeable {
      * caller may retry.
      */
     void reserveIdentity() throws IOException {
-        if (nextIdentity != null && storage.status(temporaryName(IDENTITY)) == null) {
-            takeNextIdentity().close(); // an operator has deleted it
+        if (nextIdentityFile != null && storage.status(temporaryName(IDENTITY)) == null) {
+            takeNextIdentityFile().close(); // an operator has deleted it
         }
-        if (nextIdentity == null) {
-            nextIdentity = storage.create(temporaryName(IDENTITY));
+        if (nextIdentityFile == null) {
+            nextIdentityFile = storage.create(temporaryName(IDENTITY));
         }
         if (!isIdentityReserved()) {
             int bytes = identity.encode().remaining();
-            StorageIo.writeFully(nextIdentity, StorageIo.zeros(bytes), 0);
+            StorageIo.writeFully(nextIdentityFile, StorageIo.zeros(bytes), 0);
             nextIdentityBytes = bytes;
         }
     }
@@ -261,22 +261,22 @@ final class JournalDirectory implements Closeable {
      */
     void reserveLongestIdentity() throws IOException {
         reserveIdentity();
-        if (nextIdentity != null && nextIdentityBytes < Identity.BYTES_MAX) {
+        if (nextIdentityFile != null && nextIdentityBytes < Identity.BYTES_MAX) {
             try {
-                StorageIo.writeFully(nextIdentity, StorageIo.zeros(Identity.BYTES_MAX), 0);
+                StorageIo.writeFully(nextIdentityFile, StorageIo.zeros(Identity.BYTES_MAX), 0);
                 nextIdentityBytes = Identity.BYTES_MAX;
             } catch (IOException failed) {
                 // The file may have grown in part. An identity without a history would then be followed by stray zeros.
-                takeNextIdentity().close();
+                takeNextIdentityFile().close();
                 storage.delete(temporaryName(IDENTITY));
                 throw failed;
             }
         }
     }
 
-    private StorageFile takeNextIdentity() throws IOException {
-        StorageFile reserved = nextIdentity;
-        nextIdentity = null;
+    private StorageFile takeNextIdentityFile() throws IOException {
+        StorageFile reserved = nextIdentityFile;
+        nextIdentityFile = null;
         nextIdentityBytes = 0;
         return reserved == null ? storage.create(temporaryName(IDENTITY)) : reserved;
     }
@@ -288,7 +288,7 @@ final class JournalDirectory implements Closeable {
             throw new IllegalStateException("the new identity is shorter than the file that was reserved for it");
         }
         checkOwnership();
-        StorageFile identityFile = publish(IDENTITY, takeNextIdentity(), temporaryFile -> {
+        StorageFile identityFile = publish(IDENTITY, takeNextIdentityFile(), temporaryFile -> {
             StorageIo.writeFully(temporaryFile, encoded, 0);
             return temporaryFile;
         });
@@ -355,8 +355,8 @@ final class JournalDirectory implements Closeable {
     @Override
     public void close() throws IOException {
         try (lock) {
-            if (nextIdentity != null) {
-                takeNextIdentity().close();
+            if (nextIdentityFile != null) {
+                takeNextIdentityFile().close();
             }
         }
     }

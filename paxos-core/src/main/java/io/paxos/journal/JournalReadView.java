@@ -66,7 +66,7 @@ final class JournalReadView {
                 return List.of(); // trimmed during the read
             }
             if (found.isCertain()) {
-                unknownSlots.valueLost(first, found.ballot());
+                unknownSlots.onValueLost(first, found.ballot());
             }
             if (damage.size() < DAMAGE_DESCRIBED_MAX) {
                 damage.add(found.damage());

@@ -75,7 +75,7 @@ final class LogSummary {
     }
 
     /** Returns the current state together with the number of the last record that was forced to disk. */
-    DurableWatermark forcedUpTo(long record) {
+    DurableWatermark watermarkAt(long record) {
         return new DurableWatermark(record, promised, highestSlot);
     }
 

@@ -42,7 +42,7 @@ final class RecoveredLog {
      * Moves to the next log file (segment). All records read so far count as forced to disk, because the journal forces
      * them before it begins another segment.
      */
-    void enter(long nextSegment) {
+    void enterSegment(long nextSegment) {
         markForcedUpTo(lastRecord);
         indexProven();
         segment = nextSegment;

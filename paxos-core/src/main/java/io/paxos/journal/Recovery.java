@@ -147,7 +147,7 @@ final class Recovery {
     private record TornTailLogger(Storage storage) implements RecoveryObserver {
 
         @Override
-        public void end(
+        public void onEnd(
                 String file, long offset, long trailingBytes, long lastRecord, RecoveryTable row, String detail) {
             if (row == RecoveryTable.TORN_TAIL) {
                 LOG.info(

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class RecoveryFindings {
 
     /** Maximum number of damage reports that are kept. */
-    private static final int DAMAGE_DESCRIBED_MAX = 1_000;
+    private static final int DAMAGE_REPORTS_MAX = 1_000;
 
     private final RecoveryObserver observer;
     private final List<JournalDamage> damage = new ArrayList<>();
@@ -43,7 +43,7 @@ final class RecoveryFindings {
     }
 
     JournalException refusal(RecoveryTable row, String file, long offset, String detail) {
-        observer.refused(row);
+        observer.onRefusal(row);
         return new JournalException(
                 row.decision().kind(),
                 "journal file " + file + " at offset " + offset + ": " + detail + " (" + row.label() + ": "
@@ -57,8 +57,8 @@ final class RecoveryFindings {
                 ? RecoveryCase.SegmentState.HEADER_DAMAGED.description
                 : row.label();
         JournalDamage report = new JournalDamage(file, offset, kind, slots, reason);
-        observer.damage(report, row);
-        if (damage.size() < DAMAGE_DESCRIBED_MAX) {
+        observer.onDamage(report, row);
+        if (damage.size() < DAMAGE_REPORTS_MAX) {
             damage.add(report);
         }
     }

@@ -5,13 +5,13 @@ package io.paxos.journal;
 interface RecoveryObserver {
 
     /** Reports that the scan of a log file (segment) begins. */
-    default void segment(long segment) {}
+    default void onSegment(long segment) {}
 
     /** Reports an intact record and its offset in the segment. */
-    default void record(long segment, long offset, RecordHeader header) {}
+    default void onRecord(long segment, long offset, RecordHeader header) {}
 
     /** Reports damage that startup tolerates. */
-    default void damage(JournalDamage damage, RecoveryTable row) {}
+    default void onDamage(JournalDamage damage, RecoveryTable row) {}
 
     /**
      * Reports the end of the log.
@@ -21,8 +21,9 @@ interface RecoveryObserver {
      * @param trailingBytes number of bytes from there to the end of the file
      * @param lastRecord sequence of the last record
      */
-    default void end(String file, long offset, long trailingBytes, long lastRecord, RecoveryTable row, String detail) {}
+    default void onEnd(
+            String file, long offset, long trailingBytes, long lastRecord, RecoveryTable row, String detail) {}
 
     /** Reports the row of the {@link RecoveryTable} that forbids the node to start. An exception follows. */
-    default void refused(RecoveryTable row) {}
+    default void onRefusal(RecoveryTable row) {}
 }

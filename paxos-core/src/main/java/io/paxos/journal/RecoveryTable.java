@@ -309,20 +309,20 @@ enum RecoveryTable {
     }
 
     /** Returns the Markdown table for the documentation. It omits the conditions that nearly all rows share. */
-    static String print() {
+    static String toMarkdown() {
         StringBuilder out = new StringBuilder("| case | found | decision |\n|---|---|---|\n");
         for (RecoveryTable row : values()) {
             out.append("| " + row.label() + " | " + row.conditionText() + " | " + row.decision.description + " |\n");
         }
-        return out + "\n*Broken*: " + list(broken(), each -> each.description) + ".\n\n*Absent*: "
-                + list(absent(), each -> each.description) + ".\n";
+        return out + "\n*Broken*: " + list(brokenStates(), each -> each.description) + ".\n\n*Absent*: "
+                + list(absentStates(), each -> each.description) + ".\n";
     }
 
-    private static Set<RecordState> broken() {
+    private static Set<RecordState> brokenStates() {
         return TORN_TAIL.condition.records;
     }
 
-    private static Set<RecordState> absent() {
+    private static Set<RecordState> absentStates() {
         return SEGMENT_BEFORE_ACTIVATION.condition.records;
     }
 
@@ -350,16 +350,16 @@ enum RecoveryTable {
 
     private String describeRecordStates() {
         EnumSet<RecordState> states = EnumSet.copyOf(condition.records);
-        if (states.equals(broken())) {
+        if (states.equals(brokenStates())) {
             return "*broken*";
         }
-        if (EnumSet.complementOf(states).equals(absent())) {
+        if (EnumSet.complementOf(states).equals(absentStates())) {
             return "not *absent*";
         }
-        if (!states.containsAll(absent())) {
+        if (!states.containsAll(absentStates())) {
             return list(states, each -> each.description);
         }
-        states.removeAll(absent());
+        states.removeAll(absentStates());
         return states.isEmpty() ? "*absent*" : "*absent* · " + list(states, each -> each.description);
     }
 

@@ -50,10 +50,10 @@ final class SegmentAllocator implements Closeable {
     private final int segmentBytes;
 
     /** Length of a segment file that is fully preallocated. */
-    private final long fullBytes;
+    private final long fullFileBytes;
 
     /** Size of the current segment at which the preparation of the next file starts. */
-    private final long startsAtBytes;
+    private final long spareThresholdBytes;
 
     private final SpareFiles spares;
     private final RetryAfterGrowth extensionRetry;
@@ -71,13 +71,13 @@ final class SegmentAllocator implements Closeable {
         this.reservesInAdvance = options.obtainsAhead();
         this.isCopyOnWrite = storage.isCopyOnWrite();
         this.segmentBytes = options.segmentBytesMax();
-        this.fullBytes = isCopyOnWrite
+        this.fullFileBytes = isCopyOnWrite
                 ? SegmentHeader.BYTES
-                : StorageIo.wholeBlocks(segmentBytes + RESERVE_BYTES, StorageIo.BLOCK_BYTES);
-        this.startsAtBytes = segmentBytes / 2;
+                : StorageIo.roundUpToBlocks(segmentBytes + RESERVE_BYTES, StorageIo.BLOCK_BYTES);
+        this.spareThresholdBytes = segmentBytes / 2;
         this.extensionRetry = new RetryAfterGrowth(segmentBytes / 16);
         this.reservationRetry = new RetryAfterGrowth(segmentBytes / 16);
-        this.spares = new SpareFiles(storage, reservesInAdvance, fullBytes);
+        this.spares = new SpareFiles(storage, reservesInAdvance, fullFileBytes);
     }
 
     JournalSpace space() {
@@ -102,7 +102,7 @@ final class SegmentAllocator implements Closeable {
         }
         boolean hasSpace = current != null && tryExtend(current);
         // During a shortage, do not wait until the segment is half full. The node is paused and would never fill it.
-        boolean early = currentBytes < startsAtBytes && !space.isShort();
+        boolean early = currentBytes < spareThresholdBytes && !space.isShort();
         try {
             beginBatch();
             // Require twice the free space to end a shortage, so that the node does not resume and pause again at once.
@@ -139,7 +139,7 @@ final class SegmentAllocator implements Closeable {
             return false;
         }
         try {
-            current.extendIfNearEnd(fullBytes);
+            current.extendIfNearEnd(fullFileBytes);
             extensionRetry.reset();
             return true;
         } catch (IOException failed) {
@@ -181,7 +181,7 @@ final class SegmentAllocator implements Closeable {
             // A quota can fail a write despite free space. Trust the free space only while preallocation succeeds.
             boolean isAmple = freeBytes() - bytes >= AMPLE_BYTES && !extensionRetry.hasFailed() && !space.isShort();
             if (!isCopyOnWrite && !isAmple) {
-                current.preallocate(end, fullBytes);
+                current.preallocate(end, fullFileBytes);
             }
             freeBytes -= bytes;
             return true;
@@ -198,7 +198,7 @@ final class SegmentAllocator implements Closeable {
 
     /** Returns whether a spare file has allocated space for a record of this length. */
     boolean hasSpareFor(long recordBytes) {
-        return !spares.isEmpty() && SegmentHeader.BYTES + recordBytes <= fullBytes;
+        return !spares.isEmpty() && SegmentHeader.BYTES + recordBytes <= fullFileBytes;
     }
 
     /** Reserves the next identity file. On failure, reports a shortage and returns false. */

@@ -48,7 +48,7 @@ final class SegmentReader implements Closeable {
      *
      * @param state its classification
      * @param header the header, if it is intact and has a known format
-     * @param payload the encoded record, if its payload is intact too
+     * @param encoded the encoded record, if its payload is intact too
      * @param record the decoded record; null if it is invalid or an idle mark, which only proves that the earlier
      *     records were forced
      * @param detail a description for operators
@@ -56,7 +56,7 @@ final class SegmentReader implements Closeable {
     record InspectedRecord(
             RecordState state,
             @Nullable RecordHeader header,
-            @Nullable EncodedRecord payload,
+            @Nullable EncodedRecord encoded,
             @Nullable DurableRecord record,
             String detail) {
 
@@ -154,7 +154,7 @@ final class SegmentReader implements Closeable {
             String detail = "the payload of " + header.payloadLength() + " bytes is cut short by the end of the file";
             return new InspectedRecord(RecordState.PAYLOAD_CUT, header, null, null, detail);
         }
-        return payload(offset, header);
+        return inspectPayload(offset, header);
     }
 
     private InspectedRecord classifyUnreadableHeader() {
@@ -191,7 +191,7 @@ final class SegmentReader implements Closeable {
         generation = expected;
     }
 
-    private InspectedRecord payload(long offset, RecordHeader header) throws IOException {
+    private InspectedRecord inspectPayload(long offset, RecordHeader header) throws IOException {
         EncodedRecord record;
         try {
             record = recordAt(offset, header);
@@ -252,7 +252,7 @@ final class SegmentReader implements Closeable {
      * @param filter selects the header; receives null for one with a newer format
      * @return the offset of the header, or -1
      */
-    long find(long from, long to, Predicate<@Nullable RecordHeader> filter) throws IOException {
+    long findHeader(long from, long to, Predicate<@Nullable RecordHeader> filter) throws IOException {
         long end = Math.min(to, size - RecordHeader.BYTES + 1);
         long offset = from;
         while (offset < end) {

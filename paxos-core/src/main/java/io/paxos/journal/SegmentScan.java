@@ -70,8 +70,8 @@ final class SegmentScan {
      * @throws JournalException if the {@link RecoveryTable} refuses the start
      */
     void run() throws IOException {
-        log.enter(segment);
-        findings.observer().segment(segment);
+        log.enterSegment(segment);
+        findings.observer().onSegment(segment);
         begin();
         boolean more = true;
         while (more && log.lastRecord() + 1 < limit) {
@@ -127,7 +127,7 @@ final class SegmentScan {
                     reader.name(),
                     0,
                     "segments before it are missing");
-            SlotRange lost = log.stateBuilder().recordsLost(before.promised(), before.highestSlot());
+            SlotRange lost = log.stateBuilder().onRecordsLost(before.promised(), before.highestSlot());
             findings.report(
                     row,
                     reader.name(),
@@ -162,7 +162,7 @@ final class SegmentScan {
         }
         if (row.decision() == Decision.STOP) {
             findings.observer()
-                    .end(reader.name(), offset, reader.size() - offset, log.lastRecord(), row, found.detail());
+                    .onEnd(reader.name(), offset, reader.size() - offset, log.lastRecord(), row, found.detail());
             return false;
         }
         log.markForcedUpTo(log.lastRecord() + 1);
@@ -202,7 +202,7 @@ final class SegmentScan {
                     + header.highestSlot() + ", but the records result in " + summary.promised() + " and "
                     + summary.highestSlot());
         }
-        findings.observer().record(segment, offset, header);
+        findings.observer().onRecord(segment, offset, header);
         long valueSlot = header.type().holdsValue() ? header.slot() : 0;
         log.addRecord(new RecoveredLog.RecordLocation(header.sequence(), offset, header.length(), valueSlot, before));
         offset += header.length();
@@ -231,7 +231,8 @@ final class SegmentScan {
         }
         // Search for a later header that confirms the force. A null header is intact but has a newer format. It counts
         // as evidence too, so that recovery does not discard a newer release's records as an incomplete write.
-        long at = reader.find(offset, Long.MAX_VALUE, header -> header == null || header.forcedUpTo() >= sequence);
+        long at =
+                reader.findHeader(offset, Long.MAX_VALUE, header -> header == null || header.forcedUpTo() >= sequence);
         return at < 0 ? Proof.NONE : Proof.FORCED;
     }
 
@@ -239,7 +240,7 @@ final class SegmentScan {
         log.markForcedUpTo(header.forcedUpTo());
         SlotRange lost = null;
         if (header.type().holdsValue()) {
-            lost = log.stateBuilder().valueLost(header);
+            lost = log.stateBuilder().onValueLost(header);
         } else {
             // Only the id of an election attempt or the node's count of starts (boot number) is lost. The record header
             // still holds the promise, and the identity file holds the boot number.
@@ -254,7 +255,7 @@ final class SegmentScan {
     /** Continues at the next readable record, and treats those before it as lost. */
     private boolean skipLostRecords(RecoveryTable row, String detail) throws IOException {
         long missingFrom = log.lastRecord() + 1;
-        long at = reader.find(
+        long at = reader.findHeader(
                 offset,
                 Long.MAX_VALUE,
                 header -> header == null || (header.sequence() >= missingFrom && header.sequence() < limit));
@@ -276,7 +277,7 @@ final class SegmentScan {
             offset = at;
             return true;
         }
-        SlotRange lost = log.stateBuilder().recordsLost(header.promised(), header.highestSlot());
+        SlotRange lost = log.stateBuilder().onRecordsLost(header.promised(), header.highestSlot());
         String records = "records " + missingFrom + " to " + (header.sequence() - 1) + " are lost: ";
         findings.report(row, reader.name(), offset, lost, records + detail);
         log.skipTo(header.sequence() - 1);

@@ -21,24 +21,24 @@ final class SegmentWriter implements Closeable {
 
     private final StorageFile file;
     private final SegmentHeader header;
-    private final RecordHeader.Encoder headers;
+    private final RecordHeader.Encoder headerEncoder;
     private final ByteBuffer buffer;
     private final int blockBytes;
-    private long bufferedFrom;
+    private long bufferFileOffset;
     private long fileBytes;
 
     /**
      * Begins a segment by putting its header into the buffer.
      *
      * @param file a file whose content may be overwritten
-     * @param buffer an {@linkplain StorageIo#blocks aligned buffer} for this writer's exclusive use
+     * @param buffer an {@linkplain StorageIo#allocateAligned aligned buffer} for this writer's exclusive use
      */
     SegmentWriter(StorageFile file, SegmentHeader header, ByteBuffer buffer) throws IOException {
         this.file = file;
         this.blockBytes = file.blockBytes();
         this.fileBytes = file.size();
         this.header = header;
-        this.headers = new RecordHeader.Encoder(header.salt(), buffer);
+        this.headerEncoder = new RecordHeader.Encoder(header.salt(), buffer);
         this.buffer = buffer.clear();
         header.encode(buffer);
     }
@@ -49,7 +49,7 @@ final class SegmentWriter implements Closeable {
 
     /** Returns the length of the segment, including buffered bytes. */
     long size() {
-        return bufferedFrom + buffer.position();
+        return bufferFileOffset + buffer.position();
     }
 
     /**
@@ -67,7 +67,7 @@ final class SegmentWriter implements Closeable {
         }
         long offset = size();
         Value payload = record.payload();
-        headers.append(new RecordHeader(
+        headerEncoder.append(new RecordHeader(
                 header.generation(),
                 sequence,
                 record.type(),
@@ -110,10 +110,10 @@ final class SegmentWriter implements Closeable {
      * @param end buffer position after the last added byte
      */
     private void write(int length, int end) throws IOException {
-        StorageIo.writeFully(file, buffer.limit(length).position(0), bufferedFrom);
+        StorageIo.writeFully(file, buffer.limit(length).position(0), bufferFileOffset);
         int whole = Math.min(length, end & -blockBytes);
         buffer.limit(end).position(whole).compact();
-        bufferedFrom += whole;
+        bufferFileOffset += whole;
     }
 
     /**
@@ -138,8 +138,8 @@ final class SegmentWriter implements Closeable {
      * @param fileBytesMax offset beyond which the file grows only as far as needed
      */
     void preallocate(long fileBytesMin, long fileBytesMax) throws IOException {
-        fileBytes = StorageIo.wholeBlocks(Math.max(fileBytes, size()), blockBytes);
-        long limit = Math.max(fileBytesMax & -blockBytes, StorageIo.wholeBlocks(fileBytesMin, blockBytes));
+        fileBytes = StorageIo.roundUpToBlocks(Math.max(fileBytes, size()), blockBytes);
+        long limit = Math.max(fileBytesMax & -blockBytes, StorageIo.roundUpToBlocks(fileBytesMin, blockBytes));
         while (fileBytes < fileBytesMin) {
             long end = Math.min(limit, (fileBytes / EXTENSION_BYTES + 1) * EXTENSION_BYTES);
             StorageIo.writeFully(file, StorageIo.zeros((int) (end - fileBytes)), fileBytes);

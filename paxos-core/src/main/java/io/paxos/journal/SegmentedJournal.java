@@ -53,7 +53,7 @@ public final class SegmentedJournal implements Journal {
     /** Maps the sequence of each segment to the sequence of its first record. */
     private final NavigableMap<Long, Long> segments;
 
-    private final ByteBuffer buffer = StorageIo.blocks(BUFFER_BYTES);
+    private final ByteBuffer buffer = StorageIo.allocateAligned(BUFFER_BYTES);
     private final UnforcedRecords unforced;
     private final DurableState recovered;
     private @Nullable SegmentWriter writer;
@@ -75,7 +75,7 @@ public final class SegmentedJournal implements Journal {
         Identity identity = directory.identity();
         summary = log.stateBuilder().summary();
         unknownSlots = log.stateBuilder().unknownSlots();
-        directory.writeIdentity(identity.withBoot(identity.boot() + 1, summary.forcedUpTo(log.provenRecord())));
+        directory.writeIdentity(identity.withBoot(identity.boot() + 1, summary.watermarkAt(log.provenRecord())));
         allocator = new SegmentAllocator(directory, options);
         index = log.index();
         unforced = new UnforcedRecords(index, unknownSlots, summary.knownChosen());
@@ -90,7 +90,7 @@ public final class SegmentedJournal implements Journal {
         try {
             if (identity.activated()) {
                 beginSegment(
-                        allocator.take(nextSegmentName()),
+                        allocator.take(nextTemporaryName()),
                         log.beforeTail(),
                         log.tail().size() + 1,
                         newSegment -> writeStartupRecords(newSegment, log));
@@ -240,7 +240,7 @@ public final class SegmentedJournal implements Journal {
             while (count < records.size() && tryAdd(records.get(count))) {
                 count++;
             }
-            commit();
+            flushAndForce();
             return count;
         } catch (IOException failed) {
             throw fail(failed);
@@ -257,7 +257,7 @@ public final class SegmentedJournal implements Journal {
             allocator.beginBatch();
             if (current != null && provenRecord < forcedRecord && allocator.tryReserve(current, RecordHeader.BYTES)) {
                 add(current, EncodedRecord.IDLE_MARK, summary.promised(), summary.highestSlot());
-                commit();
+                flushAndForce();
                 provenRecord = lastRecord; // this record holds no state, so it needs no confirmation itself
             }
         });
@@ -307,18 +307,18 @@ public final class SegmentedJournal implements Journal {
     /** Returns false, and leaves the record out, if a resource is missing. */
     private boolean tryAdd(DurableRecord record) throws IOException {
         if (record instanceof DurableRecord.FoundingAdopted adopted) {
-            commit();
+            flushAndForce();
             return adopt(adopted.founding());
         }
         if (record instanceof DurableRecord.FoundingActivated activated) {
-            commit();
+            flushAndForce();
             return activate(activated.id());
         }
         if (writer == null) {
             throw new IllegalStateException("journal: " + record + " before a founding was activated");
         }
         if (record instanceof DurableRecord.MembershipUpdated updated) {
-            commit();
+            flushAndForce();
             return storeHistory(updated.history());
         }
         EncodedRecord encoded = EncodedRecord.of(record);
@@ -339,7 +339,7 @@ public final class SegmentedJournal implements Journal {
      */
     private void trim() throws IOException {
         isTrimDeferred = false;
-        unknownSlots.trimmed(summary.floor());
+        unknownSlots.onTrimmed(summary.floor());
         if (!unknownSlots.isEmpty()) {
             return;
         }
@@ -444,18 +444,18 @@ public final class SegmentedJournal implements Journal {
                 return null;
             }
         }
-        commit();
+        flushAndForce();
         SegmentWriter newWriter = tryBeginSegment(summary.checkpoint());
         return newWriter != null && allocator.tryReserve(newWriter, bytesWithIdleMark) ? newWriter : null;
     }
 
     private @Nullable SegmentWriter tryBeginSegment(Checkpoint before) throws IOException {
         directory.checkOwnership(); // another process may have written a segment of the same name
-        SegmentAllocator.AllocatedFile allocated = allocator.tryTake(nextSegmentName());
+        SegmentAllocator.AllocatedFile allocated = allocator.tryTake(nextTemporaryName());
         return allocated == null ? null : beginSegment(allocated, before, 0, newSegment -> {});
     }
 
-    private String nextSegmentName() {
+    private String nextTemporaryName() {
         return JournalDirectory.temporaryName(SegmentHeader.fileName(lastSegment + 1));
     }
 
@@ -485,7 +485,7 @@ public final class SegmentedJournal implements Journal {
                 lastSegment + 1,
                 allocated.generation(),
                 lastRecord + 1,
-                summary.forcedUpTo(lastRecord + recordCount),
+                summary.watermarkAt(lastRecord + recordCount),
                 before);
         segments.put(header.sequence(), header.firstRecord());
         SegmentWriter newWriter = directory.publish(name, allocated.file(), file -> {
@@ -500,13 +500,13 @@ public final class SegmentedJournal implements Journal {
         publishForced(newWriter);
         provenRecord = forcedRecord;
         if (identity.activated()) {
-            directory.writeIdentity(directory.identity().withSegment(lastSegment, summary.forcedUpTo(forcedRecord)));
+            directory.writeIdentity(directory.identity().withSegment(lastSegment, summary.watermarkAt(forcedRecord)));
         }
         return newWriter;
     }
 
     /** Writes and forces the records that were added since the last commit. */
-    private void commit() throws IOException {
+    private void flushAndForce() throws IOException {
         SegmentWriter current = writer;
         if (current != null && !unforced.isEmpty()) {
             current.flush();

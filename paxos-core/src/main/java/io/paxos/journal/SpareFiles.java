@@ -34,13 +34,13 @@ final class SpareFiles implements Closeable {
     private final Storage storage;
     private final boolean isEnabled;
     private final long fileBytes;
-    private final ArrayDeque<String> complete = new ArrayDeque<>();
+    private final ArrayDeque<String> completeNames = new ArrayDeque<>();
     private long lastNumber;
 
     /** The first complete file, if it is open. */
-    private @Nullable StorageFile first;
+    private @Nullable StorageFile firstFile;
 
-    private @Nullable StorageFile growing;
+    private @Nullable StorageFile growingFile;
     private String growingName = "";
     private long grownBytes;
 
@@ -53,7 +53,7 @@ final class SpareFiles implements Closeable {
             if (isSpare(name)) {
                 lastNumber = Math.max(lastNumber, numberOf(name));
                 if (isReusable(name)) {
-                    complete.add(name);
+                    completeNames.add(name);
                 } else {
                     storage.delete(name);
                 }
@@ -84,18 +84,18 @@ final class SpareFiles implements Closeable {
     }
 
     boolean isEmpty() {
-        return complete.isEmpty();
+        return completeNames.isEmpty();
     }
 
     /** Returns whether {@link #take} needs no further space, inode or descriptor. */
     boolean isReady() {
-        return first != null;
+        return firstFile != null;
     }
 
     /** Does a bounded amount of work towards {@link #isReady}, so that appends wait only briefly. */
     void prepareStep() throws IOException {
         forgetDeleted();
-        if (complete.isEmpty()) {
+        if (completeNames.isEmpty()) {
             try {
                 grow();
             } catch (IOException failed) {
@@ -107,8 +107,8 @@ final class SpareFiles implements Closeable {
     }
 
     private void openFirst() throws IOException {
-        if (first == null && !complete.isEmpty()) {
-            first = storage.openInBlocks(complete.element());
+        if (firstFile == null && !completeNames.isEmpty()) {
+            firstFile = storage.openInBlocks(completeNames.element());
         }
     }
 
@@ -116,32 +116,32 @@ final class SpareFiles implements Closeable {
      * Drops files that no longer exist from the head of the queue. An operator may delete spare files to free space.
      */
     private void forgetDeleted() throws IOException {
-        while (!complete.isEmpty() && storage.status(complete.element()) == null) {
-            complete.remove();
+        while (!completeNames.isEmpty() && storage.status(completeNames.element()) == null) {
+            completeNames.remove();
             closeFirst();
         }
     }
 
     private void grow() throws IOException {
-        if (growing == null) {
+        if (growingFile == null) {
             growingName = nextName();
             grownBytes = 0;
-            growing = storage.create(growingName);
+            growingFile = storage.create(growingName);
         }
         int step = (int) Math.min(STEP_BYTES, fileBytes - grownBytes);
-        StorageIo.writeFully(growing, StorageIo.zeros(step), grownBytes);
+        StorageIo.writeFully(growingFile, StorageIo.zeros(step), grownBytes);
         grownBytes += step;
-        growing.force();
+        growingFile.force();
         if (grownBytes >= fileBytes) {
             storage.force();
             closeGrowing();
-            complete.add(growingName);
+            completeNames.add(growingName);
         }
     }
 
     /** Frees the space of an incomplete file, which a full disk needs for other writes. */
     private void discardGrowing() {
-        if (growing == null) {
+        if (growingFile == null) {
             return;
         }
         try {
@@ -154,13 +154,13 @@ final class SpareFiles implements Closeable {
 
     /** Keeps trimmed segments for reuse, or deletes them. Needs no descriptor and no free space. */
     void recycle(List<String> segments) throws IOException {
-        int countBefore = complete.size();
+        int countBefore = completeNames.size();
         for (String segment : segments) {
-            if (complete.size() >= SPARES_MAX || !isReusable(segment) || !tryKeep(segment)) {
+            if (completeNames.size() >= SPARES_MAX || !isReusable(segment) || !tryKeep(segment)) {
                 storage.delete(segment);
             }
         }
-        if (complete.size() > countBefore) {
+        if (completeNames.size() > countBefore) {
             // Make the renames durable. Otherwise a crash could give a reused file its old segment name back.
             storage.force();
         }
@@ -173,7 +173,7 @@ final class SpareFiles implements Closeable {
         } catch (IOException noSpaceForName) {
             return false;
         }
-        complete.add(name);
+        completeNames.add(name);
         return true;
     }
 
@@ -181,28 +181,28 @@ final class SpareFiles implements Closeable {
     SegmentAllocator.@Nullable AllocatedFile take(String name) throws IOException {
         forgetDeleted();
         openFirst();
-        StorageFile file = first;
+        StorageFile file = firstFile;
         if (file == null) {
             return null;
         }
         int generation = SegmentHeader.generationIn(file) + 1;
-        storage.rename(complete.element(), name);
-        complete.remove();
-        first = null;
+        storage.rename(completeNames.element(), name);
+        completeNames.remove();
+        firstFile = null;
         return new SegmentAllocator.AllocatedFile(file, generation);
     }
 
     private void closeFirst() throws IOException {
-        StorageFile file = first;
-        first = null;
+        StorageFile file = firstFile;
+        firstFile = null;
         if (file != null) {
             file.close();
         }
     }
 
     private void closeGrowing() throws IOException {
-        StorageFile file = growing;
-        growing = null;
+        StorageFile file = growingFile;
+        growingFile = null;
         if (file != null) {
             file.close();
         }

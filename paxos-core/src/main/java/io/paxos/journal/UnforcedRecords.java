@@ -94,9 +94,9 @@ final class UnforcedRecords {
 
     private void repairUnknownSlot(DurableRecord record) {
         if (record instanceof DurableRecord.Accepted accepted) {
-            unknownSlots.voted(accepted.proposal(), knownChosen);
+            unknownSlots.onVote(accepted.proposal(), knownChosen);
         } else if (record instanceof DurableRecord.Chosen chosen) {
-            unknownSlots.known(chosen.proposal().slot());
+            unknownSlots.markKnown(chosen.proposal().slot());
         }
     }
 }

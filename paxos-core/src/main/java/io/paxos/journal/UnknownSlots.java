@@ -36,32 +36,32 @@ final class UnknownSlots {
     private final TreeMap<Long, Ballot> damagedBallots = new TreeMap<>();
 
     /** Records a damaged value whose header is intact. */
-    synchronized void valueLost(long slot, Ballot ballot) {
+    synchronized void onValueLost(long slot, Ballot ballot) {
         slots.add(new SlotRange(slot, slot));
         slots.fillGapsBeyond(RANGES_MAX);
         damagedBallots.merge(slot, ballot, Ballot::max);
     }
 
     /** Records the loss of records that may have concerned any of these slots. */
-    synchronized void recordsLost(SlotRange range) {
+    synchronized void onRecordsLost(SlotRange range) {
         slots.add(range);
         slots.fillGapsBeyond(RANGES_MAX);
     }
 
-    synchronized void voted(Proposal vote, long knownChosen) {
+    synchronized void onVote(Proposal vote, long knownChosen) {
         Ballot damagedBallot = damagedBallots.get(vote.slot());
         if (vote.slot() > knownChosen && (damagedBallot == null || !damagedBallot.isAbove(vote.ballot()))) {
-            known(vote.slot());
+            markKnown(vote.slot());
         }
     }
 
-    synchronized void known(long slot) {
+    synchronized void markKnown(long slot) {
         slots.remove(slot);
         slots.fillGapsBeyond(RANGES_MAX);
         damagedBallots.remove(slot);
     }
 
-    synchronized void trimmed(long floor) {
+    synchronized void onTrimmed(long floor) {
         slots.removeUpTo(floor);
         damagedBallots.headMap(floor, true).clear();
     }
@@ -75,7 +75,7 @@ final class UnknownSlots {
     }
 
     /** Returns the unknown range that contains the slot, limited to the given bounds. */
-    synchronized SlotRange around(long slot, long min, long max) {
+    synchronized SlotRange rangeAround(long slot, long min, long max) {
         return slots.around(slot, min, max);
     }
 

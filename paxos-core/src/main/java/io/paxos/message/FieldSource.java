@@ -38,7 +38,7 @@ final class FieldSource {
 
     private final ByteBuffer fields;
     private final int valuesEnd;
-    private int nextValue;
+    private int nextValueOffset;
 
     /**
      * @param fields a big-endian buffer whose position and limit enclose the fields
@@ -47,7 +47,7 @@ final class FieldSource {
      */
     FieldSource(ByteBuffer fields, int valuesStart, int valuesEnd) {
         this.fields = fields;
-        this.nextValue = valuesStart;
+        this.nextValueOffset = valuesStart;
         this.valuesEnd = valuesEnd;
     }
 
@@ -121,14 +121,14 @@ final class FieldSource {
     Value getValue() {
         int length = getInt();
         int checksum = getInt();
-        if (length < 0 || length > valuesEnd - nextValue) {
+        if (length < 0 || length > valuesEnd - nextValueOffset) {
             throw new MalformedFrameException(
-                    "value length: " + length + " with " + (valuesEnd - nextValue) + " value bytes remaining");
+                    "value length: " + length + " with " + (valuesEnd - nextValueOffset) + " value bytes remaining");
         }
         byte[] bytes = new byte[length];
         int fieldsEnd = fields.limit();
-        fields.limit(valuesEnd).get(nextValue, bytes).limit(fieldsEnd);
-        nextValue += length;
+        fields.limit(valuesEnd).get(nextValueOffset, bytes).limit(fieldsEnd);
+        nextValueOffset += length;
         return Value.verified(bytes, checksum);
     }
 
@@ -164,9 +164,9 @@ final class FieldSource {
 
     /** Checks that nothing was left over. */
     void requireExhausted() {
-        if (fields.hasRemaining() || nextValue < valuesEnd) {
+        if (fields.hasRemaining() || nextValueOffset < valuesEnd) {
             throw new MalformedFrameException("frame: " + fields.remaining() + " bytes of fields and "
-                    + (valuesEnd - nextValue) + " bytes of values left over");
+                    + (valuesEnd - nextValueOffset) + " bytes of values left over");
         }
     }
 }

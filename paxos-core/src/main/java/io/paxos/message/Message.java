@@ -134,7 +134,7 @@ public sealed interface Message {
      */
     record Prepare(Ballot ballot, long attempt, long from) implements Message {
         public Prepare {
-            requireAttempt(ballot);
+            requireBallot(ballot);
             Slots.requireSlot(from);
         }
     }
@@ -164,7 +164,7 @@ public sealed interface Message {
             List<SlotRange> unknown)
             implements Message {
         public Promise {
-            requireAttempt(ballot);
+            requireBallot(ballot);
             Slots.requirePrefix(floor);
             Slots.requirePrefix(knownChosen);
             votes = List.copyOf(votes);
@@ -195,7 +195,7 @@ public sealed interface Message {
      */
     record Accepted(Ballot ballot, SlotRange slots, Ballot promised, long knownChosen) implements Message {
         public Accepted {
-            requireAttempt(ballot);
+            requireBallot(ballot);
             Slots.requirePrefix(knownChosen);
         }
     }
@@ -214,7 +214,7 @@ public sealed interface Message {
     record Rejected(Ballot ballot, long attempt, long slot, Ballot promised, Ballot leader, long knownChosen)
             implements Message {
         public Rejected {
-            requireAttempt(ballot);
+            requireBallot(ballot);
             Slots.requireSlot(slot);
             Slots.requirePrefix(knownChosen);
         }
@@ -232,7 +232,7 @@ public sealed interface Message {
      */
     record Heartbeat(Ballot ballot, long sequence, boolean hasQuorum, long knownChosen) implements Message {
         public Heartbeat {
-            requireAttempt(ballot);
+            requireBallot(ballot);
             Slots.requirePrefix(knownChosen);
         }
     }
@@ -250,7 +250,7 @@ public sealed interface Message {
     record HeartbeatAck(Ballot ballot, long sequence, Ballot promised, Ballot leader, long knownChosen, boolean fit)
             implements Message {
         public HeartbeatAck {
-            requireAttempt(ballot);
+            requireBallot(ballot);
             Slots.requirePrefix(knownChosen);
         }
     }
@@ -265,7 +265,7 @@ public sealed interface Message {
      */
     record ChosenNotice(Ballot ballot, SlotRange slots, long knownChosen) implements Message {
         public ChosenNotice {
-            requireAttempt(ballot);
+            requireBallot(ballot);
             Slots.requirePrefix(knownChosen);
         }
     }
@@ -280,7 +280,7 @@ public sealed interface Message {
      */
     record LeadershipOffer(Ballot ballot, long nonce, long knownChosen) implements Message {
         public LeadershipOffer {
-            requireAttempt(ballot);
+            requireBallot(ballot);
             Slots.requirePrefix(knownChosen);
         }
     }
@@ -297,7 +297,7 @@ public sealed interface Message {
      */
     record ReadRound(Ballot ballot, long round, long leaseMillis) implements Message {
         public ReadRound {
-            requireAttempt(ballot);
+            requireBallot(ballot);
             if (round < 1 || leaseMillis < 0) {
                 throw new IllegalArgumentException(
                         "read round: round " + round + " or lease of " + leaseMillis + " ms is out of range");
@@ -315,7 +315,7 @@ public sealed interface Message {
      */
     record ReadRoundAnswer(Ballot ballot, long round, boolean granted) implements Message {
         public ReadRoundAnswer {
-            requireAttempt(ballot);
+            requireBallot(ballot);
         }
     }
 
@@ -345,7 +345,7 @@ public sealed interface Message {
      */
     record ReadPointAnswer(NodeId origin, long nonce, Ballot ballot, long point) implements Message {
         public ReadPointAnswer {
-            requireAttempt(ballot);
+            requireBallot(ballot);
             Slots.requirePrefix(point);
         }
     }
@@ -359,7 +359,7 @@ public sealed interface Message {
      */
     record LeaseSurrender(Ballot ballot) implements Message {
         public LeaseSurrender {
-            requireAttempt(ballot);
+            requireBallot(ballot);
         }
     }
 
@@ -618,7 +618,7 @@ public sealed interface Message {
     }
 
     /** No member prepares, votes or leads at {@link Ballot#NONE}. */
-    private static void requireAttempt(Ballot ballot) {
+    private static void requireBallot(Ballot ballot) {
         if (ballot.isNone()) {
             throw new IllegalArgumentException("ballot: none, where the ballot of an attempt is required");
         }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The meters of one node in one registry. */
 final class RegistryBinding implements NodeTimings {
-    private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long REFRESH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** The upper bounds of the histogram buckets, in microseconds. One is 100 ms, the limit of the slow-disk alert. */
     private static final long[] BUCKET_MICROS = {
@@ -64,7 +64,7 @@ final class RegistryBinding implements NodeTimings {
     private final Tags nodeTags;
     private final Map<String, BoundMetric> metersByKey = new HashMap<>();
     private final Map<TimerMetric, Timer> timers = new EnumMap<>(TimerMetric.class);
-    private final List<Runnable> observations = new ArrayList<>();
+    private final List<Runnable> unsubscribeActions = new ArrayList<>();
     private @Nullable MetricSources boundSources;
     private long refreshedNanos;
     private boolean closed;
@@ -81,8 +81,8 @@ final class RegistryBinding implements NodeTimings {
         binding.removeMetersOfPredecessor();
         binding.registerTimers();
         binding.refresh();
-        binding.observations.add(node.observe(TimerMetric.observer(binding::record)));
-        binding.observations.add(node.observe(binding));
+        binding.unsubscribeActions.add(node.observe(TimerMetric.observer(binding::record)));
+        binding.unsubscribeActions.add(node.observe(binding));
         return binding;
     }
 
@@ -122,7 +122,7 @@ final class RegistryBinding implements NodeTimings {
 
     @Override
     public void sampled(NodeCounts counts) {
-        if (counts.uptimeNanos() - refreshedNanos >= REFRESH_NANOS) {
+        if (counts.uptimeNanos() - refreshedNanos >= REFRESH_INTERVAL_NANOS) {
             refreshedNanos = counts.uptimeNanos();
             refresh();
         }
@@ -176,7 +176,7 @@ final class RegistryBinding implements NodeTimings {
 
     @SuppressWarnings("ReferenceEquality") // the meters of a restarted node are equal to these, and must stay
     void close() {
-        observations.forEach(Runnable::run);
+        unsubscribeActions.forEach(Runnable::run);
         List<Meter> ownMeters = new ArrayList<>(timers.values());
         synchronized (this) {
             closed = true;

@@ -97,7 +97,7 @@ final class Acceptor {
             attempt = prepare.attempt();
             out.write(new DurableRecord.Promised(promised, attempt));
         }
-        out.sendAfterWrites(from.node(), page(prepare));
+        out.sendAfterWrites(from.node(), buildPage(prepare));
         return raises;
     }
 
@@ -108,12 +108,12 @@ final class Acceptor {
      * <p>If the journal has {@linkplain LostValues lost a value}, the stated prefix ends before that slot. The page
      * then reports the remaining slots of the real prefix as unknown.
      */
-    private Promise page(Prepare prepare) {
+    private Promise buildPage(Prepare prepare) {
         List<Proposal> reportedVotes = new ArrayList<>();
         List<Proposal> reportedChosen = new ArrayList<>();
         long last = Slots.MAX;
         long bytes = 0;
-        long slot = nextReported(Math.max(prepare.from(), learner.knownChosen() + 1));
+        long slot = nextSlotToReport(Math.max(prepare.from(), learner.knownChosen() + 1));
         long lastReported = 0;
         while (slot != 0) {
             Proposal chosen = learner.knownFrom(slot).get(slot);
@@ -130,7 +130,7 @@ final class Acceptor {
             }
             (chosen != null ? reportedChosen : reportedVotes).add(reported);
             lastReported = slot;
-            slot = nextReported(slot + 1);
+            slot = nextSlotToReport(slot + 1);
         }
         SlotRange covered = new SlotRange(prepare.from(), last);
         long prefix = lostValues.servablePrefix(prepare.from(), learner.knownChosen());
@@ -146,7 +146,7 @@ final class Acceptor {
     }
 
     /** Returns the first slot at or above {@code from} that has a vote or a chosen value, or 0. */
-    private long nextReported(long from) {
+    private long nextSlotToReport(long from) {
         var votesAhead = votes.from(from);
         var chosenAhead = learner.knownFrom(from);
         long first = votesAhead.isEmpty() ? Long.MAX_VALUE : votesAhead.firstKey();

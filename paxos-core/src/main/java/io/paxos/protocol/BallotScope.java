@@ -20,25 +20,25 @@ final class BallotScope {
     static final long INHERITED_SLOTS_MAX = 2L * Membership.ALPHA_MAX;
 
     private final Memberships memberships;
-    private Membership voters;
+    private Membership membership;
     private long firstSlot = 1;
     private long lastSlot = Long.MAX_VALUE;
 
     BallotScope(Memberships memberships) {
         this.memberships = memberships;
-        this.voters = memberships.forSlot(firstSlot);
+        this.membership = memberships.forSlot(firstSlot);
     }
 
     /** Starts the scope of a new ballot, whose phase 1 asks the voters of this slot. */
     void begin(long slot) {
         InvariantViolation.require(memberships.votesIn(slot), "a candidate has no vote in its first slot", slot);
-        voters = memberships.forSlot(slot);
+        membership = memberships.forSlot(slot);
         firstSlot = slot;
         lastSlot = Long.MAX_VALUE;
     }
 
     /** Returns the last slot to inherit. If phase 1 reported too many slots, the scope ends there. */
-    long inherit(long knownChosen, long highestReported) {
+    long limitInheritedSlots(long knownChosen, long highestReported) {
         if (highestReported - knownChosen > INHERITED_SLOTS_MAX) {
             lastSlot = knownChosen + INHERITED_SLOTS_MAX;
         }
@@ -46,8 +46,8 @@ final class BallotScope {
     }
 
     /** Returns the membership whose promises and votes count at this ballot. */
-    Membership voters() {
-        return voters;
+    Membership membership() {
+        return membership;
     }
 
     long firstSlot() {
@@ -59,7 +59,7 @@ final class BallotScope {
      * index.
      */
     boolean covers(long slot) {
-        return slot <= lastSlot && memberships.forSlot(slot).votesLike(voters);
+        return slot <= lastSlot && memberships.forSlot(slot).votesLike(membership);
     }
 
     /**

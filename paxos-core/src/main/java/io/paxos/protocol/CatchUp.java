@@ -34,7 +34,7 @@ final class CatchUp {
     private final MemberId self;
     private final Learner learner;
     private final PageRequests requests;
-    private final TreeMap<NodeId, Long> prefixes = new TreeMap<>();
+    private final TreeMap<NodeId, Long> peerPrefixes = new TreeMap<>();
     private long highestReported;
     private boolean urgent;
     private NodeId source = NodeId.NONE;
@@ -52,7 +52,7 @@ final class CatchUp {
     /** Records the known-chosen prefix that a member reported. */
     void onPeerPrefix(MemberId member, long knownChosen) {
         if (!member.equals(self)) {
-            prefixes.merge(member.node(), knownChosen, Math::max);
+            peerPrefixes.merge(member.node(), knownChosen, Math::max);
             highestReported = Math.max(highestReported, knownChosen);
         }
     }
@@ -62,7 +62,8 @@ final class CatchUp {
      * that was shut down.
      */
     void forgetFormerMembers(Memberships memberships) {
-        prefixes.entrySet()
+        peerPrefixes
+                .entrySet()
                 .removeIf(each -> !memberships.isPeer(each.getKey()) && each.getValue() <= learner.knownChosen());
     }
 
@@ -95,11 +96,11 @@ final class CatchUp {
         }
         boolean stalled = now - prefixMovedMillis >= 2 * timing.heartbeatMillis();
         if (requests.isOverdue(now) || (!requests.isInFlight() && (urgent || stalled))) {
-            ask(nextSource(), out);
+            requestPage(nextSource(), out);
         }
     }
 
-    private void ask(@Nullable NodeId from, EffectsBuilder out) {
+    private void requestPage(@Nullable NodeId from, EffectsBuilder out) {
         if (from == null) {
             requests.end();
             return;
@@ -107,7 +108,7 @@ final class CatchUp {
         source = from;
         long nonce = requests.begin(out.nowMillis());
         long first = learner.knownChosen() + 1;
-        long last = Math.min(first + limits.pageSlotsMax() - 1, prefixes.getOrDefault(from, first));
+        long last = Math.min(first + limits.pageSlotsMax() - 1, peerPrefixes.getOrDefault(from, first));
         out.sendNow(
                 from, new CatchUpRequest(nonce, new SlotRange(first, Math.max(first, last)), learner.knownChosen()));
     }
@@ -121,7 +122,7 @@ final class CatchUp {
     @Nullable
     NodeId sourceFor(long slot, NodeId after) {
         NodeId first = null;
-        for (var each : prefixes.entrySet()) {
+        for (var each : peerPrefixes.entrySet()) {
             if (each.getValue() >= slot) {
                 if (each.getKey().compareTo(after) > 0) {
                     return each.getKey();
@@ -133,7 +134,7 @@ final class CatchUp {
     }
 
     void onPage(MemberId from, CatchUpPage page, EffectsBuilder out) {
-        PageRequests.Answer answer = requests.answered(page.nonce(), out.nowMillis());
+        PageRequests.Answer answer = requests.onAnswer(page.nonce(), out.nowMillis());
         if (answer == PageRequests.Answer.UNKNOWN) {
             return;
         }
@@ -148,9 +149,9 @@ final class CatchUp {
         }
         if (page.chosen().isEmpty()) {
             // The member cannot serve the values. Skip it until it reports its prefix again.
-            prefixes.put(from.node(), 0L);
-        } else if (prefixes.getOrDefault(from.node(), 0L) > learner.knownChosen()) {
-            ask(from.node(), out);
+            peerPrefixes.put(from.node(), 0L);
+        } else if (peerPrefixes.getOrDefault(from.node(), 0L) > learner.knownChosen()) {
+            requestPage(from.node(), out);
         }
     }
 

@@ -47,14 +47,14 @@ final class CommandForwarder {
         if (proposer.takesCommands()) {
             refuseHere(pending.offer(commands), RefusalReason.OVERLOADED, out);
         } else if (!proposer.isIdle() || followed.ballot().isNone()) {
-            refuseHere(firstOfEach(commands), RefusalReason.NO_LEADER, out);
+            refuseHere(firstOfEachSession(commands), RefusalReason.NO_LEADER, out);
         } else {
-            out.sendNow(followed.via(), new Forward(1, commands));
+            out.sendNow(followed.nextHop(), new Forward(1, commands));
         }
     }
 
     /** Returns the first command of each session. */
-    static List<Command> firstOfEach(List<Command> commands) {
+    static List<Command> firstOfEachSession(List<Command> commands) {
         Map<SessionId, Command> first = new LinkedHashMap<>();
         commands.forEach(command -> first.putIfAbsent(command.session(), command));
         return List.copyOf(first.values());
@@ -78,7 +78,7 @@ final class CommandForwarder {
         if (proposer.isIdle() && mayRelay) {
             out.sendNow(leader, new Forward(0, forward.commands()));
         } else {
-            refuse(from.node(), RefusalReason.NO_LEADER, firstOfEach(forward.commands()), out);
+            refuse(from.node(), RefusalReason.NO_LEADER, firstOfEachSession(forward.commands()), out);
         }
     }
 

@@ -55,7 +55,7 @@ public record Effects(
         };
     }
 
-    public boolean isNothing() {
+    public boolean isEmpty() {
         return writes.isEmpty()
                 && sendNow.isEmpty()
                 && sendAfterWrites.isEmpty()

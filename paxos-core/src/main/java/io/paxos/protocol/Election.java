@@ -48,7 +48,7 @@ final class Election {
      * The members that support the current canvass. This is not a {@link VoterSet}, because the voters can change
      * during a canvass.
      */
-    private final TreeSet<MemberId> granted = new TreeSet<>();
+    private final TreeSet<MemberId> supporters = new TreeSet<>();
 
     private Ballot lastPrepareBallot = Ballot.NONE;
     private long lastPrepareSlot;
@@ -84,7 +84,7 @@ final class Election {
         }
         if (proposer.failures() != failuresSeen) {
             failuresSeen = proposer.failures();
-            backoff.failed();
+            backoff.recordFailure();
             postpone(now);
         }
         if (!proposer.isIdle() || !health.canLead()) {
@@ -101,13 +101,13 @@ final class Election {
         if (!memberships.votesIn(learner.knownChosen() + 1)) {
             // Other voters govern the next slot. Compare commit indexes with them, because either side may have to
             // catch up.
-            memberships.others().forEach(other -> out.sendNow(other, new ProgressRequest(learner.knownChosen())));
+            memberships.otherVoters().forEach(other -> out.sendNow(other, new ProgressRequest(learner.knownChosen())));
             return;
         }
         nonce = random.nextLong(1, Long.MAX_VALUE);
-        granted.clear();
-        granted.add(memberships.self());
-        for (NodeId other : memberships.others()) {
+        supporters.clear();
+        supporters.add(memberships.self());
+        for (NodeId other : memberships.otherVoters()) {
             out.sendNow(other, new Canvass(nonce, learner.knownChosen()));
         }
         campaignIfGranted(out);
@@ -136,7 +136,7 @@ final class Election {
             return;
         }
         if (reply.granted()) {
-            granted.add(from);
+            supporters.add(from);
             campaignIfGranted(out);
         } else if (!reply.leader().owner().equals(memberships.self())) { // the sender may still follow this replica
             followed.onLeaderNamed(from.node(), reply.leader(), out.nowMillis());
@@ -145,7 +145,7 @@ final class Election {
 
     private void campaignIfGranted(EffectsBuilder out) {
         long slot = learner.knownChosen() + 1;
-        VoterSet support = memberships.forSlot(slot).votersAmong(granted);
+        VoterSet support = memberships.forSlot(slot).votersAmong(supporters);
         boolean hasQuorums = memberships.isPhase1Quorum(slot, support) && memberships.isPhase2Quorum(slot, support);
         if (hasQuorums && memberships.votesIn(slot) && !grants.isBound(out.nowMillis())) {
             nonce = 0;
@@ -155,7 +155,7 @@ final class Election {
 
     /** Resets the election timer after a heartbeat from a leader with a quorum. */
     void onLeaderContact(long nowMillis) {
-        backoff.succeeded();
+        backoff.reset();
         postpone(nowMillis);
     }
 

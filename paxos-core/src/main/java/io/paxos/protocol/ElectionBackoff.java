@@ -15,11 +15,11 @@ final class ElectionBackoff {
         this.random = random;
     }
 
-    void failed() {
+    void recordFailure() {
         failures = Math.min(failures + 1, DOUBLINGS_MAX);
     }
 
-    void succeeded() {
+    void reset() {
         failures = 0;
     }
 

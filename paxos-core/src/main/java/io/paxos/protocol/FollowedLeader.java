@@ -23,7 +23,7 @@ final class FollowedLeader {
 
     private final Timing timing;
     private Ballot ballot = Ballot.NONE;
-    private NodeId via = NodeId.NONE;
+    private NodeId nextHop = NodeId.NONE;
     private long lastContactMillis;
     private long quorumReportedMillis;
     private boolean quorumReported;
@@ -41,7 +41,7 @@ final class FollowedLeader {
             quorumReported = false;
         }
         ballot = senderBallot;
-        via = senderBallot.owner().node();
+        nextHop = senderBallot.owner().node();
         lastContactMillis = nowMillis;
         if (hasQuorum) {
             quorumReported = true;
@@ -57,7 +57,7 @@ final class FollowedLeader {
             return;
         }
         ballot = leader;
-        via = relay;
+        nextHop = relay;
         lastContactMillis = nowMillis;
         quorumReported = false;
     }
@@ -65,7 +65,7 @@ final class FollowedLeader {
     /** Forgets the leader, for example after a new promise or when this replica becomes a candidate. */
     void forget() {
         ballot = Ballot.NONE;
-        via = NodeId.NONE;
+        nextHop = NodeId.NONE;
         quorumReported = false;
     }
 
@@ -97,11 +97,11 @@ final class FollowedLeader {
     }
 
     /** Returns the node to send commands to: the leader or the relay. */
-    NodeId via() {
-        return via;
+    NodeId nextHop() {
+        return nextHop;
     }
 
     boolean hasDirectContact() {
-        return !ballot.isNone() && via.equals(ballot.owner().node());
+        return !ballot.isNone() && nextHop.equals(ballot.owner().node());
     }
 }

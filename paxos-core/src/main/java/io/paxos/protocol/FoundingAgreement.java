@@ -57,15 +57,15 @@ final class FoundingAgreement {
     private final FoundingPlan plan;
     private final FoundingId idIfFounder;
     private final Timing timing;
-    private final TreeMap<NodeId, MemberId> greeted = new TreeMap<>();
+    private final TreeMap<NodeId, MemberId> greetingSenders = new TreeMap<>();
     private final TreeSet<NodeId> confirmed = new TreeSet<>();
     private @Nullable Founding adopted;
 
     /** The founding of a running cluster whose plan differs from this node's. Only used to explain a refusal. */
-    private @Nullable Founding otherPlan;
+    private @Nullable Founding mismatchedFounding;
 
     private boolean activated;
-    private boolean active;
+    private boolean isActivationDurable;
     private long nextGreetingMillis = Long.MIN_VALUE;
 
     FoundingAgreement(DurableState recovered, FoundingPlan plan, FoundingId idIfFounder, Timing timing) {
@@ -75,13 +75,13 @@ final class FoundingAgreement {
         this.timing = timing;
         this.adopted = recovered.founding();
         this.activated = recovered.activated();
-        this.active = recovered.activated();
-        greeted.put(self.node(), self);
+        this.isActivationDurable = recovered.activated();
+        greetingSenders.put(self.node(), self);
     }
 
     /** Whether this member may promise and vote: its activation is durable. */
     boolean isActive() {
-        return active;
+        return isActivationDurable;
     }
 
     @Nullable
@@ -96,12 +96,12 @@ final class FoundingAgreement {
     /** Returns the nodes whose greeting, or whose confirmation to this founder, is still missing. */
     List<NodeId> waitingFor() {
         List<NodeId> waiting = new ArrayList<>();
-        if (active) {
+        if (isActivationDurable) {
             return waiting;
         }
         for (NodeId node : plan.voters()) {
             boolean awaitsConfirmations = isFounder() && adopted != null;
-            boolean done = awaitsConfirmations ? confirmed.contains(node) : greeted.containsKey(node);
+            boolean done = awaitsConfirmations ? confirmed.contains(node) : greetingSenders.containsKey(node);
             if (!done) {
                 waiting.add(node);
             }
@@ -148,10 +148,10 @@ final class FoundingAgreement {
     }
 
     private void createIfAllGreeted(EffectsBuilder out) {
-        if (!isFounder() || adopted != null || !greeted.keySet().containsAll(plan.voters())) {
+        if (!isFounder() || adopted != null || !greetingSenders.keySet().containsAll(plan.voters())) {
             return;
         }
-        List<MemberId> voters = plan.voters().stream().map(greeted::get).toList();
+        List<MemberId> voters = plan.voters().stream().map(greetingSenders::get).toList();
         Founding created =
                 new Founding(idIfFounder, new Membership(1, voters, plan.learners(), plan.quorums(), plan.alpha()));
         adopt(created, out);
@@ -174,14 +174,16 @@ final class FoundingAgreement {
         } else if (message instanceof FoundingActivation activation) {
             onActivation(from, activation, out);
         } else if (message instanceof FoundingRefusal refusal) {
-            if (!active) {
+            if (!isActivationDurable) {
                 Membership theirs =
-                        otherPlan != null && otherPlan.id().equals(refusal.id()) ? otherPlan.membership() : null;
+                        mismatchedFounding != null && mismatchedFounding.id().equals(refusal.id())
+                                ? mismatchedFounding.membership()
+                                : null;
                 out.notice(new Notice.Refused(from, refusal.id(), theirs));
             }
-        } else if (!active && message instanceof FollowAnswer answer) {
+        } else if (!isActivationDurable && message instanceof FollowAnswer answer) {
             if (!plan.matches(answer.founding().membership())) {
-                otherPlan = answer.founding();
+                mismatchedFounding = answer.founding();
             }
         } else if (!activated && adopted != null && provesActivation(from, message, adopted)) {
             activate(adopted, out);
@@ -204,33 +206,34 @@ final class FoundingAgreement {
     void join(Founding founding) {
         adopted = founding;
         activated = true;
-        active = true;
+        isActivationDurable = true;
     }
 
     private void onGreeting(MemberId from, FoundingGreeting greeting, EffectsBuilder out) {
         if (activated) {
             answerGreetingAfterActivation(from, greeting, out);
         } else if (!plan.voters().contains(from.node())) {
-            mustStop(out, from + " greets as a founding voter but is not among the founding voters " + plan.voters());
+            requestStop(
+                    out, from + " greets as a founding voter but is not among the founding voters " + plan.voters());
         } else if (greeting.configuration() != plan.checksum()) {
-            mustStop(
+            requestStop(
                     out,
                     from + " is configured with another founding plan than this node: " + plan.describe()
                             + "; every founding member must be configured alike");
         } else if (adopted != null && !adopted.membership().isVoter(from)) {
-            mustStop(
+            requestStop(
                     out,
                     from + " was reformatted after founding " + adopted.id()
                             + " was adopted; no member has voted yet, so reformat all founding members");
         } else if (!greeting.adopted().isNone()
                 && (adopted == null ? isFounder() : !greeting.adopted().equals(adoptedId()))) {
-            mustStop(
+            requestStop(
                     out,
                     from + " adopted founding " + greeting.adopted() + " but this node "
                             + (adopted == null ? "is the founder and has adopted none" : "adopted " + adoptedId())
                             + ": two foundings are in conflict");
         } else {
-            greeted.put(from.node(), from);
+            greetingSenders.put(from.node(), from);
             createIfAllGreeted(out);
         }
     }
@@ -258,15 +261,15 @@ final class FoundingAgreement {
         }
         Founding mine = adopted;
         if (mine != null && !mine.id().equals(founding.id())) {
-            conflict(from, founding.id(), mine.id(), out);
+            onConflict(from, founding.id(), mine.id(), out);
             return;
         }
         if (mine == null && !plan.matches(founding.membership())) {
-            mustStop(out, from + " offers a founding that differs from this node's plan: " + plan);
+            requestStop(out, from + " offers a founding that differs from this node's plan: " + plan);
             return;
         }
         if (mine == null && !founding.membership().isVoter(self)) {
-            mustStop(
+            requestStop(
                     out,
                     "founding " + founding.id() + " of " + from + " names another incarnation of this node than " + self
                             + ": this directory was reformatted after its first contact with the founder");
@@ -303,12 +306,12 @@ final class FoundingAgreement {
             return;
         }
         if (!mine.id().equals(activation.id())) {
-            conflict(from, activation.id(), mine.id(), out);
+            onConflict(from, activation.id(), mine.id(), out);
             return;
         }
         if (from.equals(self)) {
-            if (!active) {
-                active = true;
+            if (!isActivationDurable) {
+                isActivationDurable = true;
                 out.notice(new Notice.FoundingActivated(mine.id()));
             }
         } else if (!activated && mine.membership().isVoter(from)) {
@@ -327,11 +330,11 @@ final class FoundingAgreement {
     }
 
     /** Handles a conflicting founding. An activated member refuses the sender, and any other member stops. */
-    private void conflict(MemberId from, FoundingId theirs, FoundingId mine, EffectsBuilder out) {
+    private void onConflict(MemberId from, FoundingId theirs, FoundingId mine, EffectsBuilder out) {
         if (activated) {
             out.sendAfterWrites(from.node(), new FoundingRefusal(mine));
         } else {
-            mustStop(
+            requestStop(
                     out,
                     from + " refers to founding " + theirs + " but this node adopted " + mine
                             + ": two foundings are in conflict");
@@ -346,7 +349,7 @@ final class FoundingAgreement {
         return founding;
     }
 
-    private static void mustStop(EffectsBuilder out, String reason) {
+    private static void requestStop(EffectsBuilder out, String reason) {
         out.notice(new Notice.MustStop(reason));
     }
 }

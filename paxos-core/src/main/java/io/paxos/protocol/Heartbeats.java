@@ -24,12 +24,12 @@ final class Heartbeats {
 
     private static final int SEND_TIMES_MAX = 65_536;
 
-    private static final long AGE_UNKNOWN = Long.MAX_VALUE;
+    private static final long ROUND_TRIP_UNKNOWN = Long.MAX_VALUE;
 
     private final Timing timing;
     private final Memberships memberships;
     private final TreeMap<Long, Long> sentMillis = new TreeMap<>();
-    private final TreeMap<MemberId, Confirmed> confirmed = new TreeMap<>();
+    private final TreeMap<MemberId, Confirmed> latestAcks = new TreeMap<>();
     private Ballot ballot = Ballot.NONE;
     private long sequence;
     private long startedMillis;
@@ -40,10 +40,11 @@ final class Heartbeats {
      *
      * @param sentMillis when the acknowledged heartbeat was sent
      * @param knownChosen the member's commit index
-     * @param fit whether the member is able to lead
-     * @param ageMillisMin the member's shortest round trip, rounded up to the time when the next heartbeat was due
+     * @param canLead whether the member is able to lead
+     * @param roundTripMillisMin the member's shortest round trip, rounded up to the time when the next heartbeat was
+     *     due
      */
-    private record Confirmed(long sentMillis, long knownChosen, boolean fit, long ageMillisMin) {}
+    private record Confirmed(long sentMillis, long knownChosen, boolean canLead, long roundTripMillisMin) {}
 
     Heartbeats(Timing timing, Memberships memberships) {
         this.timing = timing;
@@ -55,9 +56,10 @@ final class Heartbeats {
         this.ballot = ballot;
         sequence = 0;
         sentMillis.clear();
-        confirmed.clear();
+        latestAcks.clear();
         for (MemberId member : promisers) {
-            confirmed.put(member, new Confirmed(nowMillis, 0, false, AGE_UNKNOWN)); // a promise does not report health
+            latestAcks.put(
+                    member, new Confirmed(nowMillis, 0, false, ROUND_TRIP_UNKNOWN)); // a promise does not report health
         }
         startedMillis = nowMillis;
         dueMillis = nowMillis;
@@ -86,7 +88,7 @@ final class Heartbeats {
         }
         boolean quorum = hasQuorum(slot, timing.electionTimeoutMinMillis(), out.nowMillis());
         Heartbeat heartbeat = new Heartbeat(ballot, sequence, quorum, knownChosen);
-        for (NodeId other : memberships.others()) {
+        for (NodeId other : memberships.otherVoters()) {
             out.sendNow(other, heartbeat);
         }
         for (NodeId learner : memberships.learners()) {
@@ -100,22 +102,22 @@ final class Heartbeats {
     void confirm(MemberId from, HeartbeatAck ack) {
         Long sent = sentMillis.get(ack.sequence());
         if (ack.ballot().equals(ballot) && ack.promised().equals(ballot) && sent != null) {
-            Confirmed previous = confirmed.get(from);
+            Confirmed previous = latestAcks.get(from);
             if (previous == null || previous.sentMillis <= sent) {
                 long roundTripMillis = dueMillis - sent;
                 long shortestMillis =
-                        previous == null ? roundTripMillis : Math.min(roundTripMillis, previous.ageMillisMin);
-                confirmed.put(from, new Confirmed(sent, ack.knownChosen(), ack.fit(), shortestMillis));
+                        previous == null ? roundTripMillis : Math.min(roundTripMillis, previous.roundTripMillisMin);
+                latestAcks.put(from, new Confirmed(sent, ack.knownChosen(), ack.fit(), shortestMillis));
             }
         }
     }
 
     /** Whether a phase-2 quorum for the slot has {@linkplain #isRecent recent} acknowledgements. */
     boolean hasQuorum(long slot, long withinMillis, long nowMillis) {
-        VoterSet set = memberships.add(slot, VoterSet.EMPTY, memberships.self());
-        for (var each : confirmed.entrySet()) {
+        VoterSet set = memberships.addIfVoter(slot, VoterSet.EMPTY, memberships.self());
+        for (var each : latestAcks.entrySet()) {
             if (isRecent(each.getValue(), withinMillis, nowMillis)) {
-                set = memberships.add(slot, set, each.getKey());
+                set = memberships.addIfVoter(slot, set, each.getKey());
             }
         }
         return memberships.isPhase2Quorum(slot, set);
@@ -128,8 +130,8 @@ final class Heartbeats {
      * followers would depose every leader.
      */
     private boolean isRecent(Confirmed latest, long withinMillis, long nowMillis) {
-        boolean distant =
-                latest.ageMillisMin != AGE_UNKNOWN && latest.ageMillisMin >= timing.electionTimeoutMinMillis();
+        boolean distant = latest.roundTripMillisMin != ROUND_TRIP_UNKNOWN
+                && latest.roundTripMillisMin >= timing.electionTimeoutMinMillis();
         boolean usesMaxTimeout = distant && withinMillis >= timing.electionTimeoutMinMillis();
         long limitMillis = usesMaxTimeout ? Math.max(withinMillis, timing.electionTimeoutMaxMillis()) : withinMillis;
         return nowMillis - latest.sentMillis < limitMillis;
@@ -148,13 +150,13 @@ final class Heartbeats {
         MemberId best = null;
         long bestKnownChosen = -1;
         for (MemberId voter : memberships.forSlot(slot).voters()) {
-            Confirmed latest = confirmed.get(voter);
+            Confirmed latest = latestAcks.get(voter);
             boolean matchesRequest = requiredNode == null || requiredNode.equals(voter.node());
             boolean isOtherVoter = !voter.equals(memberships.self());
             if (isOtherVoter
                     && matchesRequest
                     && latest != null
-                    && latest.fit
+                    && latest.canLead
                     && isRecent(latest, withinMillis, nowMillis)
                     && latest.knownChosen > bestKnownChosen) {
                 best = voter;
@@ -167,7 +169,7 @@ final class Heartbeats {
     /** Returns the progress of the other voters that have answered at this ballot. */
     List<MemberProgress> progress(long nowMillis) {
         List<MemberProgress> progress = new ArrayList<>();
-        confirmed.forEach((member, latest) -> {
+        latestAcks.forEach((member, latest) -> {
             if (!member.equals(memberships.self()) && memberships.isVoter(member)) {
                 progress.add(new MemberProgress(member.node(), latest.knownChosen, nowMillis - latest.sentMillis));
             }

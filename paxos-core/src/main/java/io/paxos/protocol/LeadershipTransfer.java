@@ -63,7 +63,7 @@ final class LeadershipTransfer {
     private NodeId target = NodeId.NONE;
 
     /** Nonce of the last accepted offer. Repetitions of that offer are ignored. */
-    private long takenNonce;
+    private long acceptedOfferNonce;
 
     LeadershipTransfer(SharedState shared, Proposer proposer, ReadRounds readRounds) {
         this.timing = shared.timing;
@@ -142,7 +142,7 @@ final class LeadershipTransfer {
         beganMillis = out.nowMillis();
         requestedTarget = to;
         target = NodeId.NONE;
-        proposer.drain(true);
+        proposer.setDraining(true);
         out.notice(new Notice.TransferStarted(ballot));
     }
 
@@ -173,7 +173,7 @@ final class LeadershipTransfer {
         } else if (drainTimedOut) {
             end(Result.NO_SUCCESSOR, out);
             if (health.mayVote() && !proposer.hasLeftScope()) {
-                proposer.drain(false);
+                proposer.setDraining(false);
             } else {
                 proposer.stepDown();
             }
@@ -211,7 +211,7 @@ final class LeadershipTransfer {
         boolean ofOwnLeader = offer.ballot().equals(followed.ballot())
                 && offer.ballot().owner().equals(from)
                 && followed.hasDirectContact();
-        if (!ofOwnLeader || !proposer.isIdle() || !health.canLead() || offer.nonce() == takenNonce) {
+        if (!ofOwnLeader || !proposer.isIdle() || !health.canLead() || offer.nonce() == acceptedOfferNonce) {
             return;
         }
         if (learner.knownChosen() < offer.knownChosen()) {
@@ -221,11 +221,11 @@ final class LeadershipTransfer {
         if (!memberships.votesIn(learner.knownChosen() + 1)) {
             return;
         }
-        readRounds.surrenderedBy(offer.ballot(), out);
+        readRounds.relaySurrender(offer.ballot(), out);
         if (grants.isBound(out.nowMillis())) {
             return; // this member may have granted a lease before its restart, and must wait until that one ends
         }
-        takenNonce = offer.nonce();
+        acceptedOfferNonce = offer.nonce();
         proposer.begin(out);
     }
 }

@@ -28,10 +28,10 @@ final class Learner {
     private final OpenVotes votes;
     private final int openSlotsMax;
     private final MemberHealth health;
-    private final TreeMap<Long, Proposal> chosenAbove = new TreeMap<>();
+    private final TreeMap<Long, Proposal> chosenAbovePrefix = new TreeMap<>();
     private long knownChosen;
     private long lastWrittenMark;
-    private long lastTimeMillis;
+    private long agreedTimeMillis;
     private long floor;
     private long markDueMillis;
 
@@ -43,9 +43,9 @@ final class Learner {
         this.knownChosen = recovered.knownChosen();
         this.lastWrittenMark = recovered.knownChosen();
         this.floor = recovered.floor();
-        this.lastTimeMillis = recovered.lastChosenTimeMillis();
+        this.agreedTimeMillis = recovered.lastChosenTimeMillis();
         for (Proposal chosen : recovered.chosen()) {
-            chosenAbove.put(chosen.slot(), chosen);
+            chosenAbovePrefix.put(chosen.slot(), chosen);
         }
     }
 
@@ -60,8 +60,8 @@ final class Learner {
     }
 
     /** Returns the highest batch timestamp in the prefix. */
-    long lastTimeMillis() {
-        return lastTimeMillis;
+    long agreedTimeMillis() {
+        return agreedTimeMillis;
     }
 
     /** Whether the disk has space for fetched values. */
@@ -70,11 +70,11 @@ final class Learner {
     }
 
     boolean knows(long slot) {
-        return slot <= knownChosen || chosenAbove.containsKey(slot);
+        return slot <= knownChosen || chosenAbovePrefix.containsKey(slot);
     }
 
     SortedMap<Long, Proposal> knownFrom(long slot) {
-        return chosenAbove.tailMap(slot);
+        return chosenAbovePrefix.tailMap(slot);
     }
 
     /**
@@ -109,13 +109,13 @@ final class Learner {
         if (slot <= knownChosen) {
             return;
         }
-        Proposal known = chosenAbove.get(slot);
+        Proposal known = chosenAbovePrefix.get(slot);
         if (known != null) {
             InvariantViolation.requireNoConflict(
                     known.value().equals(proposal.value()), "two values chosen in a slot", known, proposal);
             return;
         }
-        if (slot > knownChosen + 1 && chosenAbove.size() >= openSlotsMax) {
+        if (slot > knownChosen + 1 && chosenAbovePrefix.size() >= openSlotsMax) {
             return; // fetched again when the prefix gets closer
         }
         Proposal vote = votes.in(slot);
@@ -135,20 +135,20 @@ final class Learner {
             InvariantViolation.requireNoConflict(
                     vote.value().equals(proposal.value()), "two values at one ballot", vote, proposal);
         }
-        chosenAbove.put(slot, proposal);
+        chosenAbovePrefix.put(slot, proposal);
         advance(out);
     }
 
     /** Extends the prefix over consecutive chosen values and emits them. */
     void advance(EffectsBuilder out) {
-        Proposal next = chosenAbove.remove(knownChosen + 1);
+        Proposal next = chosenAbovePrefix.remove(knownChosen + 1);
         while (next != null) {
             knownChosen = next.slot();
-            lastTimeMillis = Math.max(lastTimeMillis, Batch.agreedTimeMillisOf(next.value()));
+            agreedTimeMillis = Math.max(agreedTimeMillis, Batch.agreedTimeMillisOf(next.value()));
             votes.forget(knownChosen);
             memberships.onChosen(next, out);
             out.chosen(next);
-            next = chosenAbove.remove(knownChosen + 1);
+            next = chosenAbovePrefix.remove(knownChosen + 1);
         }
     }
 
@@ -167,11 +167,11 @@ final class Learner {
      * because they may be part of a quorum.
      */
     void install(long slot, long timeMillis, EffectsBuilder out) {
-        lastTimeMillis = Math.max(lastTimeMillis, timeMillis); // the log may hold no batch with a timestamp
+        agreedTimeMillis = Math.max(agreedTimeMillis, timeMillis); // the log may hold no batch with a timestamp
         if (slot > knownChosen) {
             knownChosen = slot;
             votes.forgetUpTo(slot);
-            chosenAbove.headMap(slot, true).clear();
+            chosenAbovePrefix.headMap(slot, true).clear();
             advance(out); // the snapshot may have closed the gap below buffered values
         }
         trim(slot, out);
@@ -182,7 +182,7 @@ final class Learner {
      * <em>mark</em> normally joins the other writes of a step. After {@code idleMillis} without writes, it is written
      * alone.
      */
-    void mark(EffectsBuilder out, long idleMillis) {
+    void writeMarkIfDue(EffectsBuilder out, long idleMillis) {
         if (health.mayVote()) {
             memberships.write(out);
         }

@@ -27,8 +27,8 @@ final class LearnerReplication {
     private static final class PushState {
         private long knownChosen;
         private long lastContactMillis = -1;
-        private final TreeMap<Long, Integer> inFlight = new TreeMap<>();
-        private long bytes;
+        private final TreeMap<Long, Integer> inFlightBytesBySlot = new TreeMap<>();
+        private long inFlightBytes;
     }
 
     private final Timing timing;
@@ -56,8 +56,8 @@ final class LearnerReplication {
         }
         state.knownChosen = knownChosen;
         state.lastContactMillis = nowMillis;
-        while (!state.inFlight.isEmpty() && state.inFlight.firstKey() <= knownChosen) {
-            state.bytes -= state.inFlight.pollFirstEntry().getValue();
+        while (!state.inFlightBytesBySlot.isEmpty() && state.inFlightBytesBySlot.firstKey() <= knownChosen) {
+            state.inFlightBytes -= state.inFlightBytesBySlot.pollFirstEntry().getValue();
         }
     }
 
@@ -84,10 +84,11 @@ final class LearnerReplication {
         List<Proposal> toSend = new ArrayList<>();
         for (Proposal each : chosen) {
             int length = each.value().length();
-            boolean fits = state.inFlight.isEmpty()
-                    || (state.inFlight.size() < limits.pageSlotsMax() && state.bytes + length <= limits.pageBytesMax());
-            if (fits && each.slot() > state.knownChosen && state.inFlight.put(each.slot(), length) == null) {
-                state.bytes += length;
+            boolean fits = state.inFlightBytesBySlot.isEmpty()
+                    || (state.inFlightBytesBySlot.size() < limits.pageSlotsMax()
+                            && state.inFlightBytes + length <= limits.pageBytesMax());
+            if (fits && each.slot() > state.knownChosen && state.inFlightBytesBySlot.put(each.slot(), length) == null) {
+                state.inFlightBytes += length;
                 toSend.add(each);
             }
         }

@@ -20,11 +20,11 @@ import io.paxos.model.Ballot;
 final class LeaseGrants {
 
     private final LeaseTerms terms;
-    private Ballot granted = Ballot.NONE;
-    private long untilMillis;
+    private Ballot holderBallot = Ballot.NONE;
+    private long grantEndMillis;
 
     /** Whether the timer of the latest grant has yet to start. {@link #onTime} starts it. */
-    private boolean fresh;
+    private boolean isTimerPending;
 
     private boolean started;
     private long startupWaitEndMillis;
@@ -42,9 +42,9 @@ final class LeaseGrants {
             started = true;
             startupWaitEndMillis = nowMillis + terms.leaseMillis();
         }
-        if (fresh) {
-            fresh = false;
-            untilMillis = nowMillis + terms.leaseMillis();
+        if (isTimerPending) {
+            isTimerPending = false;
+            grantEndMillis = nowMillis + terms.leaseMillis();
         }
     }
 
@@ -57,38 +57,38 @@ final class LeaseGrants {
         if (terms.areOff() || leaseMillis < 1 || leaseMillis > terms.leaseMillis()) {
             return false;
         }
-        if (isGranted(nowMillis) && !granted.owner().equals(ballot.owner())) {
+        if (isGranted(nowMillis) && !holderBallot.owner().equals(ballot.owner())) {
             return false;
         }
-        granted = ballot;
-        fresh = true;
+        holderBallot = ballot;
+        isTimerPending = true;
         return true;
     }
 
     /** Ends the grant for this ballot, because its leader has surrendered the lease. */
-    void surrendered(Ballot ballot) {
-        if (granted.equals(ballot)) {
-            granted = Ballot.NONE;
-            fresh = false;
+    void onSurrender(Ballot ballot) {
+        if (holderBallot.equals(ballot)) {
+            holderBallot = Ballot.NONE;
+            isTimerPending = false;
         }
     }
 
     /** Whether the promise must not be raised for that ballot now. */
     boolean forbids(Ballot ballot, long nowMillis) {
-        return isJustStarted(nowMillis)
-                || (isGranted(nowMillis) && !granted.owner().equals(ballot.owner()));
+        return isInStartupWait(nowMillis)
+                || (isGranted(nowMillis) && !holderBallot.owner().equals(ballot.owner()));
     }
 
     /** Whether a lease forbids starting an election, in which this member would raise its own promise. */
     boolean isBound(long nowMillis) {
-        return isJustStarted(nowMillis) || isGranted(nowMillis);
+        return isInStartupWait(nowMillis) || isGranted(nowMillis);
     }
 
-    private boolean isJustStarted(long nowMillis) {
+    private boolean isInStartupWait(long nowMillis) {
         return !terms.areOff() && (!started || nowMillis < startupWaitEndMillis);
     }
 
     private boolean isGranted(long nowMillis) {
-        return !granted.isNone() && (fresh || nowMillis < untilMillis);
+        return !holderBallot.isNone() && (isTimerPending || nowMillis < grantEndMillis);
     }
 }

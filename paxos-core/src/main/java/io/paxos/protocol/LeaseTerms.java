@@ -21,7 +21,7 @@ public record LeaseTerms(long leaseMillis, long leaderMillis) {
     /** Maximum declared clock drift: 10 percent. */
     public static final int DRIFT_PARTS_PER_MILLION_MAX = 100_000;
 
-    private static final long PARTS = 1_000_000;
+    private static final long MILLION = 1_000_000;
 
     /** Both clocks are read in whole milliseconds, so each measured duration may be off by one. */
     private static final long ROUNDING_MILLIS = 2;
@@ -45,7 +45,7 @@ public record LeaseTerms(long leaseMillis, long leaderMillis) {
             throw new IllegalArgumentException("clock drift: " + driftPartsPerMillion
                     + " parts per million is outside the allowed range 0.." + DRIFT_PARTS_PER_MILLION_MAX);
         }
-        long shrunk = leaseMillis * (PARTS - driftPartsPerMillion) / (PARTS + driftPartsPerMillion);
+        long shrunk = leaseMillis * (MILLION - driftPartsPerMillion) / (MILLION + driftPartsPerMillion);
         return new LeaseTerms(leaseMillis, shrunk - ROUNDING_MILLIS);
     }
 

@@ -42,8 +42,8 @@ final class LostValueRepair {
     private final MemberHealth health;
     private final LostValues lostValues;
     private NodeId source = NodeId.NONE;
-    private long notBeforeMillis;
-    private long neededUntilMillis;
+    private long nextRequestMillis;
+    private long blocksOthersUntilMillis;
 
     LostValueRepair(SharedState shared) {
         this.timing = shared.timing;
@@ -59,18 +59,18 @@ final class LostValueRepair {
     void onRequest(CatchUpRequest request, EffectsBuilder out) {
         if (request.knownChosen() < request.slots().first()
                 && lostValues.contains(request.slots().first())) {
-            neededUntilMillis = out.nowMillis() + 2 * timing.electionTimeoutMaxMillis();
+            blocksOthersUntilMillis = out.nowMillis() + 2 * timing.electionTimeoutMaxMillis();
             health.setBlocksOthers(true);
         }
     }
 
     /** Returns the lowest slot with a lost value, or 0. */
-    long lowest() {
+    long lowestLostSlot() {
         return lostValues.lowestFrom(1);
     }
 
     void onTime(EffectsBuilder out) {
-        if (lostValues.isEmpty() || out.nowMillis() >= neededUntilMillis) {
+        if (lostValues.isEmpty() || out.nowMillis() >= blocksOthersUntilMillis) {
             health.setBlocksOthers(false);
         }
     }
@@ -78,18 +78,18 @@ final class LostValueRepair {
     /** Sends a request if one is due. Called at the end of each step. */
     void requestIfNeeded(EffectsBuilder out) {
         long now = out.nowMillis();
-        boolean due = requests.isInFlight() ? requests.isOverdue(now) : now >= notBeforeMillis;
+        boolean due = requests.isInFlight() ? requests.isOverdue(now) : now >= nextRequestMillis;
         if (!lostValues.isEmpty() && due) {
             SlotRange lost = lostValues.lowest();
-            ask(lost == null ? null : catchUp.sourceFor(lost.first(), source), out);
+            requestPage(lost == null ? null : catchUp.sourceFor(lost.first(), source), out);
         }
     }
 
-    private void ask(@Nullable NodeId from, EffectsBuilder out) {
+    private void requestPage(@Nullable NodeId from, EffectsBuilder out) {
         SlotRange lost = lostValues.lowest();
         if (from == null || lost == null) {
             requests.end();
-            notBeforeMillis = out.nowMillis() + timing.heartbeatMillis();
+            nextRequestMillis = out.nowMillis() + timing.heartbeatMillis();
             return;
         }
         source = from;
@@ -99,7 +99,7 @@ final class LostValueRepair {
     }
 
     void onPage(MemberId from, CatchUpPage page, EffectsBuilder out) {
-        PageRequests.Answer answer = requests.answered(page.nonce(), out.nowMillis());
+        PageRequests.Answer answer = requests.onAnswer(page.nonce(), out.nowMillis());
         if (answer == PageRequests.Answer.UNKNOWN) {
             return;
         }
@@ -117,9 +117,9 @@ final class LostValueRepair {
             return; // a newer request is in flight
         }
         if (values.isEmpty()) {
-            notBeforeMillis = out.nowMillis() + timing.heartbeatMillis();
+            nextRequestMillis = out.nowMillis() + timing.heartbeatMillis();
         } else if (!lostValues.isEmpty()) {
-            ask(from.node(), out);
+            requestPage(from.node(), out);
         }
     }
 }

@@ -22,7 +22,7 @@ final class MemberHealth {
     private boolean keepsUp = true;
     private boolean blocksOthers;
 
-    void changed(Event.HealthChanged update) {
+    void onHealthChanged(Event.HealthChanged update) {
         fitToLead = update.fitToLead();
         mayVote = update.mayVote();
         keepsUp = update.keepsUp();

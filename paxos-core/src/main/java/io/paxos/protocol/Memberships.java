@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Memberships {
     private final MemberId self;
     private @Nullable MembershipHistory history;
-    private List<NodeId> others = List.of();
+    private List<NodeId> otherVoters = List.of();
     private List<NodeId> learners = List.of();
 
     /** Whether the journal lacks the latest history. */
@@ -58,7 +58,7 @@ final class Memberships {
     private void set(MembershipHistory next) {
         history = next;
         List<NodeId> voters = next.voterNodes();
-        others = voters.stream().filter(node -> !node.equals(self.node())).toList();
+        otherVoters = voters.stream().filter(node -> !node.equals(self.node())).toList();
         learners = next.current().learners().stream()
                 .filter(node -> !voters.contains(node))
                 .toList();
@@ -129,8 +129,8 @@ final class Memberships {
     }
 
     /** Returns the other voters of the current and the previous membership, in ascending order. */
-    List<NodeId> others() {
-        return others;
+    List<NodeId> otherVoters() {
+        return otherVoters;
     }
 
     /** Returns the learners in ascending order. A demoted voter is among them once the change is complete. */
@@ -150,7 +150,7 @@ final class Memberships {
 
     /** Whether the node is a learner or another voter, on any data directory. */
     boolean isPeer(NodeId node) {
-        return others.contains(node) || learners.contains(node);
+        return otherVoters.contains(node) || learners.contains(node);
     }
 
     /** Whether a change in progress gives the vote of the member's node to another data directory. */
@@ -167,7 +167,7 @@ final class Memberships {
         return forSlot(slot).isPhase2Quorum(set);
     }
 
-    VoterSet add(long slot, VoterSet set, MemberId member) {
+    VoterSet addIfVoter(long slot, VoterSet set, MemberId member) {
         return forSlot(slot).add(set, member);
     }
 }

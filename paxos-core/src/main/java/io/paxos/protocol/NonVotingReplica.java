@@ -78,17 +78,17 @@ final class NonVotingReplica {
     private boolean activated;
 
     /** Whether the activation is durable, so that the journal accepts values. */
-    private boolean active;
+    private boolean isActivationDurable;
 
     /** The voter being polled. */
-    private NodeId source = NodeId.NONE;
+    private NodeId polledVoter = NodeId.NONE;
 
-    private boolean answered;
-    private boolean asked;
-    private long askedMillis;
+    private boolean isPollAnswered;
+    private boolean hasPolled;
+    private long lastPollMillis;
 
     private final FollowedLeader followed;
-    private long reportedMillis = -1;
+    private long lastReportMillis = -1;
     private long lastKnownChosen;
 
     /**
@@ -102,7 +102,7 @@ final class NonVotingReplica {
         this.joining = joining;
         this.founding = founding;
         this.activated = activated;
-        this.active = activated;
+        this.isActivationDurable = activated;
         memberships = shared.memberships;
         timing = shared.timing;
         followed = shared.followed;
@@ -118,23 +118,25 @@ final class NonVotingReplica {
         long now = out.nowMillis();
         followed.forgetIfSilent(now);
         boolean leaderIsLive = followed.isLive(now);
-        long pollIntervalMillis = answered && !leaderIsLive && !removal.isRemoved()
+        long pollIntervalMillis = isPollAnswered && !leaderIsLive && !removal.isRemoved()
                 ? timing.heartbeatMillis()
                 : timing.electionTimeoutMinMillis();
-        if (!asked || now - askedMillis >= pollIntervalMillis) {
-            if (!answered || leaderIsLive || followed.ballot().isNone()) {
-                source = nextVoter();
+        if (!hasPolled || now - lastPollMillis >= pollIntervalMillis) {
+            if (!isPollAnswered || leaderIsLive || followed.ballot().isNone()) {
+                polledVoter = nextVoter();
             }
-            asked = true;
-            answered = false;
-            askedMillis = now;
-            if (!source.isNone()) {
-                out.sendNow(source, new FollowRequest(adoptedId()));
+            hasPolled = true;
+            isPollAnswered = false;
+            lastPollMillis = now;
+            if (!polledVoter.isNone()) {
+                out.sendNow(polledVoter, new FollowRequest(adoptedId()));
             }
         }
-        if (active && isLearner() && (reportedMillis < 0 || now - reportedMillis >= timing.heartbeatMillis())) {
-            reportedMillis = now;
-            for (NodeId other : memberships.others()) {
+        if (isActivationDurable
+                && isLearner()
+                && (lastReportMillis < 0 || now - lastReportMillis >= timing.heartbeatMillis())) {
+            lastReportMillis = now;
+            for (NodeId other : memberships.otherVoters()) {
                 out.sendAfterWrites(other, new Learned(learner.knownChosen()));
             }
         }
@@ -144,7 +146,7 @@ final class NonVotingReplica {
     private NodeId nextVoter() {
         List<NodeId> others = nodesToPoll();
         for (NodeId node : others) {
-            if (node.compareTo(source) > 0) {
+            if (node.compareTo(polledVoter) > 0) {
                 return node;
             }
         }
@@ -156,7 +158,7 @@ final class NonVotingReplica {
      * ones.
      */
     private List<NodeId> nodesToPoll() {
-        TreeSet<NodeId> nodes = new TreeSet<>(memberships.others());
+        TreeSet<NodeId> nodes = new TreeSet<>(memberships.otherVoters());
         nodes.addAll(plan.voters());
         nodes.remove(self.node());
         return List.copyOf(nodes);
@@ -168,14 +170,14 @@ final class NonVotingReplica {
         } else if (message instanceof Admission admission) {
             onAdmission(admission.founding(), out);
         } else if (message instanceof FoundingActivation activation && from.equals(self)) {
-            if (!active && activation.id().equals(adoptedId())) {
-                active = true;
+            if (!isActivationDurable && activation.id().equals(adoptedId())) {
+                isActivationDurable = true;
                 out.notice(
                         isLearner()
                                 ? new Notice.FollowsAsLearner(activation.id())
                                 : new Notice.FollowsWithoutVote(activation.id()));
             }
-        } else if (active) {
+        } else if (isActivationDurable) {
             onMemberMessage(from, message, out);
         }
     }
@@ -282,10 +284,10 @@ final class NonVotingReplica {
             return;
         }
         adopt(theirs, out);
-        answered |= from.node().equals(source);
+        isPollAnswered |= from.node().equals(polledVoter);
         if (!answer.leader().isNone()) {
             followed.onLeaderNamed(from.node(), answer.leader(), out.nowMillis());
-        } else if (from.node().equals(followed.via())) {
+        } else if (from.node().equals(followed.nextHop())) {
             followed.forget();
         }
         onPeerPrefix(from, answer.knownChosen());
@@ -313,35 +315,35 @@ final class NonVotingReplica {
 
     /** Forwards commands of sessions that are attached to this node. */
     void onSubmitted(List<Command> commands, EffectsBuilder out) {
-        if (active && !followed.ballot().isNone() && !removal.isRemoved()) {
-            out.sendNow(followed.via(), new Forward(1, commands));
+        if (isActivationDurable && !followed.ballot().isNone() && !removal.isRemoved()) {
+            out.sendNow(followed.nextHop(), new Forward(1, commands));
         } else {
-            CommandForwarder.refuseHere(CommandForwarder.firstOfEach(commands), RefusalReason.NO_LEADER, out);
+            CommandForwarder.refuseHere(CommandForwarder.firstOfEachSession(commands), RefusalReason.NO_LEADER, out);
         }
     }
 
     /** Requests a read point (Raft: read index) from the leader, directly or through a relay. */
     void onReadPointWanted(ReadPointWanted request, EffectsBuilder out) {
-        if (active && !followed.ballot().isNone() && !request.byLease()) {
-            out.sendNow(followed.via(), new ReadPointRequest(1, self.node(), request.nonce()));
+        if (isActivationDurable && !followed.ballot().isNone() && !request.byLease()) {
+            out.sendNow(followed.nextHop(), new ReadPointRequest(1, self.node(), request.nonce()));
         }
     }
 
     /** Sends a request for a membership change to the leader, directly or through a relay. Returns whether it did. */
     boolean forward(ChangeRequest request, EffectsBuilder out) {
-        if (!active || followed.ballot().isNone() || removal.isRemoved()) {
+        if (!isActivationDurable || followed.ballot().isNone() || removal.isRemoved()) {
             return false;
         }
-        out.sendNow(followed.via(), request);
+        out.sendNow(followed.nextHop(), request);
         return true;
     }
 
     void finishStep(EffectsBuilder out) {
         learner.advance(out);
-        if (active) {
+        if (isActivationDurable) {
             catchUp.requestIfNeeded(out);
             repair.requestIfNeeded(out);
-            learner.mark(out, timing.retransmitMillis());
+            learner.writeMarkIfDue(out, timing.retransmitMillis());
             removal.update();
         }
         shared.reportLeader(followed.ballot(), false, out);
@@ -359,14 +361,14 @@ final class NonVotingReplica {
         return new ReplicaStatus(
                 role(),
                 adoptedId(),
-                active ? List.of() : nodesToPoll(),
+                isActivationDurable ? List.of() : nodesToPoll(),
                 shared.acceptor.promised(),
                 followed.ballot(),
                 learner.knownChosen(),
                 learner.knownChosen(),
                 0,
                 0,
-                repair.lowest(),
+                repair.lowestLostSlot(),
                 Math.max(catchUp.highestReported(), learner.knownChosen()),
                 List.of());
     }

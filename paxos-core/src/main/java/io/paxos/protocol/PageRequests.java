@@ -27,17 +27,17 @@ final class PageRequests {
 
     static final int TIMEOUT_FACTOR_MAX = 4;
 
-    private static final int LATE_MAX = 4;
+    private static final int LATE_REQUESTS_MAX = 4;
 
     private final SplittableRandom random;
     private final long timeoutMillisMin;
     /** Send times of the requests that timed out, by nonce. */
-    private final TreeMap<Long, Long> late = new TreeMap<>();
+    private final TreeMap<Long, Long> lateRequests = new TreeMap<>();
 
     /** The nonce of the current request, or 0. */
     private long nonce;
 
-    private long askedMillis;
+    private long sentMillis;
     private long timeoutMillis;
 
     /** @param timeoutMillisMin lower bound of the timeout */
@@ -50,13 +50,13 @@ final class PageRequests {
     /** Starts a request, which replaces the current one, and returns its nonce. */
     long begin(long nowMillis) {
         if (nonce != 0) {
-            late.put(nonce, askedMillis);
-            if (late.size() > LATE_MAX) {
-                late.values().remove(Collections.min(late.values()));
+            lateRequests.put(nonce, sentMillis);
+            if (lateRequests.size() > LATE_REQUESTS_MAX) {
+                lateRequests.values().remove(Collections.min(lateRequests.values()));
             }
         }
         nonce = random.nextLong(1, Long.MAX_VALUE);
-        askedMillis = nowMillis;
+        sentMillis = nowMillis;
         return nonce;
     }
 
@@ -70,16 +70,16 @@ final class PageRequests {
     }
 
     boolean isOverdue(long nowMillis) {
-        return nonce != 0 && nowMillis - askedMillis >= timeoutMillis;
+        return nonce != 0 && nowMillis - sentMillis >= timeoutMillis;
     }
 
-    Answer answered(long toNonce, long nowMillis) {
+    Answer onAnswer(long toNonce, long nowMillis) {
         if (nonce != 0 && toNonce == nonce) {
             nonce = 0;
-            recordDuration(nowMillis - askedMillis);
+            recordDuration(nowMillis - sentMillis);
             return Answer.IN_TIME;
         }
-        Long asked = late.remove(toNonce);
+        Long asked = lateRequests.remove(toNonce);
         if (asked == null) {
             return Answer.UNKNOWN;
         }

@@ -24,7 +24,7 @@ final class ProgressPolls {
     private final TreeMap<MemberId, Report> reports = new TreeMap<>();
 
     /** The leader's known-chosen prefix at each poll of the last election timeout, by time. */
-    private final TreeMap<Long, Long> prefixes = new TreeMap<>();
+    private final TreeMap<Long, Long> leaderPrefixByTime = new TreeMap<>();
 
     private long startedMillis;
 
@@ -36,16 +36,16 @@ final class ProgressPolls {
     /** Polls all members if a poll is due. In each step, call this before the methods that evaluate the reports. */
     void poll(long knownChosen, EffectsBuilder out) {
         long now = out.nowMillis();
-        prefixes.headMap(now - timing.electionTimeoutMinMillis()).clear();
-        if (prefixes.isEmpty()) {
+        leaderPrefixByTime.headMap(now - timing.electionTimeoutMinMillis()).clear();
+        if (leaderPrefixByTime.isEmpty()) {
             startedMillis = now;
             reports.clear();
-        } else if (now - prefixes.lastKey() < timing.heartbeatMillis()) {
+        } else if (now - leaderPrefixByTime.lastKey() < timing.heartbeatMillis()) {
             return;
         }
-        prefixes.put(now, knownChosen);
+        leaderPrefixByTime.put(now, knownChosen);
         ProgressRequest request = new ProgressRequest(knownChosen);
-        memberships.others().forEach(node -> out.sendNow(node, request));
+        memberships.otherVoters().forEach(node -> out.sendNow(node, request));
         memberships.learners().forEach(node -> out.sendNow(node, request));
         out.sendAfterWrites(memberships.self().node(), request);
     }
@@ -59,19 +59,20 @@ final class ProgressPolls {
     }
 
     /** Whether the members have had an election timeout to answer. */
-    boolean hasWaited(long nowMillis) {
+    boolean hasTimeoutElapsed(long nowMillis) {
         return nowMillis - startedMillis >= timing.electionTimeoutMinMillis();
     }
 
     /** Returns a prefix that includes all slots that the leader knew one election timeout ago. */
     long recentPrefix() {
-        return prefixes.firstEntry().getValue();
+        return leaderPrefixByTime.firstEntry().getValue();
     }
 
     /** Returns the member's durable prefix, or -1 if it is not reachable. */
     long prefixOf(MemberId member) {
         Report report = reports.get(member);
-        if (report == null || prefixes.lastKey() - report.receivedMillis() >= timing.electionTimeoutMinMillis()) {
+        if (report == null
+                || leaderPrefixByTime.lastKey() - report.receivedMillis() >= timing.electionTimeoutMinMillis()) {
             return -1;
         }
         return report.progress().knownChosen();

@@ -31,7 +31,7 @@ final class PromiseTally {
     private final long attempt;
     private final long from;
     private final Membership voters;
-    private final TreeMap<MemberId, Long> nextPage = new TreeMap<>();
+    private final TreeMap<MemberId, Long> nextPageSlot = new TreeMap<>();
     private final TreeSet<MemberId> complete = new TreeSet<>();
     private final TreeMap<Long, Proposal> highestVotes = new TreeMap<>();
     private final TreeMap<Long, Proposal> chosen = new TreeMap<>();
@@ -50,7 +50,7 @@ final class PromiseTally {
     /** Counts a page. Returns whether it was the one expected; a duplicate or a page out of order changes nothing. */
     boolean add(MemberId member, Promise page) {
         boolean ours = page.ballot().equals(ballot) && page.attempt() == attempt;
-        if (!ours || complete.contains(member) || page.covered().first() != nextPage(member)) {
+        if (!ours || complete.contains(member) || page.covered().first() != nextPageSlot(member)) {
             return false;
         }
         for (Proposal vote : page.votes()) {
@@ -66,7 +66,7 @@ final class PromiseTally {
         if (page.isLast()) {
             complete.add(member);
         } else {
-            nextPage.put(member, page.covered().last() + 1);
+            nextPageSlot.put(member, page.covered().last() + 1);
         }
         return true;
     }
@@ -79,8 +79,8 @@ final class PromiseTally {
     }
 
     /** First slot of the page that this member has to send next. */
-    long nextPage(MemberId member) {
-        return nextPage.getOrDefault(member, from);
+    long nextPageSlot(MemberId member) {
+        return nextPageSlot.getOrDefault(member, from);
     }
 
     boolean isComplete(MemberId member) {
@@ -109,7 +109,7 @@ final class PromiseTally {
             }
         }
         for (long slot : edges) {
-            if (slot > prefix && !chosen.containsKey(slot) && !voters.isPhase1Quorum(promisedFor(slot))) {
+            if (slot > prefix && !chosen.containsKey(slot) && !voters.isPhase1Quorum(promisersFor(slot))) {
                 return false;
             }
         }
@@ -120,7 +120,7 @@ final class PromiseTally {
      * Returns the lowest slot that lacks a quorum only because members have lost their votes in it, or 0. No value can
      * be proposed there until more members can report on the slot.
      */
-    long undecidable() {
+    long undecidableSlot() {
         long lowest = 0;
         for (UnknownAt each : unknown) {
             long slot = Math.max(each.slots().first(), prefix + 1);
@@ -129,7 +129,7 @@ final class PromiseTally {
             }
             boolean undecided = each.slots().contains(slot)
                     && voters.isPhase1Quorum(voters.votersAmong(complete))
-                    && !voters.isPhase1Quorum(promisedFor(slot));
+                    && !voters.isPhase1Quorum(promisersFor(slot));
             if (undecided && (lowest == 0 || slot < lowest)) {
                 lowest = slot;
             }
@@ -137,7 +137,7 @@ final class PromiseTally {
         return lowest;
     }
 
-    private VoterSet promisedFor(long slot) {
+    private VoterSet promisersFor(long slot) {
         VoterSet set = voters.votersAmong(complete);
         for (UnknownAt each : unknown) {
             if (each.slots().contains(slot)) {

@@ -72,8 +72,8 @@ final class Proposer {
     private Ballot highestSeen = Ballot.NONE;
     private long attempt;
     private @Nullable PromiseTally promises;
-    private long progressMillis;
-    private long progressPrefix;
+    private long lastProgressMillis;
+    private long prefixAtLastProgress;
     private long nextPrepareMillis;
     private long prepareIntervalMillis;
 
@@ -135,10 +135,10 @@ final class Proposer {
         attempt = random.nextLong(1, Long.MAX_VALUE);
         long from = learner.knownChosen() + 1;
         scope.begin(from);
-        promises = new PromiseTally(ballot, attempt, from, scope.voters());
+        promises = new PromiseTally(ballot, attempt, from, scope.membership());
         state = State.PREPARING;
         restartMillis = Long.MAX_VALUE;
-        progressMillis = out.nowMillis();
+        lastProgressMillis = out.nowMillis();
         prepareIntervalMillis = timing.retransmitMillis();
         acceptor.onPrepare(memberships.self(), new Prepare(ballot, attempt, from), out);
         prepareOthers(out);
@@ -150,9 +150,9 @@ final class Proposer {
      */
     private void prepareOthers(EffectsBuilder out) {
         PromiseTally pages = requireTally();
-        for (MemberId voter : scope.voters().voters()) {
+        for (MemberId voter : scope.membership().voters()) {
             if (!voter.equals(memberships.self()) && !pages.isComplete(voter)) {
-                out.sendAfterWrites(voter.node(), new Prepare(ballot, attempt, pages.nextPage(voter)));
+                out.sendAfterWrites(voter.node(), new Prepare(ballot, attempt, pages.nextPageSlot(voter)));
             }
         }
         nextPrepareMillis = out.nowMillis() + prepareIntervalMillis;
@@ -164,9 +164,9 @@ final class Proposer {
             return;
         }
         PromiseTally pages = requireTally();
-        progressMillis = out.nowMillis();
+        lastProgressMillis = out.nowMillis();
         if (!page.isLast()) {
-            Prepare next = new Prepare(ballot, attempt, pages.nextPage(from));
+            Prepare next = new Prepare(ballot, attempt, pages.nextPageSlot(from));
             if (from.equals(memberships.self())) {
                 acceptor.onPrepare(from, next, out);
             } else {
@@ -174,13 +174,13 @@ final class Proposer {
             }
         } else if (pages.hasQuorum()) {
             state = State.FETCHING;
-            progressPrefix = learner.knownChosen();
+            prefixAtLastProgress = learner.knownChosen();
             catchUp.requestSoon(pages.prefix());
             heartbeats.start(ballot, pages.completeMembers(), out.nowMillis());
             sendHeartbeatIfDue(out);
         }
         if (page.isLast()) {
-            undecidableSlot = pages.undecidable();
+            undecidableSlot = pages.undecidableSlot();
         }
     }
 
@@ -200,8 +200,8 @@ final class Proposer {
             learner.learn(chosen, out);
         }
         TreeMap<Long, Value> values = new TreeMap<>();
-        long timestamp = learner.lastTimeMillis();
-        long last = scope.inherit(learner.knownChosen(), pages.highestReported());
+        long timestamp = learner.agreedTimeMillis();
+        long last = scope.limitInheritedSlots(learner.knownChosen(), pages.highestReported());
         for (long slot = learner.knownChosen() + 1; slot <= last; slot++) {
             Proposal known = learner.knownFrom(slot).get(slot);
             // A promise may have reported this slot as chosen although the learner does not know it: the learner drops
@@ -267,7 +267,7 @@ final class Proposer {
             resign();
         } else if (restartMillis == Long.MAX_VALUE) {
             restartMillis = out.nowMillis() + restartBackoff.drawMillis(0, timing.heartbeatMillis());
-            restartBackoff.failed();
+            restartBackoff.recordFailure();
         }
     }
 
@@ -306,7 +306,7 @@ final class Proposer {
                 window.fill(out);
             }
             if (window.isRecovered()) {
-                restartBackoff.succeeded();
+                restartBackoff.reset();
             }
         }
         if (hasLeftScope() && !draining && health.canLead() && memberships.votesIn(learner.knownChosen() + 1)) {
@@ -315,8 +315,8 @@ final class Proposer {
     }
 
     /** Proposes a membership command in the next free slot, unless an earlier membership command is not yet chosen. */
-    void proposeAlone(Command command) {
-        window.proposeAlone(command);
+    void proposeMembershipCommand(Command command) {
+        window.proposeMembershipCommand(command);
     }
 
     // ---- time ------------------------------------------------------------------------------------------------
@@ -326,18 +326,18 @@ final class Proposer {
         switch (state) {
             case IDLE -> {}
             case PREPARING -> {
-                if (now - progressMillis >= timing.electionTimeoutMaxMillis() || !health.canLead()) {
+                if (now - lastProgressMillis >= timing.electionTimeoutMaxMillis() || !health.canLead()) {
                     fail();
                 } else if (now >= nextPrepareMillis) {
                     prepareOthers(out);
                 }
             }
             case FETCHING -> {
-                if (learner.knownChosen() > progressPrefix) {
-                    progressPrefix = learner.knownChosen();
-                    progressMillis = now;
+                if (learner.knownChosen() > prefixAtLastProgress) {
+                    prefixAtLastProgress = learner.knownChosen();
+                    lastProgressMillis = now;
                 }
-                if (now - progressMillis >= 2 * timing.electionTimeoutMaxMillis()) {
+                if (now - lastProgressMillis >= 2 * timing.electionTimeoutMaxMillis()) {
                     fail();
                 } else {
                     keepLeading(out);
@@ -373,7 +373,7 @@ final class Proposer {
     }
 
     /** Ends the attempt, because the local acceptor has promised another member's higher ballot. */
-    void preempted() {
+    void onPreempted() {
         if (state != State.IDLE) {
             resign();
         }
@@ -399,7 +399,7 @@ final class Proposer {
     // ---- leadership transfer ---------------------------------------------------------------------------------
 
     /** Stops or resumes taking commands and opening slots. */
-    void drain(boolean on) {
+    void setDraining(boolean on) {
         draining = on;
     }
 

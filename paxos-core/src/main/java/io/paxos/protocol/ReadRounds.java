@@ -55,11 +55,11 @@ final class ReadRounds {
     /** The ballot at which this replica leads and has recovered, or none. */
     private Ballot ballot = Ballot.NONE;
 
-    private Ballot surrendered = Ballot.NONE;
+    private Ballot surrenderedBallot = Ballot.NONE;
     private @Nullable Round current;
     private long lastRound;
-    private long renewMillis;
-    private @Nullable Round leased;
+    private long renewalDueMillis;
+    private @Nullable Round leaseRound;
 
     /**
      * A request for a read point.
@@ -121,7 +121,7 @@ final class ReadRounds {
         } else if (proposer.isElected()) {
             enqueue(new Request(self, self, nonce));
         } else if (proposer.isIdle() && !followed.ballot().isNone()) {
-            out.sendNow(followed.via(), new ReadPointRequest(1, self, nonce));
+            out.sendNow(followed.nextHop(), new ReadPointRequest(1, self, nonce));
         }
     }
 
@@ -181,10 +181,10 @@ final class ReadRounds {
         if (answer.granted()) {
             round.granted.add(from);
         }
-        count(round, out);
+        checkQuorums(round, out);
     }
 
-    private void count(Round round, EffectsBuilder out) {
+    private void checkQuorums(Round round, EffectsBuilder out) {
         long slot = round.point + 1;
         if (!round.confirmed && isQuorum(slot, round.answered)) {
             round.confirmed = true;
@@ -193,15 +193,15 @@ final class ReadRounds {
             }
         }
         if (round.ageKnown && !terms.areOff() && isQuorum(slot, round.granted)) {
-            leased = round;
+            leaseRound = round;
         }
     }
 
     /** Counts this replica too, because its promise equals its ballot while it leads. */
     private boolean isQuorum(long slot, Set<MemberId> others) {
-        VoterSet set = memberships.add(slot, VoterSet.EMPTY, memberships.self());
+        VoterSet set = memberships.addIfVoter(slot, VoterSet.EMPTY, memberships.self());
         for (MemberId member : others) {
-            set = memberships.add(slot, set, member);
+            set = memberships.addIfVoter(slot, set, member);
         }
         return memberships.isPhase2Quorum(slot, set);
     }
@@ -220,14 +220,14 @@ final class ReadRounds {
         if (!now.equals(ballot)) {
             ballot = now;
             current = null;
-            leased = null;
-            renewMillis = out.nowMillis();
+            leaseRound = null;
+            renewalDueMillis = out.nowMillis();
         }
         if (!proposer.isElected()) {
             waiting.clear(); // the senders retry with the new leader
         }
         boolean free = current == null || current.confirmed;
-        boolean isRenewalDue = mayLease() && out.nowMillis() >= renewMillis;
+        boolean isRenewalDue = mayLease() && out.nowMillis() >= renewalDueMillis;
         if (!ballot.isNone() && free && (isRenewalDue || !waiting.isEmpty())) {
             begin(out);
         }
@@ -237,9 +237,9 @@ final class ReadRounds {
         Round round = new Round(++lastRound, learner.knownChosen(), out.nowMillis(), new ArrayList<>(waiting.values()));
         waiting.clear();
         current = round;
-        renewMillis = out.nowMillis() + timing.heartbeatMillis();
+        renewalDueMillis = out.nowMillis() + timing.heartbeatMillis();
         send(round, out);
-        count(round, out); // the leader alone may be a quorum
+        checkQuorums(round, out); // the leader alone may be a quorum
     }
 
     private void send(Round round, EffectsBuilder out) {
@@ -263,12 +263,12 @@ final class ReadRounds {
     // ---- leases ----------------------------------------------------------------------------------------------
 
     private boolean mayLease() {
-        return !terms.areOff() && !surrendered.equals(proposer.ballot());
+        return !terms.areOff() && !surrenderedBallot.equals(proposer.ballot());
     }
 
     /** Whether a valid lease guarantees that no other leader has chosen a value. */
     private boolean holdsLease(long nowMillis) {
-        Round round = leased;
+        Round round = leaseRound;
         return round != null
                 && mayLease()
                 && proposer.isRecovered()
@@ -278,13 +278,13 @@ final class ReadRounds {
     }
 
     private long leaseEndMillis() {
-        Round round = leased;
+        Round round = leaseRound;
         return round == null ? 0 : round.beganMillis + terms.leaderMillis();
     }
 
     /** Drops the lease after a pause of unknown length. The round in progress cannot establish a new one. */
     void onPause() {
-        leased = null;
+        leaseRound = null;
         if (current != null) {
             current.ageKnown = false;
         }
@@ -292,23 +292,23 @@ final class ReadRounds {
 
     /** Gives up the lease and notifies the voters. Must precede a leadership offer. */
     void surrender(EffectsBuilder out) {
-        surrendered = proposer.ballot();
-        leased = null;
-        announceSurrender(surrendered, out);
+        surrenderedBallot = proposer.ballot();
+        leaseRound = null;
+        announceSurrender(surrenderedBallot, out);
     }
 
     /**
      * Ends the lease that this member granted to the old leader, and asks the other voters to do the same. A voter that
      * is still bound by that lease would ignore this member's prepare.
      */
-    void surrenderedBy(Ballot leader, EffectsBuilder out) {
-        grants.surrendered(leader);
+    void relaySurrender(Ballot leader, EffectsBuilder out) {
+        grants.onSurrender(leader);
         announceSurrender(leader, out);
     }
 
     private void announceSurrender(Ballot leaseBallot, EffectsBuilder out) {
         if (!terms.areOff()) {
-            for (NodeId other : memberships.others()) {
+            for (NodeId other : memberships.otherVoters()) {
                 out.sendNow(other, new LeaseSurrender(leaseBallot));
             }
         }

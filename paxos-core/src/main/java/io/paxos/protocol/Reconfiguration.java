@@ -48,13 +48,13 @@ final class Reconfiguration {
         if (proposer.isRecovered() && proposer.takesCommands()) {
             decide(from, request, out);
         } else if (knowsLeader && from.equals(memberships.self().node())) {
-            out.sendNow(followed.via(), request);
+            out.sendNow(followed.nextHop(), request);
         } else if (knowsLeader && request.relays() > 0 && followed.hasDirectContact()) {
             out.sendNow(
-                    followed.via(),
+                    followed.nextHop(),
                     new ChangeRequest(0, request.origin(), request.nonce(), request.force(), request.next()));
         } else {
-            send(from, answer(request, ChangeObstacle.NO_LEADER, MemberId.NONE), out);
+            send(from, answerTo(request, ChangeObstacle.NO_LEADER, MemberId.NONE), out);
         }
     }
 
@@ -73,13 +73,13 @@ final class Reconfiguration {
         polls.poll(learner.knownChosen(), out);
         ChangeAnswer obstacle = obstacleTo(request);
         if (obstacle != null) {
-            if (polls.hasWaited(out.nowMillis())) { // until then, a missing report proves nothing
+            if (polls.hasTimeoutElapsed(out.nowMillis())) { // until then, a missing report proves nothing
                 send(from, obstacle, out);
             }
         } else if (!memberships.allowsChanges()) {
-            proposer.proposeAlone(MembershipCommands.featureLevel(MembershipHistory.FEATURE_LEVEL));
-        } else if (excludesOldLeaders()) {
-            proposer.proposeAlone(MembershipCommands.change(request.next()));
+            proposer.proposeMembershipCommand(MembershipCommands.featureLevel(MembershipHistory.FEATURE_LEVEL));
+        } else if (excludesOldReleases()) {
+            proposer.proposeMembershipCommand(MembershipCommands.change(request.next()));
         }
     }
 
@@ -87,10 +87,10 @@ final class Reconfiguration {
         Membership current = memberships.history().current();
         Membership next = request.next();
         if (!memberships.history().isComplete()) {
-            return answer(request, ChangeObstacle.CHANGE_IN_PROGRESS, polls.slowest(current.voters()));
+            return answerTo(request, ChangeObstacle.CHANGE_IN_PROGRESS, polls.slowest(current.voters()));
         }
         if (!next.succeeds(current)) {
-            return answer(request, ChangeObstacle.OTHER_VERSION, MemberId.NONE);
+            return answerTo(request, ChangeObstacle.OTHER_VERSION, MemberId.NONE);
         }
         if (request.force() || next.votesLike(current)) {
             return null;
@@ -98,7 +98,8 @@ final class Reconfiguration {
         for (MemberId voter : next.voters()) {
             if (!current.isVoter(voter) && polls.prefixOf(voter) < polls.recentPrefix()) {
                 boolean isReachable = polls.prefixOf(voter) >= 0;
-                return answer(request, isReachable ? ChangeObstacle.NOT_CAUGHT_UP : ChangeObstacle.UNREACHABLE, voter);
+                return answerTo(
+                        request, isReachable ? ChangeObstacle.NOT_CAUGHT_UP : ChangeObstacle.UNREACHABLE, voter);
             }
         }
         VoterSet reachable = next.votersAmong(next.voters().stream()
@@ -106,7 +107,7 @@ final class Reconfiguration {
                 .toList());
         return next.isPhase1Quorum(reachable) && next.isPhase2Quorum(reachable)
                 ? null
-                : answer(request, ChangeObstacle.NO_QUORUM, polls.slowest(next.voters()));
+                : answerTo(request, ChangeObstacle.NO_QUORUM, polls.slowest(next.voters()));
     }
 
     /**
@@ -114,7 +115,7 @@ final class Reconfiguration {
      * changes would count the initial voters in all slots. A voter that has stored the raised feature level ignores
      * such a node's prepares. A phase-2 quorum of these voters suffices, because it intersects every phase-1 quorum.
      */
-    private boolean excludesOldLeaders() {
+    private boolean excludesOldReleases() {
         Membership current = memberships.history().current();
         return current.isPhase2Quorum(polls.votersWith(
                 current,
@@ -137,11 +138,11 @@ final class Reconfiguration {
         Membership current = history.current();
         VoterSet stored = polls.votersWith(current, progress -> progress.knownChosen() >= lastOldSlot);
         if (current.isPhase2Quorum(stored)) {
-            proposer.proposeAlone(MembershipCommands.complete(current.version()));
+            proposer.proposeMembershipCommand(MembershipCommands.complete(current.version()));
         }
     }
 
-    private ChangeAnswer answer(ChangeRequest request, ChangeObstacle reason, MemberId cause) {
+    private ChangeAnswer answerTo(ChangeRequest request, ChangeObstacle reason, MemberId cause) {
         long prefix = polls.prefixOf(cause);
         long lag = prefix < 0 ? 0 : Math.max(0, learner.knownChosen() - prefix);
         long version = memberships.history().current().version();

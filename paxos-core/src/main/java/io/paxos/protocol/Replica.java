@@ -47,8 +47,8 @@ public final class Replica {
     private final FoundingPlan plan;
     private final SharedState shared;
     private final FoundingAgreement founding;
-    private @Nullable NonVotingReplica follower;
-    private @Nullable VotingReplica member;
+    private @Nullable NonVotingReplica nonVoter;
+    private @Nullable VotingReplica voter;
     private long nowMillis;
     private boolean failed;
 
@@ -103,7 +103,7 @@ public final class Replica {
         this.shared = new SharedState(remembered, timing, limits, leases, seed);
         this.founding = new FoundingAgreement(remembered, plan, idIfFounder, timing);
         if (!startsAsVoter(remembered, plan)) {
-            follower = new NonVotingReplica(shared, plan, joining, remembered.founding(), remembered.activated());
+            nonVoter = new NonVotingReplica(shared, plan, joining, remembered.founding(), remembered.activated());
         }
         activateIfAgreed();
     }
@@ -132,7 +132,7 @@ public final class Replica {
         }
         boolean completed = false;
         try {
-            EffectsBuilder out = new EffectsBuilder(timeOf(event));
+            EffectsBuilder out = new EffectsBuilder(advanceTime(event));
             if (event instanceof MessageArrived arrived) {
                 onMessage(arrived.from(), arrived.message(), out);
             } else if (event instanceof PeerStarted started) {
@@ -148,7 +148,7 @@ public final class Replica {
             } else if (event instanceof CommandsSubmitted submitted) {
                 onCommands(submitted, out);
             } else if (event instanceof NextExpiry expiry) {
-                shared.expiry.next(expiry.agreedMillis());
+                shared.expiry.setNextExpiry(expiry.agreedMillis());
             } else if (event instanceof ReadPointWanted wanted) {
                 onReadPointWanted(wanted, out);
             } else if (event instanceof PauseDetected) {
@@ -166,10 +166,10 @@ public final class Replica {
             } else {
                 onTime(out);
             }
-            if (follower != null) {
-                follower.finishStep(out);
-            } else if (member != null) {
-                member.finishStep(out);
+            if (nonVoter != null) {
+                nonVoter.finishStep(out);
+            } else if (voter != null) {
+                voter.finishStep(out);
             }
             adjustToMembership(out);
             completed = true;
@@ -179,7 +179,7 @@ public final class Replica {
         }
     }
 
-    private long timeOf(Event event) {
+    private long advanceTime(Event event) {
         if (event instanceof TimeIsNow time) {
             InvariantViolation.require(time.nowMillis() >= nowMillis, "time goes back", time.nowMillis());
             nowMillis = time.nowMillis();
@@ -188,66 +188,66 @@ public final class Replica {
     }
 
     private void onTime(EffectsBuilder out) {
-        if (follower != null) {
+        if (nonVoter != null) {
             shared.grants.onTime(nowMillis);
-            follower.onTime(out);
+            nonVoter.onTime(out);
             return;
         }
         founding.onTime(out);
-        if (member != null) {
+        if (voter != null) {
             shared.grants.onTime(nowMillis);
-            member.onTime(out);
+            voter.onTime(out);
         }
     }
 
     private void onCommands(CommandsSubmitted submitted, EffectsBuilder out) {
-        if (follower != null) {
-            follower.onSubmitted(submitted.commands(), out);
-        } else if (member == null) {
+        if (nonVoter != null) {
+            nonVoter.onSubmitted(submitted.commands(), out);
+        } else if (voter == null) {
             CommandForwarder.refuseHere(
-                    CommandForwarder.firstOfEach(submitted.commands()), RefusalReason.NO_LEADER, out);
+                    CommandForwarder.firstOfEachSession(submitted.commands()), RefusalReason.NO_LEADER, out);
         } else {
-            member.forwarding().onSubmitted(submitted.commands(), out);
+            voter.commandForwarder().onSubmitted(submitted.commands(), out);
         }
     }
 
     private void onReadPointWanted(ReadPointWanted wanted, EffectsBuilder out) {
-        if (follower != null) {
-            follower.onReadPointWanted(wanted, out);
-        } else if (member != null) {
-            member.readRounds().requestPoint(wanted.nonce(), wanted.byLease(), out);
+        if (nonVoter != null) {
+            nonVoter.onReadPointWanted(wanted, out);
+        } else if (voter != null) {
+            voter.readRounds().requestPoint(wanted.nonce(), wanted.byLease(), out);
         }
     }
 
     private void onPauseDetected() {
-        if (member != null) {
-            member.readRounds().onPause();
+        if (voter != null) {
+            voter.readRounds().onPause();
         }
     }
 
     private void onPeerStarted(MemberId peer, EffectsBuilder out) {
-        if (member != null) {
-            member.onPeerStarted(peer, out);
+        if (voter != null) {
+            voter.onPeerStarted(peer, out);
         }
     }
 
     private void onHealthChanged(HealthChanged changed, EffectsBuilder out) {
-        shared.health.changed(changed);
-        if (member != null) {
-            member.onHealthChanged(out);
+        shared.health.onHealthChanged(changed);
+        if (voter != null) {
+            voter.onHealthChanged(out);
         }
     }
 
     private void onTransferRequested(TransferRequested transfer, EffectsBuilder out) {
-        if (member == null) {
+        if (voter == null) {
             out.notice(new Notice.TransferFinished(NodeId.NONE, Notice.TransferFinished.Result.NOT_LEADING));
         } else {
-            member.onTransferRequested(transfer.target(), out);
+            voter.onTransferRequested(transfer.target(), out);
         }
     }
 
     private void requireRole() {
-        if (follower == null && member == null) {
+        if (nonVoter == null && voter == null) {
             throw new InvariantViolation("a snapshot before the founding was activated");
         }
     }
@@ -256,9 +256,9 @@ public final class Replica {
         MemberId self = shared.memberships.self();
         ChangeRequest request =
                 new ChangeRequest(1, self.node(), requested.nonce(), requested.force(), requested.next());
-        if (member != null) {
-            member.onMessage(self, request, out);
-        } else if (follower == null || !follower.forward(request, out)) {
+        if (voter != null) {
+            voter.onMessage(self, request, out);
+        } else if (nonVoter == null || !nonVoter.forward(request, out)) {
             out.notice(new Notice.ChangeDeferred(
                     new ChangeAnswer(self.node(), requested.nonce(), ChangeObstacle.NO_LEADER, 0, NodeId.NONE, 0)));
         }
@@ -271,49 +271,49 @@ public final class Replica {
             return;
         }
         boolean isVoter = memberships.isVoter(memberships.self());
-        if (follower != null && isVoter) {
+        if (nonVoter != null && isVoter) {
             if (!memberships.isWritten()) {
                 return; // the journal must record the right to vote before the first promise
             }
-            founding.join(Objects.requireNonNull(follower.founding()));
-            follower = null;
+            founding.join(Objects.requireNonNull(nonVoter.founding()));
+            nonVoter = null;
             activateIfAgreed();
-        } else if (member != null && !isVoter) {
-            member.retire(out);
-            member = null;
-            follower = new NonVotingReplica(shared, plan, false, founding.adopted(), true);
-            follower.finishStep(out);
-        } else if (member != null) {
-            member.onMembershipChanged(out);
+        } else if (voter != null && !isVoter) {
+            voter.retire(out);
+            voter = null;
+            nonVoter = new NonVotingReplica(shared, plan, false, founding.adopted(), true);
+            nonVoter.finishStep(out);
+        } else if (voter != null) {
+            voter.onMembershipChanged(out);
         }
         shared.catchUp.forgetFormerMembers(memberships);
         adjustedChangeSlot = memberships.history().lastChangeSlot();
     }
 
     private void onMessage(MemberId from, Message message, EffectsBuilder out) {
-        if (follower != null) {
-            follower.onMessage(from, message, out);
+        if (nonVoter != null) {
+            nonVoter.onMessage(from, message, out);
         } else if (founding.onMessage(from, message, out)) {
             activateIfAgreed();
-        } else if (member != null) {
-            member.onMessage(from, message, out);
+        } else if (voter != null) {
+            voter.onMessage(from, message, out);
         }
     }
 
     private void activateIfAgreed() {
         Founding agreed = founding.adopted();
-        if (follower == null && member == null && founding.isActive() && agreed != null) {
+        if (nonVoter == null && voter == null && founding.isActive() && agreed != null) {
             shared.memberships.onFounded(agreed.membership());
-            member = new VotingReplica(shared, agreed);
+            voter = new VotingReplica(shared, agreed);
         }
     }
 
     /** Returns the current status, for monitoring. */
     public ReplicaStatus status() {
-        if (follower != null) {
-            return follower.status();
+        if (nonVoter != null) {
+            return nonVoter.status();
         }
-        if (member == null) {
+        if (voter == null) {
             return new ReplicaStatus(
                     ReplicaStatus.Role.FOUNDING,
                     founding.adoptedId(),
@@ -328,7 +328,7 @@ public final class Replica {
                     0,
                     List.of());
         }
-        return member.status(nowMillis);
+        return voter.status(nowMillis);
     }
 
     /**
@@ -340,6 +340,6 @@ public final class Replica {
 
     /** Returns the progress of the other members that have reported it. Voters report only to the leader. */
     public List<MemberProgress> memberProgress() {
-        return member == null ? List.of() : member.memberProgress(nowMillis);
+        return voter == null ? List.of() : voter.memberProgress(nowMillis);
     }
 }

@@ -14,7 +14,7 @@ final class SessionExpiry {
     /** Equals {@code nextMillis}, or {@code Long.MAX_VALUE} while a batch that triggers the expiry is in flight. */
     private long dueMillis = Long.MAX_VALUE;
 
-    void next(long agreedMillis) {
+    void setNextExpiry(long agreedMillis) {
         nextMillis = agreedMillis;
         dueMillis = agreedMillis;
     }
@@ -29,7 +29,7 @@ final class SessionExpiry {
     }
 
     /** Records that a batch with this timestamp is in flight. */
-    void proposed(long timestampMillis) {
+    void onProposed(long timestampMillis) {
         if (timestampMillis >= dueMillis) {
             dueMillis = Long.MAX_VALUE;
         }

@@ -51,7 +51,7 @@ final class SlotWindow {
     private long bytesInFlight;
     private Ballot ballot = Ballot.NONE;
     private long nextSlot;
-    private long recoveryEnd;
+    private long lastRecoverySlot;
     private long timeBaseMillis;
     private long startedMillis;
 
@@ -122,7 +122,7 @@ final class SlotWindow {
         expiry.onElected();
         // A no-op at the new ballot shows that the leader can get values chosen, even without commands.
         recovered.put(nextSlot, Batch.noOp(timeBase).encode());
-        recoveryEnd = nextSlot;
+        lastRecoverySlot = nextSlot;
         nextSlot++;
     }
 
@@ -151,7 +151,7 @@ final class SlotWindow {
      * Queues a membership command for a slot of its own, ahead of the ordinary commands. Does nothing while an earlier
      * membership command is queued or in flight.
      */
-    void proposeAlone(Command command) {
+    void proposeMembershipCommand(Command command) {
         if (membershipCommand == null && membershipSlot <= learner.knownChosen()) {
             membershipCommand = command;
         }
@@ -190,7 +190,7 @@ final class SlotWindow {
     }
 
     private void propose(Batch batch, EffectsBuilder out) {
-        expiry.proposed(batch.agreedTimeMillis());
+        expiry.onProposed(batch.agreedTimeMillis());
         open(new Proposal(nextSlot, ballot, batch.encode()), out);
         nextSlot++;
     }
@@ -205,14 +205,14 @@ final class SlotWindow {
      * slots after its own slot. So the voters are known only up to {@code alpha} slots beyond the commit index.
      */
     private boolean mayPropose(long slot) {
-        return slot <= learner.knownChosen() + scope.voters().alpha() && scope.covers(slot);
+        return slot <= learner.knownChosen() + scope.membership().alpha() && scope.covers(slot);
     }
 
     private void open(Proposal proposal, EffectsBuilder out) {
         inFlight.put(proposal.slot(), new OpenSlot(proposal, out.nowMillis()));
         bytesInFlight += proposal.value().length();
         Accept accept = new Accept(proposal);
-        for (NodeId other : memberships.others()) {
+        for (NodeId other : memberships.otherVoters()) {
             out.sendNow(other, accept);
         }
         acceptor.onAccept(acceptor.self(), accept, out);
@@ -228,8 +228,8 @@ final class SlotWindow {
                 inFlight.subMap(slots.first(), true, slots.last(), true).values());
         for (OpenSlot openSlot : votedSlots) {
             long slot = openSlot.proposal.slot();
-            openSlot.votes = scope.voters().add(openSlot.votes, from);
-            if (scope.voters().isPhase2Quorum(openSlot.votes)) {
+            openSlot.votes = scope.membership().add(openSlot.votes, from);
+            if (scope.membership().isPhase2Quorum(openSlot.votes)) {
                 inFlight.remove(slot);
                 bytesInFlight -= openSlot.proposal.value().length();
                 recordDuration(out.nowMillis() - openSlot.openedMillis);
@@ -260,12 +260,12 @@ final class SlotWindow {
         boolean includesRecoveredSlot = false;
         for (Proposal each : chosenInStep) {
             notifier.chosen(each.slot(), out.nowMillis());
-            includesRecoveredSlot |= each.slot() <= recoveryEnd;
+            includesRecoveredSlot |= each.slot() <= lastRecoverySlot;
         }
         replication.push(chosenInStep, learner.knownChosen(), out);
         chosenInStep.clear();
         if (notifier.isDue(atOnce || includesRecoveredSlot, out.nowMillis())) {
-            notifier.send(ballot, learner.knownChosen(), memberships.others(), out);
+            notifier.send(ballot, learner.knownChosen(), memberships.otherVoters(), out);
         }
     }
 
@@ -277,8 +277,8 @@ final class SlotWindow {
                 continue;
             }
             openSlot.sentMillis = out.nowMillis();
-            for (MemberId voter : scope.voters().voters()) {
-                int index = scope.voters().indexOf(voter);
+            for (MemberId voter : scope.membership().voters()) {
+                int index = scope.membership().indexOf(voter);
                 if (openSlot.votes.contains(index)) {
                     continue;
                 }
@@ -302,6 +302,6 @@ final class SlotWindow {
 
     /** Whether the open slots of earlier leaders and one new slot of this ballot are known chosen. */
     boolean isRecovered() {
-        return learner.knownChosen() >= recoveryEnd;
+        return learner.knownChosen() >= lastRecoverySlot;
     }
 }

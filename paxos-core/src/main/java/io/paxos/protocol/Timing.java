@@ -22,7 +22,7 @@ public record Timing(
     public static final Timing DEFAULT = new Timing(50, 300, 450, 100);
 
     private static final long MILLIS_MAX = 3_600_000;
-    private static final long NOTICE_MILLIS = 3;
+    private static final long DEFAULT_NOTICE_MILLIS = 3;
 
     public Timing {
         require("heartbeatMillis", heartbeatMillis, 1);
@@ -35,7 +35,12 @@ public record Timing(
     /** Uses a notice delay of 3 ms. */
     public Timing(
             long heartbeatMillis, long electionTimeoutMinMillis, long electionTimeoutMaxMillis, long retransmitMillis) {
-        this(heartbeatMillis, electionTimeoutMinMillis, electionTimeoutMaxMillis, retransmitMillis, NOTICE_MILLIS);
+        this(
+                heartbeatMillis,
+                electionTimeoutMinMillis,
+                electionTimeoutMaxMillis,
+                retransmitMillis,
+                DEFAULT_NOTICE_MILLIS);
     }
 
     private static void require(String field, long value, long min) {

@@ -126,7 +126,7 @@ final class VotingReplica {
         invariants = new Invariants(limits, acceptor, learner, votes, proposer, pending);
     }
 
-    CommandForwarder forwarding() {
+    CommandForwarder commandForwarder() {
         return forwarder;
     }
 
@@ -281,7 +281,7 @@ final class VotingReplica {
         } else if (message instanceof ReadPointAnswer answer) {
             readRounds.onPoint(from, answer, out);
         } else if (message instanceof LeaseSurrender surrender) {
-            grants.surrendered(surrender.ballot());
+            grants.onSurrender(surrender.ballot());
         } else {
             return false;
         }
@@ -292,18 +292,18 @@ final class VotingReplica {
      * Whether a lease that this replica has granted forbids promising the ballot. The ballot's sender then gets no
      * answer and retries.
      */
-    private boolean isForbidden(Ballot ballot, EffectsBuilder out) {
+    private boolean isForbiddenByLease(Ballot ballot, EffectsBuilder out) {
         return ballot.isAbove(acceptor.promised()) && grants.forbids(ballot, out.nowMillis());
     }
 
     private void onAccept(MemberId from, Accept accept, EffectsBuilder out) {
-        if (!isForbidden(accept.proposal().ballot(), out)) {
+        if (!isForbiddenByLease(accept.proposal().ballot(), out)) {
             acceptor.onAccept(from, accept, out);
         }
     }
 
     private void onPrepare(MemberId from, Prepare prepare, EffectsBuilder out) {
-        if (isForbidden(prepare.ballot(), out)) {
+        if (isForbiddenByLease(prepare.ballot(), out)) {
             return;
         }
         if (acceptor.onPrepare(from, prepare, out)) {
@@ -342,7 +342,7 @@ final class VotingReplica {
     void finishStep(EffectsBuilder out) {
         learner.advance(out);
         if (!proposer.isIdle() && acceptor.promised().isAbove(proposer.ballot())) {
-            proposer.preempted();
+            proposer.onPreempted();
         }
         proposer.leadWhenFetched(out);
         reconfiguration.completeIfStored(out);
@@ -351,7 +351,7 @@ final class VotingReplica {
         readRounds.finishStep(out);
         catchUp.requestIfNeeded(out);
         repair.requestIfNeeded(out);
-        learner.mark(out, timing.retransmitMillis());
+        learner.writeMarkIfDue(out, timing.retransmitMillis());
         shared.reportLeader(
                 proposer.isElected() ? proposer.ballot() : followed.ballot(), proposer.takesCommands(), out);
         invariants.check();
@@ -370,7 +370,7 @@ final class VotingReplica {
     }
 
     private List<NodeId> currentPeers() {
-        return Stream.concat(memberships.others().stream(), memberships.learners().stream())
+        return Stream.concat(memberships.otherVoters().stream(), memberships.learners().stream())
                 .toList();
     }
 
@@ -402,7 +402,7 @@ final class VotingReplica {
                 Math.max(votes.highest(), learner.knownChosen()),
                 proposer.openSlots(),
                 pending.bytes(),
-                repair.lowest() != 0 ? repair.lowest() : proposer.undecidableSlot(),
+                repair.lowestLostSlot() != 0 ? repair.lowestLostSlot() : proposer.undecidableSlot(),
                 Math.max(catchUp.highestReported(), learner.knownChosen()),
                 replication.progress(nowMillis));
     }

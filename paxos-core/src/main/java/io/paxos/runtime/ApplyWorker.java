@@ -47,13 +47,13 @@ final class ApplyWorker {
     private static final long INLINE_BYTES_MAX = 16 << 10;
 
     /** Maximum number of consecutive batches on a borrowed thread. */
-    private static final int INLINE_ROUNDS_MAX = 4;
+    private static final int INLINE_BATCHES_MAX = 4;
 
     /** If a batch takes this long, the borrowed thread applies no further batch. */
     private static final long INLINE_BATCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Maximum duration of a fast batch. It allows for a few hundred commands or a short garbage collection. */
-    static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    static final long FAST_BATCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final BatchQueue<ApplyTask> tasks = new BatchQueue<>();
     private final ReentrantLock applyLock = new ReentrantLock();
@@ -74,7 +74,7 @@ final class ApplyWorker {
     private volatile boolean recentlyFast = true;
 
     /** Guarded by the apply lock. */
-    private final LatencyTracker latency = LatencyTracker.assumedFast(FAST_NANOS);
+    private final LatencyTracker latency = LatencyTracker.assumedFast(FAST_BATCH_NANOS_MAX);
 
     private boolean warnedAboutSlowApply;
 
@@ -112,8 +112,8 @@ final class ApplyWorker {
         tasks.put(task);
     }
 
-    void founded(Membership membership) {
-        logApplier.founded(membership);
+    void onFounded(Membership membership) {
+        logApplier.setFoundingMembership(membership);
     }
 
     Runnable watchApplied(LongConsumer watcher) {
@@ -154,11 +154,11 @@ final class ApplyWorker {
         if (!appliesQuickly || applyLock.isHeldByCurrentThread()) {
             return; // The apply thread was woken, or the outer call checks the queue again.
         }
-        for (int i = 0; i < INLINE_ROUNDS_MAX && recentlyFast; i++) {
+        for (int i = 0; i < INLINE_BATCHES_MAX && recentlyFast; i++) {
             if (stop.isRequested() || tasks.isEmpty() || !applyLock.tryLock()) {
                 return;
             }
-            if (!applyRound()) {
+            if (!applyBatchAndUnlock()) {
                 break;
             }
         }
@@ -168,7 +168,7 @@ final class ApplyWorker {
     }
 
     /** Applies one batch and releases the lock. Returns false if the apply thread should take over. */
-    private boolean applyRound() {
+    private boolean applyBatchAndUnlock() {
         try {
             List<ApplyTask> batch = tasks.pollIf(ApplyWorker::isSmallBatch);
             long startNanos = System.nanoTime();
@@ -260,7 +260,7 @@ final class ApplyWorker {
             stalls.beginTask("a query", logApplier.applied());
             ReadBatchResult report = reads.readAll(logApplier.applied(), clock::nowMillis);
             stalls.endWork();
-            inbox.putAndRun(driver -> driver.readsDone(report));
+            inbox.putAndRun(driver -> driver.onReadsDone(report));
         }
     }
 
@@ -279,10 +279,10 @@ final class ApplyWorker {
             publishProgress();
             // The core completes the futures, so run it at once if a caller waits for these results. A borrowed thread
             // need not do that here: it returns to the core's loop, which finds the report in the inbox.
-            if (report.isWaitedFor() && !onBorrowedThread) {
-                inbox.putAndRun(driver -> driver.applied(report));
+            if (report.concernsOwnSession() && !onBorrowedThread) {
+                inbox.putAndRun(driver -> driver.onApplied(report));
             } else {
-                inbox.putWithoutWakeup(driver -> driver.applied(report));
+                inbox.putWithoutWakeup(driver -> driver.onApplied(report));
             }
         }
     }
@@ -318,9 +318,9 @@ final class ApplyWorker {
         try {
             snapshotWorker.write(capture.founding(), logApplier.capture());
         } catch (UnsupportedOperationException unsupported) {
-            snapshotWorker.unsupported(logApplier.applied(), unsupported);
+            snapshotWorker.onUnsupported(logApplier.applied(), unsupported);
         } catch (Throwable thrown) {
-            snapshotWorker.failed(logApplier.applied(), thrown);
+            snapshotWorker.onFailure(logApplier.applied(), thrown);
         }
     }
 
@@ -330,6 +330,6 @@ final class ApplyWorker {
         }
         InstallResult report = snapshotWorker.files().restore(install.id(), null, logApplier);
         publishProgress();
-        inbox.put(driver -> driver.snapshots().installed(report));
+        inbox.put(driver -> driver.snapshots().onInstallFinished(report));
     }
 }

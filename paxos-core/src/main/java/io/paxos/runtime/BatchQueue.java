@@ -25,7 +25,7 @@ final class BatchQueue<T> {
         lock.lock();
         try {
             items.add(item);
-            wake();
+            signalIfWaiting();
         } finally {
             lock.unlock();
         }
@@ -39,7 +39,7 @@ final class BatchQueue<T> {
         lock.lock();
         try {
             items.addAll(newItems);
-            wake();
+            signalIfWaiting();
         } finally {
             lock.unlock();
         }
@@ -70,13 +70,13 @@ final class BatchQueue<T> {
         lock.lock();
         try {
             wakeupRequested = true;
-            wake();
+            signalIfWaiting();
         } finally {
             lock.unlock();
         }
     }
 
-    private void wake() {
+    private void signalIfWaiting() {
         if (consumerWaiting) {
             consumerWaiting = false;
             notEmpty.signal();

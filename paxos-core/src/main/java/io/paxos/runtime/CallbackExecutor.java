@@ -32,7 +32,7 @@ final class CallbackExecutor {
     private final StopSignal stop;
     private final CallbackDispatcher completions;
     private final int backlogMax;
-    private final ThreadPoolExecutor events;
+    private final ThreadPoolExecutor listenerExecutor;
     private final Queue<Runnable> awaitingStatus = new ConcurrentLinkedQueue<>();
 
     /** @param backlogMax when this many results wait for delivery, {@link #isOverloaded} returns true */
@@ -44,17 +44,18 @@ final class CallbackExecutor {
         this.completions =
                 new CallbackDispatcher("paxos-" + node, executor, error -> stop.fail("completing a future", error));
         this.backlogMax = backlogMax;
-        this.events = new ThreadPoolExecutor(
+        this.listenerExecutor = new ThreadPoolExecutor(
                 1,
                 1,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(EVENTS_MAX),
-                body -> daemon("events", body));
-        events.allowCoreThreadTimeOut(true); // The idle thread ends by itself, so the executor needs no shutdown.
+                body -> newDaemonThread("events", body));
+        listenerExecutor.allowCoreThreadTimeOut(
+                true); // The idle thread ends by itself, so the executor needs no shutdown.
     }
 
-    private Thread daemon(String role, Runnable body) {
+    private Thread newDaemonThread(String role, Runnable body) {
         Thread thread = new Thread(body, "paxos-" + node + "-" + role);
         thread.setDaemon(true);
         return thread;
@@ -103,7 +104,7 @@ final class CallbackExecutor {
     /** Notifies the listener. Its exceptions are logged. An {@link Error} stops the node. */
     void notifyListener(String name, Runnable event) {
         try {
-            events.execute(() -> {
+            listenerExecutor.execute(() -> {
                 try {
                     event.run();
                 } catch (Exception thrown) {
@@ -118,7 +119,7 @@ final class CallbackExecutor {
     }
 
     /** Notifies the listener of the node's failure. Uses a new thread, because an earlier event may be blocked. */
-    void failed(String reason, @Nullable Throwable cause) {
+    void notifyFailure(String reason, @Nullable Throwable cause) {
         Runnable notification = () -> {
             try {
                 listener.failed(reason, cause);
@@ -127,7 +128,7 @@ final class CallbackExecutor {
             }
         };
         try {
-            daemon("failed", notification).start();
+            newDaemonThread("failed", notification).start();
         } catch (Throwable noThread) {
             notification.run();
         }

@@ -39,7 +39,7 @@ public final class ClientSessions {
     private final long waitingBytesMax;
 
     private final Map<SessionId, AttachedReceiver> attached = new ConcurrentHashMap<>();
-    private final Watchers<NodeId> watchers;
+    private final Watchers<NodeId> leaderWatchers;
 
     /** Ensures that the apply thread sees attachments in the same order as the map. */
     private final ReentrantLock attachLock = new ReentrantLock();
@@ -54,7 +54,7 @@ public final class ClientSessions {
     private volatile boolean ended;
 
     /** Guarded by the core lock. */
-    private NodeAddress advertised = NodeAddress.UNKNOWN;
+    private NodeAddress advertisedAddress = NodeAddress.UNKNOWN;
 
     ClientSessions(
             String node,
@@ -65,7 +65,7 @@ public final class ClientSessions {
             CommandMeter meter) {
         this.meter = meter;
         this.node = node;
-        this.watchers = new Watchers<>(node);
+        this.leaderWatchers = new Watchers<>(node);
         this.applyWorker = applyWorker;
         this.inbox = inbox;
         this.stop = stop;
@@ -153,7 +153,7 @@ public final class ClientSessions {
 
     /** Registers a watcher, which runs with the core lock held. Returns an action that removes it. */
     public Runnable watchLeader(Consumer<NodeId> watcher) {
-        return watchers.add(watcher);
+        return leaderWatchers.add(watcher);
     }
 
     /** Registers a watcher, which runs with the apply lock held. Returns an action that removes it. */
@@ -173,8 +173,8 @@ public final class ClientSessions {
     /** Updates the addresses that this node publishes through the log. */
     public void advertise(NodeAddress update) {
         inbox.put(driver -> {
-            advertised = advertised.updatedBy(update);
-            driver.advertise(WildcardHosts.resolve(advertised));
+            advertisedAddress = advertisedAddress.updatedBy(update);
+            driver.advertise(WildcardHosts.resolve(advertisedAddress));
         });
     }
 
@@ -190,7 +190,7 @@ public final class ClientSessions {
 
     // ---- the thread that runs the core ------------------------------------------------------------------------------
 
-    void refused(Notice.CommandsRefused refused) {
+    void onCommandsRefused(Notice.CommandsRefused refused) {
         AttachedReceiver target = attached.get(refused.session());
         if (target != null) {
             target.refused(
@@ -201,7 +201,7 @@ public final class ClientSessions {
         }
     }
 
-    void leaderChanged(NodeId newLeader) {
+    void onLeaderChanged(NodeId newLeader) {
         if (newLeader.equals(leader)) {
             return;
         }
@@ -209,7 +209,7 @@ public final class ClientSessions {
         if (!newLeader.isNone() && !newLeader.toString().equals(node)) {
             lastOtherLeader = newLeader;
         }
-        watchers.report(leader());
+        leaderWatchers.report(leader());
     }
 
     /** Notifies the leader watchers when this node's removal or an address changes, because both affect redirects. */
@@ -220,7 +220,7 @@ public final class ClientSessions {
         if (nowRemoved != removed || !newAddresses.equals(addresses)) {
             addresses = newAddresses;
             removed = nowRemoved;
-            watchers.report(leader());
+            leaderWatchers.report(leader());
         }
     }
 

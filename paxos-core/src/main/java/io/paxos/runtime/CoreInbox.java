@@ -28,10 +28,10 @@ final class CoreInbox implements Transport.Receiver {
 
     private final BatchQueue<Input> queue = new BatchQueue<>();
     private final AtomicLong queuedFrameBytes = new AtomicLong();
-    private final AtomicLong dropped = new AtomicLong();
+    private final AtomicLong droppedFrames = new AtomicLong();
     private final long bytesMax;
     private final StopSignal stop;
-    private final Consumer<Message> received;
+    private final Consumer<Message> messageObserver;
     private final boolean transportMayWait;
 
     /** Null until the core thread has started. Until then, producers only queue their inputs. */
@@ -42,9 +42,9 @@ final class CoreInbox implements Transport.Receiver {
         this(bytesMax, transportMayWait, stop, message -> {});
     }
 
-    /** @param received sees each received message, with the core lock held */
-    CoreInbox(long bytesMax, boolean transportMayWait, StopSignal stop, Consumer<Message> received) {
-        this.received = received;
+    /** @param messageObserver sees each received message, with the core lock held */
+    CoreInbox(long bytesMax, boolean transportMayWait, StopSignal stop, Consumer<Message> messageObserver) {
+        this.messageObserver = messageObserver;
         this.bytesMax = bytesMax;
         this.transportMayWait = transportMayWait;
         this.stop = stop;
@@ -88,12 +88,12 @@ final class CoreInbox implements Transport.Receiver {
             long waitingBytes = queuedFrameBytes.getAndAdd(length);
             if (waitingBytes > 0 && waitingBytes + length > bytesMax) {
                 queuedFrameBytes.addAndGet(-length);
-                dropped.incrementAndGet();
+                droppedFrames.incrementAndGet();
                 return null;
             }
             return driver -> {
                 queuedFrameBytes.addAndGet(-length);
-                received.accept(frame.message());
+                messageObserver.accept(frame.message());
                 driver.receive(frame);
             };
         } catch (Throwable thrown) {
@@ -105,7 +105,7 @@ final class CoreInbox implements Transport.Receiver {
     @Override
     public void refusedAsCopy(CopyRefusal refusal) {
         if (!stop.isRequested()) {
-            queue.put(driver -> driver.refusedAsCopy(refusal));
+            queue.put(driver -> driver.onRefusedAsCopy(refusal));
         }
     }
 
@@ -166,6 +166,6 @@ final class CoreInbox implements Transport.Receiver {
 
     /** Returns the number of frames dropped since the last call. */
     long takeDropped() {
-        return dropped.get() == 0 ? 0 : dropped.getAndSet(0);
+        return droppedFrames.get() == 0 ? 0 : droppedFrames.getAndSet(0);
     }
 }

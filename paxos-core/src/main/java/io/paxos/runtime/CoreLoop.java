@@ -55,7 +55,7 @@ final class CoreLoop implements DriverPorts {
     private List<JournalWriter.Write> writes = new ArrayList<>();
     private List<ApplyTask> applyTasks = new ArrayList<>();
     private List<Proposal> chosen = new ArrayList<>();
-    private SnapshotId toInstall = SnapshotId.NONE;
+    private SnapshotId snapshotToInstall = SnapshotId.NONE;
     private final SnapshotPorts snapshots = new Snapshots();
     private boolean hasUnflushedFrames;
     private final AtomicLong iterations = new AtomicLong();
@@ -89,7 +89,7 @@ final class CoreLoop implements DriverPorts {
     }
 
     /** Creates the lock through which threads run this driver. */
-    CoreLock coreLock(Driver driver, StatusPublisher publisher) {
+    CoreLock newCoreLock(Driver driver, StatusPublisher publisher) {
         return new CoreLock(inbox, stop, mayWait -> runIteration(driver, publisher, mayWait), this::afterIteration);
     }
 
@@ -137,7 +137,7 @@ final class CoreLoop implements DriverPorts {
         instruments.commands().flushAnswers();
         long dropped = inbox.takeDropped();
         if (dropped > 0) {
-            driver.dropped(DropReason.INBOX_FULL, dropped);
+            driver.onFramesDropped(DropReason.INBOX_FULL, dropped);
         }
         iterations.incrementAndGet();
         if (publisher.isDue(nowMillis, driver.isReady()) || callbacks.isAwaitingStatus()) {
@@ -175,9 +175,10 @@ final class CoreLoop implements DriverPorts {
             applyWorker.enqueue(applyTasks);
             applyTasks = new ArrayList<>(applyTasks.size());
         }
-        if (!toInstall.isNone()) {
-            snapshotWorker.finish(toInstall, applyWorker::put); // The install must follow the slots of this iteration.
-            toInstall = SnapshotId.NONE;
+        if (!snapshotToInstall.isNone()) {
+            snapshotWorker.finishReceiving(
+                    snapshotToInstall, applyWorker::put); // The install must follow the slots of this iteration.
+            snapshotToInstall = SnapshotId.NONE;
         }
     }
 
@@ -211,7 +212,7 @@ final class CoreLoop implements DriverPorts {
         boolean connected = transport.isReachable(node);
         int version = transport.frameVersion(node);
         if (connected && version == FrameCodec.VERSION && transport.isReachable(node)) {
-            reporter.peerReadsOldFrames(node);
+            reporter.warnAboutOldFrameVersion(node);
         }
         return version;
     }
@@ -222,17 +223,17 @@ final class CoreLoop implements DriverPorts {
     }
 
     @Override
-    public void founded(Membership membership) {
-        applyWorker.founded(membership);
+    public void onFounded(Membership membership) {
+        applyWorker.onFounded(membership);
     }
 
     @Override
-    public void members(List<Peer> peers) {
+    public void setPeers(List<Peer> peers) {
         transport.members(peers);
     }
 
     @Override
-    public void chosen(List<Proposal> values) {
+    public void onChosen(List<Proposal> values) {
         instruments.protocol().onChosen(values);
     }
 
@@ -258,19 +259,19 @@ final class CoreLoop implements DriverPorts {
     }
 
     @Override
-    public void notice(Notice notice) {
+    public void onNotice(Notice notice) {
         if (notice instanceof Notice.CommandsRefused refused) {
-            clients.refused(refused);
+            clients.onCommandsRefused(refused);
         } else if (notice instanceof Notice.LeaderChanged changed) {
             instruments.protocol().onLeaderChanged(changed);
-            clients.leaderChanged(changed.leader().owner().node());
+            clients.onLeaderChanged(changed.leader().owner().node());
         }
-        reporter.notice(notice);
+        reporter.onNotice(notice);
     }
 
     @Override
-    public void diverged(Divergence divergence) {
-        reporter.diverged(divergence);
+    public void onDiverged(Divergence divergence) {
+        reporter.onDivergence(divergence);
     }
 
     @Override
@@ -318,7 +319,7 @@ final class CoreLoop implements DriverPorts {
 
         @Override
         public void install(SnapshotId id) {
-            toInstall = id;
+            snapshotToInstall = id;
         }
     }
 }

@@ -58,13 +58,13 @@ final class DiskReader {
     private void answer(JournalRead read) throws IOException {
         try {
             List<Proposal> page = journal.readChosen(read.slots(), read.bytesMax());
-            inbox.put(driver -> driver.chosenRead(read, page));
+            inbox.put(driver -> driver.onChosenRead(read, page));
         } catch (UnknownSlotsException unknown) {
             if (unknown.slots().first() != lastWarnedSlot) {
                 lastWarnedSlot = unknown.slots().first(); // warn once, although the driver repeats the read
                 LOG.warn("{}; they are fetched from another member", unknown.getMessage());
             }
-            inbox.put(driver -> driver.chosenUnknown(read, unknown.slots()));
+            inbox.put(driver -> driver.onChosenLost(read, unknown.slots()));
         }
     }
 

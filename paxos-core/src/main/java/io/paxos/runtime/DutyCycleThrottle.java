@@ -14,13 +14,13 @@ final class DutyCycleThrottle implements WriteThrottle {
     /** Maximum duration that counts for one step. A longer step was probably delayed by something else. */
     private static final long STEP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private final int percent;
+    private final int workPercentMax;
     private final StopSignal stop;
     private long stepStartNanos = System.nanoTime();
 
-    /** @param percent the maximum share of working time, 1 to 100 */
-    DutyCycleThrottle(int percent, StopSignal stop) {
-        this.percent = percent;
+    /** @param workPercentMax the maximum share of working time, 1 to 100 */
+    DutyCycleThrottle(int workPercentMax, StopSignal stop) {
+        this.workPercentMax = workPercentMax;
         this.stop = stop;
     }
 
@@ -31,10 +31,10 @@ final class DutyCycleThrottle implements WriteThrottle {
 
     @Override
     public void stepDone() {
-        long pause = pauseNanos(percent, System.nanoTime() - stepStartNanos);
+        long pause = pauseNanos(workPercentMax, System.nanoTime() - stepStartNanos);
         if (pause > 0) {
             try {
-                boolean unused = stop.requested().await(pause, TimeUnit.NANOSECONDS);
+                boolean unused = stop.requestedLatch().await(pause, TimeUnit.NANOSECONDS);
             } catch (InterruptedException ignored) {
                 // Do not restore the interrupt status. A FileChannel closes itself when an interrupted thread uses it.
             }

@@ -26,7 +26,7 @@ final class EventReporter {
     private final String node;
     private final CallbackExecutor callbacks;
     private final TransferRequests transfers;
-    private final MembershipReporter membership;
+    private final MembershipReporter membershipReporter;
     private final Set<NodeId> uncomparedPeers = new TreeSet<>();
     private long nowMillis;
     private long foundingLoggedMillis;
@@ -38,8 +38,12 @@ final class EventReporter {
     private long stallLoggedMillis;
     private long fetchLoggedMillis;
 
-    EventReporter(String node, CallbackExecutor callbacks, TransferRequests transfers, MembershipReporter membership) {
-        this.membership = membership;
+    EventReporter(
+            String node,
+            CallbackExecutor callbacks,
+            TransferRequests transfers,
+            MembershipReporter membershipReporter) {
+        this.membershipReporter = membershipReporter;
         this.node = node;
         this.callbacks = callbacks;
         this.transfers = transfers;
@@ -64,11 +68,11 @@ final class EventReporter {
             LOG.info("{}: ready, with {} slots applied", node, status.applied());
             callbacks.notifyListener("ready", callbacks.listener()::ready);
         }
-        membership.onStatus(status, nowMillis);
+        membershipReporter.onStatus(status, nowMillis);
         checkDisk(status.disk());
         checkStalledSlot(replica, status.applied());
         checkSnapshotFetch(status.snapshots());
-        transfers.onIteration(nowMillis);
+        transfers.failIfOverdue(nowMillis);
     }
 
     private void checkSnapshotFetch(SnapshotStatus report) {
@@ -135,13 +139,13 @@ final class EventReporter {
         callbacks.notifyListener("diskChanged", () -> callbacks.listener().diskChanged(disk));
     }
 
-    void diverged(Divergence divergence) {
+    void onDivergence(Divergence divergence) {
         LOG.error("{}: {}", node, divergence);
         callbacks.notifyListener("diverged", () -> callbacks.listener().diverged(divergence));
     }
 
     /** Warns once per peer that the peer reads only frame version 1, so the two nodes cannot compare their state. */
-    void peerReadsOldFrames(NodeId peer) {
+    void warnAboutOldFrameVersion(NodeId peer) {
         if (uncomparedPeers.add(peer)) {
             LOG.warn(
                     "{}: the state is not compared with {}, because the transport reports frame version 1 for it."
@@ -151,10 +155,10 @@ final class EventReporter {
         }
     }
 
-    void notice(Notice notice) {
-        transfers.notice(notice, nowMillis);
+    void onNotice(Notice notice) {
+        transfers.onNotice(notice, nowMillis);
         if (notice instanceof Notice.LeaderChanged changed) {
-            leaderChanged(changed.leader(), changed.leadsHere());
+            onLeaderChanged(changed.leader(), changed.leadsHere());
         } else if (notice instanceof Notice.FoundingActivated activated) {
             LOG.info("{}: founding {} is activated; this node votes from now on", node, activated.id());
         } else if (notice instanceof Notice.FollowsWithoutVote withoutVote) {
@@ -168,7 +172,7 @@ final class EventReporter {
                     repaired.slot(),
                     repaired.from());
         } else if (notice instanceof Notice.Refused refused) {
-            refused(refused);
+            logRefusal(refused);
         } else if (notice instanceof Notice.TransferFinished finished) {
             onTransferFinished(finished);
         }
@@ -190,7 +194,7 @@ final class EventReporter {
         }
     }
 
-    private void leaderChanged(Ballot leader, boolean leadsHere) {
+    private void onLeaderChanged(Ballot leader, boolean leadsHere) {
         if (!leadsHere && leader.owner().node().toString().equals(node)) {
             LOG.info("{}: transfers leadership and takes no commands", node);
         } else if (leadsHere) {
@@ -203,7 +207,7 @@ final class EventReporter {
         callbacks.notifyListener("leaderChanged", () -> callbacks.listener().leaderChanged(leader, leadsHere));
     }
 
-    private void refused(Notice.Refused refused) {
+    private void logRefusal(Notice.Refused refused) {
         if (refusalLoggedMillis == Long.MIN_VALUE || nowMillis - refusalLoggedMillis >= REFUSED_REPEAT_MILLIS) {
             refusalLoggedMillis = nowMillis;
             if (refused.membership() != null) {

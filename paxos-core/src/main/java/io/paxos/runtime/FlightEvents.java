@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class FlightEvents {
 
     /** False in a runtime image that was linked without the recorder. */
-    private static final boolean PRESENT =
+    private static final boolean RECORDER_PRESENT =
             ModuleLayer.boot().findModule("jdk.jfr").isPresent();
 
     private final String node;
@@ -31,7 +31,7 @@ final class FlightEvents {
     }
 
     private static boolean isRecorderStarted() {
-        return PRESENT && FlightRecorder.isInitialized();
+        return RECORDER_PRESENT && FlightRecorder.isInitialized();
     }
 
     @Nullable
@@ -56,7 +56,7 @@ final class FlightEvents {
         return event;
     }
 
-    void election(Ballot leader, long leaderlessNanos) {
+    void emitElection(Ballot leader, long leaderlessNanos) {
         if (isRecorderStarted()) {
             ElectionEvent event = new ElectionEvent();
             event.node = node;
@@ -67,7 +67,7 @@ final class FlightEvents {
         }
     }
 
-    void applyStall(long stalledMillis, String activity) {
+    void emitApplyStall(long stalledMillis, String activity) {
         if (isRecorderStarted()) {
             ApplyStallEvent event = new ApplyStallEvent();
             event.node = node;

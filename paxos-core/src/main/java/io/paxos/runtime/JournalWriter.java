@@ -39,7 +39,7 @@ final class JournalWriter {
     private static final long RESERVED_BYTES_IN_A_ROW_MAX = 256 << 10;
 
     /** Longest typical force for which a borrowed thread may block. */
-    static final long FAST_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+    static final long FAST_FORCE_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(500);
 
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.IDLE_MARK_MILLIS);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.SPACE_RETRY_MILLIS);
@@ -58,9 +58,9 @@ final class JournalWriter {
     // Guarded by the append lock.
     private @Nullable List<Write> reserved;
     private long reservedBytesInARow;
-    private final LatencyTracker latency = LatencyTracker.assumedSlow(FAST_NANOS);
+    private final LatencyTracker latency = LatencyTracker.assumedSlow(FAST_FORCE_NANOS_MAX);
     private boolean idleMarkWritten = true;
-    private long appendedNanos;
+    private long lastAppendEndNanos;
     private long ownershipCheckedNanos = System.nanoTime();
 
     /**
@@ -148,7 +148,7 @@ final class JournalWriter {
 
     private static CoreInbox.Input forcedReport(List<Write> writes) {
         long lastSequence = writes.get(writes.size() - 1).sequence();
-        return driver -> driver.forced(lastSequence);
+        return driver -> driver.onForced(lastSequence);
     }
 
     /** Returns whether all writes are forced. Otherwise the remaining records are deferred. */
@@ -164,12 +164,12 @@ final class JournalWriter {
         checkOwnershipIfDue(startNanos);
         FlightEvents.ForceEvent event = instruments.events().beginForce();
         int appendedCount = journal.tryAppend(records);
-        appendedNanos = System.nanoTime();
-        latency.record(appendedNanos - startNanos);
+        lastAppendEndNanos = System.nanoTime();
+        latency.record(lastAppendEndNanos - startNanos);
         if (appendedCount > 0 && instruments.observers().isActive()) {
             instruments
                     .observers()
-                    .report(TimingObservers.Measurement.FORCED, appendedNanos - startNanos, bytesOf(writes));
+                    .report(TimingObservers.Measurement.FORCED, lastAppendEndNanos - startNanos, bytesOf(writes));
         }
         if (appendedCount > 0 && event != null) {
             event.finish(bytesOf(writes));
@@ -216,7 +216,7 @@ final class JournalWriter {
                 if (!appended.isEmpty()) {
                     inbox.putAndRun(forcedReport(appended));
                 }
-                waitNanos = withAppendLock(this::markAndPreallocate);
+                waitNanos = withAppendLock(this::runPeriodicWork);
             }
             withAppendLock(this::writeFinalIdleMark);
         } catch (Throwable thrown) {
@@ -263,14 +263,14 @@ final class JournalWriter {
     }
 
     /** Does the periodic work, and returns the nanoseconds until more is due. */
-    private long markAndPreallocate() throws IOException {
+    private long runPeriodicWork() throws IOException {
         reservedBytesInARow = 0;
         if (stop.isRequested()) {
             return 0;
         }
         long now = System.nanoTime();
         checkOwnershipIfDue(now);
-        if (!idleMarkWritten && now - appendedNanos >= IDLE_NANOS) {
+        if (!idleMarkWritten && now - lastAppendEndNanos >= IDLE_NANOS) {
             journal.markIdle();
             idleMarkWritten = true;
         }
@@ -306,7 +306,7 @@ final class JournalWriter {
         JournalSpace space = journal.space();
         if (space.isShort() != reportedShortage) {
             reportedShortage = space.isShort();
-            inbox.put(driver -> driver.journalSpace(!space.isShort(), space.detail()));
+            inbox.put(driver -> driver.onJournalSpace(!space.isShort(), space.detail()));
         }
     }
 

@@ -27,7 +27,7 @@ final class MembershipReporter {
     private final boolean joining;
     private final Transport transport;
     private long version;
-    private boolean complete;
+    private boolean changeComplete;
     private boolean removed;
     private boolean warnedAboutVote;
     private long nextReminderMillis;
@@ -39,7 +39,7 @@ final class MembershipReporter {
         this.transport = components.transport();
         MembershipHistory stored = recovered.history();
         this.version = stored == null ? 1 : stored.current().version();
-        this.complete = stored == null || stored.isComplete();
+        this.changeComplete = stored == null || stored.isComplete();
         this.nextReminderMillis = stored == null ? 0 : REPEAT_MILLIS;
     }
 
@@ -47,7 +47,7 @@ final class MembershipReporter {
         MembersView members = status.cluster().members();
         if (members != null) {
             checkChange(members.history(), status, nowMillis);
-        } else if (joining && takeReminder(nowMillis)) {
+        } else if (joining && claimReminderIfDue(nowMillis)) {
             LOG.info(
                     "{}: waits to be added. Run `member add {} {}` on a member",
                     node,
@@ -72,7 +72,7 @@ final class MembershipReporter {
         if (warnedAboutVote
                 || current == null
                 || !status.ready()
-                || !hasOtherDirectory(current, status.self())
+                || !isOtherIncarnationVoter(current, status.self())
                 || status.replica().role() != ReplicaStatus.Role.FOLLOWER_WITHOUT_VOTE
                 || status.applied() < status.replica().highestReported()) {
             return;
@@ -87,20 +87,20 @@ final class MembershipReporter {
     }
 
     private void checkChange(MembershipHistory history, DriverStatus status, long nowMillis) {
-        if (history.current().version() != version || history.isComplete() != complete) {
+        if (history.current().version() != version || history.isComplete() != changeComplete) {
             version = history.current().version();
-            complete = history.isComplete();
+            changeComplete = history.isComplete();
             nextReminderMillis = nowMillis + REPEAT_MILLIS;
             LOG.info(
                     "{}: membership version {} is {}, from slot {}: {}",
                     node,
                     version,
-                    complete ? "complete" : "chosen",
+                    changeComplete ? "complete" : "chosen",
                     history.effectiveFrom(),
                     FoundingPlan.of(history.current()).describe());
             callbacks.notifyListener(
                     "membershipChanged", () -> callbacks.listener().membershipChanged(status));
-        } else if (!complete && takeReminder(nowMillis)) {
+        } else if (!changeComplete && claimReminderIfDue(nowMillis)) {
             LOG.warn(
                     "{}: the change to membership version {} is not complete. Start or reconnect all of {}",
                     node,
@@ -109,7 +109,7 @@ final class MembershipReporter {
         }
     }
 
-    private boolean takeReminder(long nowMillis) {
+    private boolean claimReminderIfDue(long nowMillis) {
         boolean due = nowMillis >= nextReminderMillis;
         if (due) {
             nextReminderMillis = nowMillis + REPEAT_MILLIS;
@@ -117,7 +117,7 @@ final class MembershipReporter {
         return due;
     }
 
-    private static boolean hasOtherDirectory(Membership membership, MemberId self) {
+    private static boolean isOtherIncarnationVoter(Membership membership, MemberId self) {
         return !membership.isVoter(self)
                 && membership.voters().stream().anyMatch(voter -> voter.node().equals(self.node()));
     }

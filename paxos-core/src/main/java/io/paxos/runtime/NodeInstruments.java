@@ -14,7 +14,7 @@ public final class NodeInstruments {
     private final CommandMeter commands;
     private final ProtocolMeter protocol;
     private final AtomicLong appliedCommands = new AtomicLong();
-    private volatile long snapshotMillis;
+    private volatile long snapshotStoredAtMillis;
 
     /** @param tickMillis the interval at which the {@linkplain CoreLoop core} publishes its status */
     NodeInstruments(String node, NodeClock clock, long tickMillis) {
@@ -78,17 +78,17 @@ public final class NodeInstruments {
 
     /** Records that the node has written or received a snapshot. */
     void onSnapshotStored() {
-        snapshotMillis = clock.nowMillis();
+        snapshotStoredAtMillis = clock.nowMillis();
     }
 
     /** Records when an earlier process stored the newest snapshot. Call it before the node starts. */
     public void onSnapshotFound(long storedEpochMillis) {
-        snapshotMillis = clock.nowMillis() - Math.max(0, System.currentTimeMillis() - storedEpochMillis);
+        snapshotStoredAtMillis = clock.nowMillis() - Math.max(0, System.currentTimeMillis() - storedEpochMillis);
     }
 
     /** Returns the age of the newest snapshot. The value has no meaning if there is none. */
     public long snapshotAgeMillis() {
-        long storedMillis = snapshotMillis;
+        long storedMillis = snapshotStoredAtMillis;
         return clock.nowMillis() - storedMillis;
     }
 }

@@ -138,7 +138,7 @@ public final class NodeRuntime {
                 new Driver(replica, recovered, restorePoint, components.options(), limiter, loop, random.nextLong());
         driver.snapshots().resumeFrom(startupState.partial());
         this.publisher = new StatusPublisher(driver.status(), tickMillis);
-        this.coreLock = loop.coreLock(driver, publisher);
+        this.coreLock = loop.newCoreLock(driver, publisher);
         this.threads = new NodeThreads(node, stop);
         this.changes = new OpenChanges(inbox, callbacks, stop);
         this.freeSpace = new FreeSpaceGauge(components.diskFreeBytes());
@@ -280,7 +280,7 @@ public final class NodeRuntime {
 
     /** Takes a snapshot, or joins the one in progress. The future holds its slot once it is durable. */
     public CompletableFuture<Long> snapshot() {
-        CompletableFuture<Long> snapshotSlot = snapshotWorker.next();
+        CompletableFuture<Long> snapshotSlot = snapshotWorker.nextSnapshotSlot();
         inbox.put(driver -> {
             if (!driver.snapshots().takeNow()) {
                 snapshotWorker.failWaiters();
@@ -306,14 +306,14 @@ public final class NodeRuntime {
      *
      * @param completion receives one outcome by the timeout, on the completion executor
      */
-    public void ask(
+    public void lookUpOutcome(
             SessionId session, long boot, long sequence, long timeoutMillis, SubmittedCommand.Completion completion) {
         OpenSubmissions.Ticket ticket = submissions.openLookup(completion);
         CommandOutcome unknown = NodeOutcomes.timedOut(session, boot, sequence);
         boolean submittedHere = session.equals(SessionId.ofNode(recovered.self())) && boot == recovered.boot();
         inbox.put(driver -> {
             if (!submittedHere || !driver.ask(sequence, timeoutMillis, ticket)) {
-                long lookupId = driver.lookUp(timeoutMillis, ticket, unknown);
+                long lookupId = driver.beginLookup(timeoutMillis, ticket, unknown);
                 applyWorker.put(new ApplyTask.StatusLookup(
                         session,
                         boot,
@@ -357,8 +357,8 @@ public final class NodeRuntime {
     }
 
     /** Runs a quick action when the node ends. */
-    public void atEnd(Runnable action) {
-        shutdown.atEnd(action);
+    public void runAtEnd(Runnable action) {
+        shutdown.runAtEnd(action);
     }
 
     /** Returns the latest published status. */
@@ -396,7 +396,7 @@ public final class NodeRuntime {
         if (isInsideNode()) {
             throw new IllegalStateException("a thread of " + node + " cannot wait for the end of " + node);
         }
-        stop.ended().await();
+        stop.endedLatch().await();
         return Objects.requireNonNull(stopOutcome());
     }
 
@@ -409,7 +409,9 @@ public final class NodeRuntime {
     }
 
     private boolean isInsideNode() {
-        return threads.isCurrent() || coreLock.isHeldByCurrentThread() || applyWorker.isHeldByCurrentThread();
+        return threads.containsCurrentThread()
+                || coreLock.isHeldByCurrentThread()
+                || applyWorker.isHeldByCurrentThread();
     }
 
     /**

@@ -24,7 +24,7 @@ final class NodeShutdown {
     /** Maximum wait for all threads. The shutdown abandons a thread that is stuck in application code or on disk. */
     private static final long JOIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final long CHECK_MILLIS = 500;
+    private static final long CHECK_INTERVAL_MILLIS = 500;
 
     /** The components that hold waiting callers. */
     record OpenRequests(
@@ -42,7 +42,7 @@ final class NodeShutdown {
     private final OpenRequests requests;
     private final NodeThreads threads;
     private final List<NodeThreads.Body> queueClosers;
-    private final CompletableFuture<Boolean> ending = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> shutdownFinished = new CompletableFuture<>();
     private volatile boolean coreEnded;
 
     /** @param queueClosers close the queues that the node's threads wait on */
@@ -74,7 +74,7 @@ final class NodeShutdown {
      * blocks. Counts checks instead of time, so that a pause of the whole process does not stop the node.
      */
     private void watchCore(LongSupplier iterations, NodeThreads.Body periodicWork) {
-        long checksMax = Math.max(2, components.options().disk().stopAfterMillis() / CHECK_MILLIS);
+        long checksMax = Math.max(2, components.options().disk().stopAfterMillis() / CHECK_INTERVAL_MILLIS);
         long previous = -1;
         long stalledChecks = 0;
         while (!awaitStopRequest()) {
@@ -83,7 +83,8 @@ final class NodeShutdown {
             stalledChecks = current == previous ? stalledChecks + 1 : 0;
             previous = current;
             if (stalledChecks >= checksMax) {
-                stop.fail("the core thread hangs: it completed no iteration for " + checksMax * CHECK_MILLIS + " ms");
+                stop.fail("the core thread hangs: it completed no iteration for " + checksMax * CHECK_INTERVAL_MILLIS
+                        + " ms");
             }
         }
     }
@@ -91,7 +92,7 @@ final class NodeShutdown {
     private boolean awaitStopRequest() {
         while (true) {
             try {
-                return stop.requested().await(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                return stop.requestedLatch().await(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException ignored) {
                 // Keep waiting. If this thread ended, no thread would close the journal and unlock the directory.
             }
@@ -107,7 +108,7 @@ final class NodeShutdown {
             attempt(() -> requests.submissions().completeAll(reason.outcome()));
             attempt(() -> requests.reads().failAll(reason.readFailure()));
             attempt(() -> LOG.error("{}: stopped permanently: {}", node, reason.reason(), reason.cause()));
-            attempt(() -> callbacks.failed(reason.reason(), reason.cause()));
+            attempt(() -> callbacks.notifyFailure(reason.reason(), reason.cause()));
         }
         attempt(components.transport()::close);
         queueClosers.forEach(this::attempt);
@@ -131,14 +132,14 @@ final class NodeShutdown {
             attempt(() -> LOG.warn("{}: a disk operation did not end; the directory stays locked", node));
         }
         attempt(() -> LOG.info("{}: {}", node, applyEnded ? "ended" : "ended, but the state machine is still running"));
-        attempt(() -> ending.complete(true));
-        stop.ended().countDown();
+        attempt(() -> shutdownFinished.complete(true));
+        stop.endedLatch().countDown();
         attempt(callbacks::runRemaining); // This step is last, because a callback may block this thread.
     }
 
     /** Runs a short action at the end of the shutdown, or at once if the node has ended. */
-    void atEnd(Runnable action) {
-        var unused = ending.thenRun(() -> attempt(action::run));
+    void runAtEnd(Runnable action) {
+        var unused = shutdownFinished.thenRun(() -> attempt(action::run));
     }
 
     /** Runs one step of the shutdown. If it fails, the following steps still run. */
@@ -176,7 +177,7 @@ final class NodeShutdown {
         long deadline = System.nanoTime() + 2 * JOIN_TIMEOUT_NANOS;
         while (true) {
             try {
-                boolean unused = stop.ended().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                boolean unused = stop.endedLatch().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
                 break;
             } catch (InterruptedException deferred) {
                 interrupted = true;

@@ -74,7 +74,7 @@ final class NodeThreads {
     }
 
     /** Returns whether the caller is one of these threads. */
-    boolean isCurrent() {
+    boolean containsCurrentThread() {
         return threads.containsValue(Thread.currentThread());
     }
 

@@ -67,7 +67,7 @@ public final class ProtocolMeter {
         if (leaderKnown && !leader.equals(lastLeader)) {
             lastLeader = leader;
             increment(elections);
-            events.election(leader, iterationNanos - leaderLostNanos);
+            events.emitElection(leader, iterationNanos - leaderLostNanos);
             Arrays.fill(timedSlots, 0);
         }
     }

@@ -44,7 +44,7 @@ final class ShortageRetry {
 
     private static void pause(StopSignal stop) {
         try {
-            stop.requested().await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            stop.requestedLatch().await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException ignored) {
             // Application code may have set the interrupt flag. Only the stop signal ends the node's own threads.
         }

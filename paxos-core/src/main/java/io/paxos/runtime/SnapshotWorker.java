@@ -88,7 +88,7 @@ final class SnapshotWorker {
     // ---- writing --------------------------------------------------------------------------------------------
 
     /** Returns a future for the slot of the next durable snapshot. */
-    CompletableFuture<Long> next() {
+    CompletableFuture<Long> nextSnapshotSlot() {
         return callers.add();
     }
 
@@ -115,7 +115,7 @@ final class SnapshotWorker {
             reportFailure(noSnapshot());
         } else {
             inbox.put(driver -> {
-                driver.snapshots().notTaken(true);
+                driver.snapshots().onNotTaken(true);
                 callers.complete(newestSlot);
             });
         }
@@ -127,7 +127,7 @@ final class SnapshotWorker {
      * does not support snapshots, but a bug in the snapshot code can throw it too. The node therefore tries again when
      * the next snapshot is due.
      */
-    void unsupported(long slot, UnsupportedOperationException thrown) {
+    void onUnsupported(long slot, UnsupportedOperationException thrown) {
         if (!loggedUnsupported.equals(thrown.toString())) {
             loggedUnsupported = thrown.toString();
             StackTraceElement[] stack = thrown.getStackTrace();
@@ -146,7 +146,7 @@ final class SnapshotWorker {
      *
      * @throws OutOfMemoryError if that is the failure, because it can affect every thread of the node
      */
-    void failed(long slot, Throwable thrown) {
+    void onFailure(long slot, Throwable thrown) {
         if (thrown instanceof OutOfMemoryError fatal) {
             throw fatal;
         }
@@ -156,7 +156,7 @@ final class SnapshotWorker {
 
     private void reportFailure(Throwable failure) {
         inbox.put(driver -> {
-            driver.snapshots().notTaken(true);
+            driver.snapshots().onNotTaken(true);
             callers.fail(failure);
         });
     }
@@ -167,7 +167,7 @@ final class SnapshotWorker {
                 writeNow(founding, capture);
             } catch (Throwable thrown) {
                 NodeThreads.clearInterrupt();
-                failed(capture.slot(), thrown);
+                onFailure(capture.slot(), thrown);
             }
         });
     }
@@ -186,7 +186,7 @@ final class SnapshotWorker {
         instruments.observers().report(TimingObservers.Measurement.SNAPSHOT_WRITTEN, nanos, id.bytes());
         LOG.info("{}: snapshot of slot {}, {} bytes, in {} ms", node, id.slot(), id.bytes(), nanos / 1_000_000);
         inbox.put(driver -> {
-            driver.snapshots().taken(id, floor);
+            driver.snapshots().onTaken(id, floor);
             callers.complete(id.slot());
         });
     }
@@ -202,7 +202,7 @@ final class SnapshotWorker {
             LOG.warn("{}: snapshot {} cannot be read for another member: {}", node, read.wanted(), failure.toString());
         }
         SnapshotFiles.Piece result = piece;
-        inbox.put(driver -> driver.snapshots().read(read, result.id(), result.bytes()));
+        inbox.put(driver -> driver.snapshots().onPieceRead(read, result.id(), result.bytes()));
     }
 
     /** Retains the snapshot that another member is fetching, and releases the previously retained one. */
@@ -216,14 +216,14 @@ final class SnapshotWorker {
         enqueueReceiveStep(id, () -> {
             long offset = files.receive(id);
             LOG.info("{}: receives snapshot {}, starting at byte {}", node, id, offset);
-            inbox.put(driver -> driver.snapshots().stored(id, offset));
+            inbox.put(driver -> driver.snapshots().onStored(id, offset));
         });
     }
 
     void store(SnapshotId id, long offset, Value piece) {
         enqueueReceiveStep(id, () -> {
             if (files.store(id, offset, piece)) {
-                inbox.put(driver -> driver.snapshots().stored(id, offset + piece.length()));
+                inbox.put(driver -> driver.snapshots().onStored(id, offset + piece.length()));
             }
         });
     }
@@ -234,7 +234,7 @@ final class SnapshotWorker {
     }
 
     /** Verifies the received snapshot, makes it durable, and queues its installation for the apply thread. */
-    void finish(SnapshotId id, Consumer<ApplyTask> applyQueue) {
+    void finishReceiving(SnapshotId id, Consumer<ApplyTask> applyQueue) {
         enqueueReceiveStep(id, () -> {
             if (files.finish(id)) {
                 instruments.onSnapshotStored();
@@ -250,7 +250,7 @@ final class SnapshotWorker {
             } catch (IOException failure) {
                 files.stopReceiving();
                 LOG.warn("{}: snapshot {} could not be received; fetching it again: {}", node, id, failure.toString());
-                inbox.put(driver -> driver.snapshots().notStored(id));
+                inbox.put(driver -> driver.snapshots().onStoreFailed(id));
             }
         });
     }

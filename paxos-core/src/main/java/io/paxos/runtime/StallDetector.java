@@ -29,17 +29,17 @@ final class StallDetector {
     private final NodeClock clock;
     private final FlightEvents events;
     private final long coreMillisMax;
-    private volatile long statusNanos;
+    private volatile long lastStatusNanos;
 
     /** The start of the state machine's current work. Writing it publishes the three fields below. */
-    private final AtomicLong workNanos = new AtomicLong(IDLE);
+    private final AtomicLong workStartNanos = new AtomicLong(IDLE);
 
     private @Nullable String task;
     private long firstSlot;
     private long lastSlot;
 
     /** Only the thread that calls {@link #check} uses it. */
-    private boolean logged;
+    private boolean stallLogged;
 
     /** @param tickMillis the interval at which a healthy core publishes its status */
     StallDetector(String node, NodeClock clock, FlightEvents events, long tickMillis) {
@@ -50,7 +50,7 @@ final class StallDetector {
     }
 
     void onStatus(long nowNanos) {
-        statusNanos = nowNanos;
+        lastStatusNanos = nowNanos;
     }
 
     /** Records that the state machine starts to apply these slots, and returns the time. Requires the apply lock. */
@@ -59,7 +59,7 @@ final class StallDetector {
         firstSlot = slots.get(0).slot();
         lastSlot = slots.get(slots.size() - 1).slot();
         long nowNanos = clock.nowNanos();
-        workNanos.setRelease(nowNanos);
+        workStartNanos.setRelease(nowNanos);
         return nowNanos;
     }
 
@@ -67,21 +67,21 @@ final class StallDetector {
     void beginTask(String name, long appliedSlot) {
         task = name;
         lastSlot = appliedSlot;
-        workNanos.setRelease(clock.nowNanos());
+        workStartNanos.setRelease(clock.nowNanos());
     }
 
     void endWork() {
-        workNanos.setRelease(IDLE);
+        workStartNanos.setRelease(IDLE);
     }
 
     boolean isCoreStalled() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nowNanos() - statusNanos) >= coreMillisMax;
+        return TimeUnit.NANOSECONDS.toMillis(clock.nowNanos() - lastStatusNanos) >= coreMillisMax;
     }
 
     StallReport report() {
         long nowNanos = clock.nowNanos();
         long applyMillis = applyMillis(nowNanos);
-        long coreMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - statusNanos);
+        long coreMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - lastStatusNanos);
         boolean coreHangs = coreMillis >= coreMillisMax;
         List<String> reasons = new ArrayList<>();
         // If the core hangs, report a shorter state machine stall too: with appliesQuickly, they can share a thread.
@@ -98,23 +98,23 @@ final class StallDetector {
     void check() {
         long millis = applyMillis(clock.nowNanos());
         if (millis >= RECORDED_MILLIS_MIN) {
-            events.applyStall(millis, activity());
+            events.emitApplyStall(millis, activity());
         }
         boolean stalled = millis >= APPLY_MILLIS_MAX;
-        if (stalled && !logged) {
+        if (stalled && !stallLogged) {
             LOG.warn(
                     "{}: the state machine has not returned for {} s, {}. Take a thread dump to see where it waits",
                     node,
                     millis / 1_000,
                     activity());
-        } else if (logged && !stalled) {
+        } else if (stallLogged && !stalled) {
             LOG.info("{}: the state machine has returned", node);
         }
-        logged = stalled;
+        stallLogged = stalled;
     }
 
     private long applyMillis(long nowNanos) {
-        long sinceNanos = workNanos.get();
+        long sinceNanos = workStartNanos.get();
         return sinceNanos == IDLE ? 0 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos));
     }
 

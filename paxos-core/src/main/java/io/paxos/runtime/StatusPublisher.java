@@ -19,7 +19,7 @@ final class StatusPublisher {
     private boolean ended;
 
     /** The number of waiting threads. While it is 0, publishing needs no lock. */
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicInteger waitingThreads = new AtomicInteger();
 
     StatusPublisher(DriverStatus initialStatus, long intervalMillis) {
         this.status = initialStatus;
@@ -36,7 +36,7 @@ final class StatusPublisher {
     void publish(DriverStatus next, long nowMillis) {
         publishedMillis = nowMillis;
         status = next;
-        if (waiting.get() > 0) {
+        if (waitingThreads.get() > 0) {
             wake();
         }
     }
@@ -70,13 +70,13 @@ final class StatusPublisher {
         long remainingNanos = TimeUnit.MILLISECONDS.toNanos(millis);
         lock.lockInterruptibly();
         try {
-            waiting.incrementAndGet();
+            waitingThreads.incrementAndGet();
             while (!condition.test(status) && !ended && remainingNanos > 0) {
                 remainingNanos = changed.awaitNanos(remainingNanos);
             }
             return condition.test(status) && !ended;
         } finally {
-            waiting.decrementAndGet();
+            waitingThreads.decrementAndGet();
             lock.unlock();
         }
     }

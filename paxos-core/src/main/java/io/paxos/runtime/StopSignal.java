@@ -44,8 +44,8 @@ final class StopSignal {
     private static final Stop OUT_OF_MEMORY = new Stop(Kind.FAILED, "the JVM is out of memory", null);
 
     private final AtomicReference<@Nullable Stop> stop = new AtomicReference<>();
-    private final CountDownLatch requested = new CountDownLatch(1);
-    private final CountDownLatch ended = new CountDownLatch(1);
+    private final CountDownLatch requestedLatch = new CountDownLatch(1);
+    private final CountDownLatch endedLatch = new CountDownLatch(1);
 
     void close() {
         request(CLOSED);
@@ -71,7 +71,7 @@ final class StopSignal {
 
     private void request(Stop reason) {
         stop.compareAndSet(null, reason);
-        requested.countDown();
+        requestedLatch.countDown();
     }
 
     boolean isRequested() {
@@ -90,11 +90,11 @@ final class StopSignal {
         return stop.get();
     }
 
-    CountDownLatch requested() {
-        return requested;
+    CountDownLatch requestedLatch() {
+        return requestedLatch;
     }
 
-    CountDownLatch ended() {
-        return ended;
+    CountDownLatch endedLatch() {
+        return endedLatch;
     }
 }

@@ -42,7 +42,7 @@ final class TransferRequests {
         return future;
     }
 
-    void notice(Notice notice, long nowMillis) {
+    void onNotice(Notice notice, long nowMillis) {
         if (notice instanceof Notice.TransferFinished finished) {
             onTransferFinished(finished, nowMillis);
         } else if (notice instanceof Notice.LeaderChanged changed && awaitingNewLeader) {
@@ -75,7 +75,7 @@ final class TransferRequests {
     }
 
     /** Fails the requests if the new leader is overdue. */
-    void onIteration(long nowMillis) {
+    void failIfOverdue(long nowMillis) {
         if (awaitingNewLeader && nowMillis - resignedAtMillis > timeoutMillis) {
             awaitingNewLeader = false;
             failCallers("this node resigned, but no new leader appeared within " + timeoutMillis + " ms");

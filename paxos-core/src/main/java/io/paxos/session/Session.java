@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
  */
 final class Session {
 
-    private static final SessionOpening NONE = new SessionOpening(0, 0, 0, 0);
+    private static final SessionOpening NO_OPENING = new SessionOpening(0, 0, 0, 0);
 
     final SessionId id;
 
@@ -21,15 +21,15 @@ final class Session {
     long last;
 
     /**
-     * The owner's previous boot number. {@link #lastBefore} is the last sequence number that took effect in that boot.
-     * Together they answer outcome queries after the owner restarts.
+     * The owner's previous boot number. {@link #previousBootLastSequence} is the last sequence number that took effect
+     * in that boot. Together they answer outcome queries after the owner restarts.
      */
-    long bootBefore;
+    long previousBoot;
 
-    long lastBefore;
+    long previousBootLastSequence;
 
     /** The parameters of a client session, whose id has the owner 0. Unused for a node's session. */
-    SessionOpening opening = NONE;
+    SessionOpening opening = NO_OPENING;
 
     /** The log's timestamp (agreed time) at the session's last command. */
     long activeMillis;
@@ -44,7 +44,7 @@ final class Session {
      * The expiry time by which the table sorts this session. Commands do not update it, so it can be earlier than
      * {@link #expiresAfterMillis}.
      */
-    long queuedAtMillis;
+    long queuedExpiryMillis;
 
     /** Cached results, with consecutive sequence numbers that end at {@link #last}. */
     final ArrayDeque<SessionResult> results = new ArrayDeque<>(2);
@@ -60,8 +60,8 @@ final class Session {
     }
 
     void begin(long newBoot) {
-        bootBefore = boot;
-        lastBefore = last;
+        previousBoot = boot;
+        previousBootLastSequence = last;
         boot = newBoot;
         last = 1;
     }

@@ -50,8 +50,8 @@ final class SessionCodec {
             out.writeLong(session.id.tag());
             out.writeLong(session.boot);
             out.writeLong(session.last);
-            out.writeLong(session.bootBefore);
-            out.writeLong(session.lastBefore);
+            out.writeLong(session.previousBoot);
+            out.writeLong(session.previousBootLastSequence);
             if (session.id.owner() == 0) {
                 out.writeByte(session.closed ? CLOSED : 0);
                 out.writeLong(session.activeMillis);
@@ -85,7 +85,7 @@ final class SessionCodec {
             session.boot = in.readLong();
             session.last = in.readLong();
             if (level > 1) {
-                readRest(session, in);
+                readLevel2Fields(session, in);
             }
             boolean valid = session.boot >= 1 && session.last >= 1 && !session.id.isNone();
             if (!valid || !sink.test(session)) {
@@ -95,9 +95,9 @@ final class SessionCodec {
         }
     }
 
-    private static void readRest(Session session, DataInput in) throws IOException {
-        session.bootBefore = in.readLong();
-        session.lastBefore = in.readLong();
+    private static void readLevel2Fields(Session session, DataInput in) throws IOException {
+        session.previousBoot = in.readLong();
+        session.previousBootLastSequence = in.readLong();
         if (session.id.owner() == 0) {
             session.closed = in.readByte() == CLOSED;
             session.activeMillis = in.readLong();

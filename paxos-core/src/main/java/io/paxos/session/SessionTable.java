@@ -105,9 +105,10 @@ public final class SessionTable {
     }
 
     private static final byte[] NO_RESULT = new byte[0];
-    private static final Comparator<Session> BY_DEADLINE =
-            Comparator.<Session>comparingLong(session -> session.queuedAtMillis).thenComparing(session -> session.id);
-    private static final Comparator<Session> BY_OLDEST =
+    private static final Comparator<Session> BY_DEADLINE = Comparator.<Session>comparingLong(
+                    session -> session.queuedExpiryMillis)
+            .thenComparing(session -> session.id);
+    private static final Comparator<Session> BY_OLDEST_RESULT =
             Comparator.comparing(session -> SessionCodec.positionOf(session.results.getFirst()));
 
     private final Map<SessionId, Session> sessions = new HashMap<>();
@@ -125,7 +126,7 @@ public final class SessionTable {
      * The session of the last lookup, cached because consecutive commands often belong to one session. For an unknown
      * id, this is a placeholder that is not in the table.
      */
-    private Session last = new Session(SessionId.NONE);
+    private Session currentSession = new Session(SessionId.NONE);
 
     /** An empty table. */
     public SessionTable() {}
@@ -165,10 +166,12 @@ public final class SessionTable {
 
     /** Caches and returns the result of the command that was just accepted. */
     public SessionResult applied(Position position, byte[] result) {
-        Session session = last;
+        Session session = currentSession;
         SessionResult fullResult = new SessionResult(session.last, Status.APPLIED, position, result);
         boolean tooLarge = result.length + RESULT_OVERHEAD_BYTES > SESSION_RESULT_BYTES_MAX;
-        keep(session, tooLarge ? new SessionResult(session.last, Status.RESULT_GONE, position, NO_RESULT) : fullResult);
+        cacheResult(
+                session,
+                tooLarge ? new SessionResult(session.last, Status.RESULT_GONE, position, NO_RESULT) : fullResult);
         while (session.results.size() > SESSION_RESULTS_MAX || session.resultBytes > SESSION_RESULT_BYTES_MAX) {
             evictOldest(session);
         }
@@ -180,15 +183,15 @@ public final class SessionTable {
 
     /** Closes the session whose close command was just accepted. */
     public SessionResult closed(Position position, long agreedMillis) {
-        Session session = last;
+        Session session = currentSession;
         SessionResult answer = new SessionResult(session.last, Status.APPLIED, position, NO_RESULT);
-        clear(session);
+        clearResults(session);
         byDeadline.remove(session);
         session.closed = true;
         if (agreedMillis > session.opening.notAfterAgreedMillis()) {
             forget(session);
         } else {
-            queue(session);
+            scheduleExpiry(session);
         }
         return answer;
     }
@@ -203,7 +206,7 @@ public final class SessionTable {
             return command.boot() == session.boot ? Verdict.DUPLICATE : Verdict.CLOSED;
         }
         session.begin(command.boot());
-        clear(session);
+        clearResults(session);
         return Verdict.APPLY;
     }
 
@@ -233,21 +236,21 @@ public final class SessionTable {
         session.begin(command.boot());
         session.opening = opening;
         session.activeMillis = agreedMillis;
-        queue(session);
+        scheduleExpiry(session);
         return Verdict.APPLY;
     }
 
     private Session find(SessionId id) {
-        if (!last.id.equals(id)) {
+        if (!currentSession.id.equals(id)) {
             Session known = sessions.get(id);
-            last = known == null ? new Session(id) : known;
+            currentSession = known == null ? new Session(id) : known;
         }
-        return last;
+        return currentSession;
     }
 
     // ---- results ----------------------------------------------------------------------------------------------
 
-    private void keep(Session session, SessionResult result) {
+    private void cacheResult(Session session, SessionResult result) {
         session.results.addLast(result);
         session.resultBytes += costOf(result);
         resultBytes += costOf(result);
@@ -269,7 +272,7 @@ public final class SessionTable {
 
     /** Evicts the oldest eighth of the cache at once, so that this scan is not needed for every command. */
     private void shrinkCache() {
-        PriorityQueue<Session> byOldest = new PriorityQueue<>(BY_OLDEST);
+        PriorityQueue<Session> byOldest = new PriorityQueue<>(BY_OLDEST_RESULT);
         for (Session session : sessions.values()) {
             if (!session.results.isEmpty()) {
                 byOldest.add(session);
@@ -288,12 +291,12 @@ public final class SessionTable {
     public void dropResults(Predicate<SessionId> removed) {
         for (Session session : sessions.values()) {
             if (removed.test(session.id)) {
-                clear(session);
+                clearResults(session);
             }
         }
     }
 
-    private void clear(Session session) {
+    private void clearResults(Session session) {
         while (!session.results.isEmpty()) {
             evictOldest(session);
         }
@@ -307,32 +310,32 @@ public final class SessionTable {
 
     /** Advances agreed time, and expires the client sessions that were inactive for longer than their timeout. */
     public void timeIs(long agreedMillis) {
-        while (!byDeadline.isEmpty() && byDeadline.first().queuedAtMillis < agreedMillis) {
+        while (!byDeadline.isEmpty() && byDeadline.first().queuedExpiryMillis < agreedMillis) {
             Session session = byDeadline.pollFirst();
             if (session.expiresAfterMillis() < agreedMillis) {
-                clear(session);
+                clearResults(session);
                 forget(session);
             } else {
-                queue(session);
+                scheduleExpiry(session);
             }
         }
     }
 
     /** Returns the earliest agreed time (log timestamp) at which a session can expire, or {@link Long#MAX_VALUE}. */
     public long nothingExpiresBeforeMillis() {
-        return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().queuedAtMillis + 1;
+        return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().queuedExpiryMillis + 1;
     }
 
-    private void queue(Session session) {
-        session.queuedAtMillis = session.expiresAfterMillis();
+    private void scheduleExpiry(Session session) {
+        session.queuedExpiryMillis = session.expiresAfterMillis();
         byDeadline.add(session);
     }
 
     private void forget(Session session) {
         sessions.remove(session.id);
         clients--;
-        if (last == session) {
-            last = new Session(session.id);
+        if (currentSession == session) {
+            currentSession = new Session(session.id);
         }
     }
 
@@ -365,8 +368,8 @@ public final class SessionTable {
         if (boot == session.boot) {
             return sequence <= session.last ? Fate.TOOK_EFFECT : Fate.NOT_YET;
         }
-        if (boot == session.bootBefore) {
-            return sequence <= session.lastBefore ? Fate.TOOK_EFFECT : Fate.NEVER;
+        if (boot == session.previousBoot) {
+            return sequence <= session.previousBootLastSequence ? Fate.TOOK_EFFECT : Fate.NEVER;
         }
         return Fate.FORGOTTEN;
     }
@@ -412,7 +415,7 @@ public final class SessionTable {
         resultBytes += session.resultBytes;
         if (session.id.owner() == 0) {
             clients++;
-            queue(session);
+            scheduleExpiry(session);
         }
         return true;
     }

@@ -14,14 +14,17 @@ final class ClusterCheck {
     private final CheckSubject<?> subject;
     private final Workload<?, ?, ?> workload;
     private final SimulationOptions options;
-    private final @Nullable Path reports;
+    private final @Nullable Path reportDirectory;
 
     ClusterCheck(
-            CheckSubject<?> subject, Workload<?, ?, ?> workload, SimulationOptions options, @Nullable Path reports) {
+            CheckSubject<?> subject,
+            Workload<?, ?, ?> workload,
+            SimulationOptions options,
+            @Nullable Path reportDirectory) {
         this.subject = subject;
         this.workload = workload;
         this.options = options;
-        this.reports = reports;
+        this.reportDirectory = reportDirectory;
     }
 
     void run(long seed) {
@@ -58,10 +61,10 @@ final class ClusterCheck {
             long seed = reduced.result().seed();
             reductionText =
                     " | smaller: seed " + seed + " with " + reduced.options().toJava();
-            if (reports == null) {
+            if (reportDirectory == null) {
                 return reductionText + " | no report: name a directory with reportingTo";
             }
-            Path file = reports.resolve("seed-" + failure.seed() + ".html");
+            Path file = reportDirectory.resolve("seed-" + failure.seed() + ".html");
             Recording recording = new Recording(Recording.EVENTS_MAX_DEFAULT);
             SimulationResult replayResult = simulation
                     .with(reduced.options())

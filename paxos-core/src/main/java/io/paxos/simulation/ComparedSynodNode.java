@@ -37,15 +37,15 @@ final class ComparedSynodNode implements ComparedNode, SynodPorts {
     private final SynodGroup group;
     private final SimulatedCluster cluster;
     private final SimulatedNode machine;
-    private final Map<Integer, Memory> forced = new HashMap<>();
-    private final List<Value> applied = new ArrayList<>();
+    private final Map<Integer, Memory> durableMemory = new HashMap<>();
+    private final List<Value> appliedValues = new ArrayList<>();
     private final Map<Long, LongConsumer> completions = new TreeMap<>();
 
     /** The writes of the force in progress, and the messages that wait for it. Empty while the disk is idle. */
-    private final List<Runnable> forcing = new ArrayList<>();
+    private final List<Runnable> currentForce = new ArrayList<>();
 
     /** The writes and messages of the next force. */
-    private final List<Runnable> queued = new ArrayList<>();
+    private final List<Runnable> nextForce = new ArrayList<>();
 
     private @Nullable SynodLog log;
     private int durableSlots;
@@ -64,8 +64,8 @@ final class ComparedSynodNode implements ComparedNode, SynodPorts {
             long timeoutMicros = 1_000 * cluster.driverOptions().timing().retransmitMillis();
             log = new SynodLog(
                     machine.member(), group.membership(), group.fast(), timeoutMicros, this, machine.random());
-            log.restore(applied);
-            counter = applied.stream()
+            log.restore(appliedValues);
+            counter = appliedValues.stream()
                     .mapToLong(batch -> SynodLog.operationsOf(batch).size())
                     .sum();
             schedule(0, this::tick);
@@ -75,9 +75,9 @@ final class ComparedSynodNode implements ComparedNode, SynodPorts {
     @Override
     public void crash(boolean powerLost) {
         log = null;
-        forcing.clear();
-        queued.clear();
-        applied.subList(durableSlots, applied.size()).clear();
+        currentForce.clear();
+        nextForce.clear();
+        appliedValues.subList(durableSlots, appliedValues.size()).clear();
         List.copyOf(completions.keySet()).forEach(operation -> complete(operation, FAILED));
     }
 
@@ -126,14 +126,14 @@ final class ComparedSynodNode implements ComparedNode, SynodPorts {
     }
 
     private void beginForce() {
-        if (forcing.isEmpty() && !queued.isEmpty()) {
-            forcing.addAll(queued);
-            queued.clear();
-            int slots = applied.size();
+        if (currentForce.isEmpty() && !nextForce.isEmpty()) {
+            currentForce.addAll(nextForce);
+            nextForce.clear();
+            int slots = appliedValues.size();
             schedule(machine.forceMicros(), runningLog -> {
                 durableSlots = slots;
-                forcing.forEach(Runnable::run);
-                forcing.clear();
+                currentForce.forEach(Runnable::run);
+                currentForce.clear();
             });
         }
     }
@@ -156,13 +156,13 @@ final class ComparedSynodNode implements ComparedNode, SynodPorts {
 
     @Override
     public Memory read(int slot) {
-        return forced.getOrDefault(slot, Memory.BLANK);
+        return durableMemory.getOrDefault(slot, Memory.BLANK);
     }
 
     @Override
     public void write(int slot, Memory memory) {
-        queued.add(() -> {
-            forced.put(slot, memory);
+        nextForce.add(() -> {
+            durableMemory.put(slot, memory);
             Vote vote = memory.vote();
             if (vote != null) {
                 group.safety().onVote(machine.member(), slot, vote);
@@ -172,7 +172,7 @@ final class ComparedSynodNode implements ComparedNode, SynodPorts {
 
     @Override
     public void sendAfterWrites(MemberId to, SlotMessage message) {
-        List<Runnable> lastForce = queued.isEmpty() ? forcing : queued;
+        List<Runnable> lastForce = nextForce.isEmpty() ? currentForce : nextForce;
         if (lastForce.isEmpty()) {
             send(to, message);
         } else {
@@ -183,7 +183,7 @@ final class ComparedSynodNode implements ComparedNode, SynodPorts {
     @Override
     public void apply(int slot, Value value) {
         group.safety().onApply(machine.id(), slot, value);
-        applied.add(value);
+        appliedValues.add(value);
         for (long operation : SynodLog.operationsOf(value)) {
             long result = ++counter;
             if (completions.containsKey(operation)) {

@@ -86,7 +86,7 @@ final class ComparisonClients {
     /** Schedules the next command. Commands arrive as a Poisson process, without waiting for earlier answers. */
     private void scheduleArrival() {
         double seconds = -StrictMath.log(1 - random.nextDouble()) / comparison.ratePerSecond();
-        long delayMicros = Math.min(Math.round(1e6 * seconds), cluster.config().safetyMicros() + 1);
+        long delayMicros = Math.min(Math.round(1e6 * seconds), cluster.config().faultPhaseMicros() + 1);
         cluster.scheduler().after(delayMicros, () -> {
             if (!stopped) {
                 int client = random.nextInt(comparison.clients());

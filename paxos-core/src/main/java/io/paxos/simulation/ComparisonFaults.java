@@ -17,7 +17,7 @@ final class ComparisonFaults {
     private final List<? extends ComparedNode> nodes;
     private final FaultScheduler faultScheduler;
     private final List<FaultScheduler.Fault> faults;
-    private final PlannedFaults planned;
+    private final PlannedFaults plannedFaults;
     private final long[] downUntilMicros;
     private final long endMicros;
 
@@ -35,14 +35,14 @@ final class ComparisonFaults {
         List<Split> splits = plan.splits().stream()
                 .map(split -> new Split(nowMillis + split.fromMillis(), nowMillis + split.untilMillis(), split.parts()))
                 .toList();
-        this.planned = new PlannedFaults(cluster, plan.withSplits(splits));
+        this.plannedFaults = new PlannedFaults(cluster, plan.withSplits(splits));
         this.downUntilMicros = new long[nodes.size()];
-        this.endMicros = cluster.nowMicros() + cluster.config().safetyMicros();
+        this.endMicros = cluster.nowMicros() + cluster.config().faultPhaseMicros();
     }
 
     void begin() {
         faults.forEach(FaultScheduler.Fault::begin);
-        planned.begin();
+        plannedFaults.begin();
         faultScheduler.repeat(RESTART_CHECK_MILLIS, this::restartDueNodes);
         repeat(FaultClass.KILLS, () -> crash(randomIndex(), false));
         repeat(FaultClass.POWER_LOSS, () -> crash(randomIndex(), true));
@@ -52,7 +52,7 @@ final class ComparisonFaults {
     }
 
     void end() {
-        planned.end();
+        plannedFaults.end();
         faultScheduler.end();
         cluster.conditions().clear();
         faults.forEach(FaultScheduler.Fault::end);

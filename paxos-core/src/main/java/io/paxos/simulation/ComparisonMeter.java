@@ -66,7 +66,7 @@ final class ComparisonMeter implements Property {
             each.advanceTo(elapsedMicros());
             // Omit a time window that begins at this instant. No command has had time to fail or wait in it, so it
             // would count as available.
-            atEnd.add(each.between(0, (elapsedMicros() + windowMicros - 1) / windowMicros));
+            atEnd.add(each.figuresBetween(0, (elapsedMicros() + windowMicros - 1) / windowMicros));
         }
     }
 
@@ -74,26 +74,26 @@ final class ComparisonMeter implements Property {
     LongConsumer begin(NodeId node) {
         long beganMicros = elapsedMicros();
         submitted++;
-        count(node, each -> each.began(beganMicros, 1));
+        count(node, each -> each.recordStarts(beganMicros, 1));
         return result -> {
             if (result == ComparedNode.FAILED) {
                 failed++;
-                count(node, each -> each.failed(elapsedMicros(), 1));
+                count(node, each -> each.recordFailures(elapsedMicros(), 1));
             } else {
-                count(node, each -> each.succeeded(elapsedMicros(), elapsedMicros() - beganMicros, 1));
+                count(node, each -> each.recordSuccesses(elapsedMicros(), elapsedMicros() - beganMicros, 1));
             }
         };
     }
 
     void proposed(NodeId proposer) {
         if (measuring) {
-            count(proposer, each -> each.proposed(elapsedMicros(), 1));
+            count(proposer, each -> each.recordProposals(elapsedMicros(), 1));
         }
     }
 
     void rejected(NodeId proposer) {
         if (measuring) {
-            count(proposer, each -> each.rejected(elapsedMicros(), 1));
+            count(proposer, each -> each.recordRejections(elapsedMicros(), 1));
         }
     }
 
@@ -132,7 +132,7 @@ final class ComparisonMeter implements Property {
         for (int i = 0; i < windows.size(); i++) {
             // Latency includes answers that arrived after stop(). Otherwise a protocol that starves a client would
             // appear faster.
-            FigureValues all = windows.get(i).whole();
+            FigureValues all = windows.get(i).overallFigures();
             FigureValues measured = atEnd.get(i);
             figures.add(new Figures(
                     all.consensusLatencyMillisP50(),

@@ -48,7 +48,7 @@ final class ComparisonRun {
                 scheduler.independentRandom("config"),
                 new RunOverrides(comparison.quorumsOf(variant), true, true));
         this.cluster = new SimulatedCluster(scheduler, recorder, config, ComparedLogNode.WORKLOAD::newStateMachine);
-        cluster.network().place(comparison.regions());
+        cluster.network().setRegions(comparison.regions());
         Membership membership = new Membership(
                 1,
                 cluster.nodes().stream().map(SimulatedNode::member).toList(),
@@ -78,7 +78,7 @@ final class ComparisonRun {
         meter.start();
         faults.begin();
         clients.start();
-        runFor(cluster.config().safetyMicros());
+        runFor(cluster.config().faultPhaseMicros());
         clients.stop();
         meter.stop();
         faults.end();
@@ -133,7 +133,7 @@ final class ComparisonRun {
     private boolean haveConverged() {
         return cluster.nodes().stream()
                         .map(SimulatedNode::process)
-                        .mapToLong(process -> process == null ? -1 : process.applied())
+                        .mapToLong(process -> process == null ? -1 : process.appliedSlot())
                         .distinct()
                         .count()
                 == 1;

@@ -39,7 +39,7 @@ final class CrashPoint {
     }
 
     /** Begins a step. If it is the selected one, schedules the power cut on the disk. */
-    void begins(Step current, SimulatedDisk disk) {
+    void beginStep(Step current, SimulatedDisk disk) {
         inSelectedStep = current == step && --stepsLeft == 0;
         if (inSelectedStep) {
             stepOccurred = true;
@@ -48,7 +48,7 @@ final class CrashPoint {
     }
 
     /** Ends a step, and returns whether the node must crash. */
-    boolean ends(SimulatedDisk disk) {
+    boolean endStep(SimulatedDisk disk) {
         boolean mustCrash = inSelectedStep;
         callReached |= inSelectedStep && disk.isPowerCut();
         inSelectedStep = false;
@@ -56,12 +56,12 @@ final class CrashPoint {
     }
 
     /** Returns whether the selected step occurred. */
-    boolean isMet() {
+    boolean hasStepOccurred() {
         return stepOccurred;
     }
 
     /** Returns whether the step made enough disk calls to reach the selected call. */
-    boolean isReached() {
+    boolean wasCallReached() {
         return callReached;
     }
 }

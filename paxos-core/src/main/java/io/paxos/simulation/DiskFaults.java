@@ -56,14 +56,14 @@ final class DiskFaults implements FaultScheduler.Fault {
             faultScheduler.repeat(2_000, this::wipe);
         }
         if (config.has(FaultClass.ROLLED_BACK_DIRECTORY)) {
-            faultScheduler.repeat(700, this::copyOrRollBack);
+            faultScheduler.repeat(700, this::backUpOrRollBack);
         }
     }
 
     @Override
     public void end() {
         for (SimulatedNode node : cluster.nodes()) {
-            node.slowDisk(false);
+            node.setDiskSlow(false);
             node.disk().forgetFailures();
             node.disk().limitCapacity(Long.MAX_VALUE);
             node.rejoin();
@@ -81,9 +81,9 @@ final class DiskFaults implements FaultScheduler.Fault {
     private void slowDownDisk() {
         SimulatedNode node = randomNode();
         long millis = faultScheduler.logUniform(20, 3_000);
-        node.slowDisk(true);
+        node.setDiskSlow(true);
         record(node, Harm.SLOW, "for " + millis + " ms");
-        cluster.scheduler().after(1_000 * millis, () -> node.slowDisk(false));
+        cluster.scheduler().after(1_000 * millis, () -> node.setDiskSlow(false));
     }
 
     private void failForce() {
@@ -140,7 +140,7 @@ final class DiskFaults implements FaultScheduler.Fault {
         node.crash(faultScheduler.oneIn(2));
         String where = corruption.apply(node.disk());
         if (where != null) {
-            node.damage();
+            node.markDamaged();
             record(node, harm, where);
             node.tryToStart();
             if (!node.isUp()) {
@@ -163,7 +163,7 @@ final class DiskFaults implements FaultScheduler.Fault {
         }
     }
 
-    private void copyOrRollBack() {
+    private void backUpOrRollBack() {
         SimulatedNode node = randomNode();
         SortedMap<String, byte[]> copy = backups.remove(node.index());
         if (copy == null) {
@@ -171,7 +171,7 @@ final class DiskFaults implements FaultScheduler.Fault {
         } else if (cluster.canLose(node)) {
             node.crash(true);
             node.losePermanently();
-            node.damage();
+            node.markDamaged();
             record(node, Harm.ROLLED_BACK, "to an older copy");
             node.disk().rollBack(copy);
             node.tryToStart();

@@ -55,22 +55,22 @@ final class EventRecorder {
         judges.observe(event);
     }
 
-    void sent(long id, NodeId from, NodeId to, Message message, int bytes) {
+    void recordSent(long id, NodeId from, NodeId to, Message message, int bytes) {
         dispatch(new TraceEvent.MessageSent(scheduler.nowMicros(), id, from, to, message, bytes));
     }
 
-    void delivered(long id, NodeId from, NodeId to, Message message) {
+    void recordDelivered(long id, NodeId from, NodeId to, Message message) {
         dispatch(new TraceEvent.MessageDelivered(scheduler.nowMicros(), id, from, to, message));
     }
 
-    void dropped(long id, NodeId from, NodeId to, Message message, TraceEvent.Loss loss) {
+    void recordDropped(long id, NodeId from, NodeId to, Message message, TraceEvent.Loss loss) {
         dispatch(new TraceEvent.MessageDropped(scheduler.nowMicros(), id, from, to, message, loss));
     }
 
     /**
      * Mixes a number, such as a checksum, into the trace's fingerprint: the hash that shows whether two runs are equal.
      */
-    void seal(long number) {
+    void addToFingerprint(long number) {
         trace.seal(number);
     }
 
@@ -91,7 +91,7 @@ final class EventRecorder {
     }
 
     /** Records a violated invariant that the caller found itself, because the events do not show the violation. */
-    void report(String property, String explanation) {
+    void reportViolation(String property, String explanation) {
         judges.report(new Judges.Violation(property, explanation, nowMicros()));
     }
 }

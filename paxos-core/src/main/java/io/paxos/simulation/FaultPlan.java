@@ -117,7 +117,7 @@ public final class FaultPlan {
     }
 
     /** Returns a copy in which every drawn class is on. */
-    FaultPlan withEveryPossible() {
+    FaultPlan withDrawnClassesOn() {
         FaultPlan plan = this;
         for (FaultClass each : possible()) {
             plan = plan.with(each);

@@ -28,7 +28,7 @@ final class GuardedMachine {
 
     private final StateMachine machine;
     private final Supplier<byte[]> stateBytes;
-    private int lastNumber;
+    private int lastCommandNumber;
 
     GuardedMachine(StateMachine machine, Supplier<byte[]> stateBytes) {
         this.machine = machine;
@@ -56,10 +56,10 @@ final class GuardedMachine {
     }
 
     byte[] apply(ScriptedCommand command) {
-        lastNumber = command.number();
+        lastCommandNumber = command.number();
         Entry entry = new Entry(
-                new Position(lastNumber, 0),
-                1_000L * lastNumber,
+                new Position(lastCommandNumber, 0),
+                1_000L * lastCommandNumber,
                 SESSION,
                 command.bytes().clone());
         return MachineCallException.guard("apply", () -> "for " + command, () -> machine.apply(entry));
@@ -133,6 +133,6 @@ final class GuardedMachine {
     }
 
     private <T> T guard(String method, Callable<T> call) {
-        return MachineCallException.guard(method, () -> "after " + lastNumber + " commands", call);
+        return MachineCallException.guard(method, () -> "after " + lastCommandNumber + " commands", call);
     }
 }

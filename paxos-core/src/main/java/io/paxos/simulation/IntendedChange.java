@@ -105,7 +105,7 @@ final class IntendedChange {
     /** Returns the expected membership. Its version rises by 2 if a new voter must be added as a learner first. */
     Membership wanted() {
         boolean joins = voters.keySet().stream()
-                .anyMatch(node -> !base.isLearner(node) && !LossBudget.namesAsVoter(base, node));
+                .anyMatch(node -> !base.isLearner(node) && !LossBudget.listsAsVoter(base, node));
         return new Membership(
                 base.version() + (joins ? 2 : 1),
                 List.copyOf(voters.values()),

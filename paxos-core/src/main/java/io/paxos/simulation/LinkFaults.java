@@ -15,29 +15,29 @@ final class LinkFaults implements FaultScheduler.Fault {
     private final SimulatedCluster cluster;
     private final FaultScheduler faultScheduler;
     private final TreeMap<Long, List<Link>> activeCuts = new TreeMap<>();
-    private final int nodes;
+    private final int nodeCount;
     private long lastId;
 
     LinkFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) {
         this.cluster = cluster;
         this.faultScheduler = faultScheduler;
-        this.nodes = cluster.nodes().size();
+        this.nodeCount = cluster.nodes().size();
     }
 
     @Override
     public void begin() {
-        if (nodes == 1) {
+        if (nodeCount == 1) {
             return;
         }
         RunConfig config = cluster.config();
         if (config.has(FaultClass.ONE_WAY_CUTS)) {
-            faultScheduler.repeat(300, this::oneWay);
+            faultScheduler.repeat(300, this::cutOneWay);
         }
         if (config.has(FaultClass.PARTITIONS)) {
             faultScheduler.repeat(800, this::partition);
         }
         if (config.has(FaultClass.TOPOLOGIES)) {
-            faultScheduler.repeat(1_500, this::topology);
+            faultScheduler.repeat(1_500, this::cutToTopology);
         }
         if (config.has(FaultClass.FLAPPING)) {
             faultScheduler.repeat(100, this::flap);
@@ -82,8 +82,8 @@ final class LinkFaults implements FaultScheduler.Fault {
     /** Returns the directed links that match the predicate. It receives node indexes from 0. */
     private List<Link> linksWhere(BiPredicate<Integer, Integer> isCut) {
         List<Link> links = new ArrayList<>();
-        for (int from = 0; from < nodes; from++) {
-            for (int to = 0; to < nodes; to++) {
+        for (int from = 0; from < nodeCount; from++) {
+            for (int to = 0; to < nodeCount; to++) {
                 if (from != to && isCut.test(from, to)) {
                     links.add(new Link(new NodeId(from + 1), new NodeId(to + 1)));
                 }
@@ -94,9 +94,9 @@ final class LinkFaults implements FaultScheduler.Fault {
 
     // ---- shapes ---------------------------------------------------------------------------------------------
 
-    private void oneWay() {
-        int from = faultScheduler.random().nextInt(nodes);
-        int to = faultScheduler.random().nextInt(nodes);
+    private void cutOneWay() {
+        int from = faultScheduler.random().nextInt(nodeCount);
+        int to = faultScheduler.random().nextInt(nodeCount);
         boolean allLinks = faultScheduler.oneIn(3);
         // Cut all outgoing links of a node, all its incoming links, or one direction of one link.
         String shape = !allLinks ? "one way" : from < to ? "mute" : "deaf";
@@ -108,12 +108,12 @@ final class LinkFaults implements FaultScheduler.Fault {
 
     private void partition() {
         int groups = faultScheduler.random().nextInt(2, 4);
-        int[] group = new int[nodes];
-        for (int i = 0; i < nodes; i++) {
+        int[] group = new int[nodeCount];
+        for (int i = 0; i < nodeCount; i++) {
             group[i] = faultScheduler.random().nextInt(groups);
         }
         // A bridge node reaches all groups, which can create two majorities that share one node.
-        int bridge = faultScheduler.oneIn(4) ? faultScheduler.random().nextInt(nodes) : -1;
+        int bridge = faultScheduler.oneIn(4) ? faultScheduler.random().nextInt(nodeCount) : -1;
         cutFor(
                 faultScheduler.logUniform(50, 4_000),
                 bridge < 0 ? groups + " parts" : "bridge at n" + (bridge + 1),
@@ -125,11 +125,11 @@ final class LinkFaults implements FaultScheduler.Fault {
      * quorum. A constrained election is a star whose centre has an outdated log. In a chain, each node reaches only the
      * adjacent ones.
      */
-    private void topology() {
-        int centre = faultScheduler.random().nextInt(nodes);
+    private void cutToTopology() {
+        int centre = faultScheduler.random().nextInt(nodeCount);
         long millis = faultScheduler.logUniform(500, 4_000);
         switch (faultScheduler.random().nextInt(3)) {
-            case 0 -> cutFor(millis, "star around n" + (centre + 1), star(centre));
+            case 0 -> cutFor(millis, "star around n" + (centre + 1), linksBypassing(centre));
             case 1 -> {
                 long isolationMillis = faultScheduler.logUniform(100, 1_000);
                 cutFor(
@@ -138,7 +138,7 @@ final class LinkFaults implements FaultScheduler.Fault {
                         linksWhere((a, b) -> a == centre || b == centre));
                 cluster.scheduler().after(1_000 * isolationMillis, () -> {
                     if (!faultScheduler.hasEnded()) {
-                        cutFor(millis, "constrained around n" + (centre + 1), star(centre));
+                        cutFor(millis, "constrained around n" + (centre + 1), linksBypassing(centre));
                     }
                 });
             }
@@ -146,13 +146,13 @@ final class LinkFaults implements FaultScheduler.Fault {
         }
     }
 
-    private List<Link> star(int centre) {
+    private List<Link> linksBypassing(int centre) {
         return linksWhere((a, b) -> a != centre && b != centre);
     }
 
     private void flap() {
-        int a = faultScheduler.random().nextInt(nodes);
-        int b = faultScheduler.random().nextInt(nodes);
+        int a = faultScheduler.random().nextInt(nodeCount);
+        int b = faultScheduler.random().nextInt(nodeCount);
         cutFor(
                 faultScheduler.logUniform(2, 300),
                 "flap",
@@ -163,7 +163,7 @@ final class LinkFaults implements FaultScheduler.Fault {
     private void swizzle() {
         List<SimulatedNode> victims = faultScheduler
                 .shuffled(cluster.nodes())
-                .subList(0, faultScheduler.random().nextInt(1, nodes + 1));
+                .subList(0, faultScheduler.random().nextInt(1, nodeCount + 1));
         List<Long> cutIds = new ArrayList<>();
         long atMicros = 0;
         for (SimulatedNode node : victims) {

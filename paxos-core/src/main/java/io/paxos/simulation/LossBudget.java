@@ -17,15 +17,15 @@ import java.util.List;
 final class LossBudget {
 
     private final SimulatedCluster cluster;
-    private final List<Membership> requested = new ArrayList<>();
+    private final List<Membership> requestedMemberships = new ArrayList<>();
 
     LossBudget(SimulatedCluster cluster) {
         this.cluster = cluster;
     }
 
     void onRequested(Membership wanted) {
-        if (!requested.contains(wanted)) {
-            requested.add(wanted);
+        if (!requestedMemberships.contains(wanted)) {
+            requestedMemberships.add(wanted);
         }
     }
 
@@ -38,9 +38,9 @@ final class LossBudget {
                 || cluster.plan().voters().stream()
                         .allMatch(voter -> cluster.node(voter).hasVoted());
         return founded
-                && needed().stream()
+                && neededMemberships().stream()
                         .allMatch(membership ->
-                                !namesAsVoter(membership, node.id()) || survivesWithout(membership, node.id()));
+                                !listsAsVoter(membership, node.id()) || survivesWithout(membership, node.id()));
     }
 
     /** Returns whether the membership has enough intact voters. */
@@ -52,10 +52,11 @@ final class LossBudget {
      * Returns the memberships that the cluster may still need: the current one, the requested ones, and the previous
      * one during a change.
      */
-    List<Membership> needed() {
+    List<Membership> neededMemberships() {
         MembershipHistory history = cluster.history();
-        requested.removeIf(wanted -> wanted.version() <= history.current().version());
-        List<Membership> needed = new ArrayList<>(requested);
+        requestedMemberships.removeIf(
+                wanted -> wanted.version() <= history.current().version());
+        List<Membership> needed = new ArrayList<>(requestedMemberships);
         needed.add(history.current());
         if (history.previous() != null) {
             needed.add(history.previous());
@@ -80,7 +81,7 @@ final class LossBudget {
     }
 
     /** Returns whether the membership lists the node as a voter, with its current data directory or another one. */
-    static boolean namesAsVoter(Membership membership, NodeId node) {
+    static boolean listsAsVoter(Membership membership, NodeId node) {
         return membership.voters().stream().anyMatch(voter -> voter.node().equals(node));
     }
 }

@@ -26,7 +26,8 @@ final class MachineOutputs implements Serializable {
         }
     }
 
-    private record Returned(Source source, int number, String input, ByteSummary bytes) implements Serializable {}
+    private record Returned(Source source, int commandNumber, String input, ByteSummary bytes)
+            implements Serializable {}
 
     private final ArrayList<Returned> outputs = new ArrayList<>();
 
@@ -81,22 +82,23 @@ final class MachineOutputs implements Serializable {
      */
     @Nullable
     String difference(MachineOutputs other, Source... sources) {
-        List<Returned> own = from(List.of(sources));
-        List<Returned> others = other.from(List.of(sources));
+        List<Returned> own = outputsFrom(List.of(sources));
+        List<Returned> others = other.outputsFrom(List.of(sources));
         if (own.size() != others.size()) {
             return "produced " + own.size() + " and " + others.size() + " outputs for the same commands";
         }
         for (int i = 0; i < own.size(); i++) {
             Returned ownOutput = own.get(i);
             if (!ownOutput.bytes.equals(others.get(i).bytes)) {
-                return "were given the same " + ownOutput.number + " commands, and " + ownOutput.source.description
-                        + ", " + ownOutput.input + ", differs: " + ownOutput.bytes + " and " + others.get(i).bytes;
+                return "were given the same " + ownOutput.commandNumber + " commands, and "
+                        + ownOutput.source.description + ", " + ownOutput.input + ", differs: " + ownOutput.bytes
+                        + " and " + others.get(i).bytes;
             }
         }
         return null;
     }
 
-    private List<Returned> from(List<Source> sources) {
+    private List<Returned> outputsFrom(List<Source> sources) {
         return outputs.stream()
                 .filter(output -> sources.contains(output.source))
                 .toList();

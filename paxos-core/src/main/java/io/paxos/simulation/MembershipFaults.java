@@ -27,7 +27,7 @@ final class MembershipFaults implements FaultScheduler.Fault {
     private final long pauseMillisMax;
 
     /** The latest answer to each request that an operator still pursues. */
-    private final Map<IntendedChange, String> open = new LinkedHashMap<>();
+    private final Map<IntendedChange, String> openRequests = new LinkedHashMap<>();
 
     MembershipFaults(SimulatedCluster cluster) {
         this.cluster = cluster;
@@ -68,8 +68,8 @@ final class MembershipFaults implements FaultScheduler.Fault {
     /** Describes a change that has no final answer or is not complete. Returns null if there is none. */
     @Nullable
     String unfinishedChange() {
-        if (!open.isEmpty()) {
-            var first = open.entrySet().iterator().next();
+        if (!openRequests.isEmpty()) {
+            var first = openRequests.entrySet().iterator().next();
             return "the change to " + first.getKey().wanted() + " is still open: " + first.getValue();
         }
         return cluster.history().isComplete() ? null : "the last change is not complete: " + cluster.history();
@@ -81,15 +81,15 @@ final class MembershipFaults implements FaultScheduler.Fault {
             if (change == null) {
                 scheduleChange();
             } else {
-                open.put(change, "no node has answered");
-                ask(change);
+                openRequests.put(change, "no node has answered");
+                sendRequest(change);
             }
         });
     }
 
-    private void ask(IntendedChange change) {
+    private void sendRequest(IntendedChange change) {
         long timeoutMillis = faultScheduler.logUniform(1, 16) * cluster.config().electionTimeoutMaxMillis() / 4;
-        console.ask(
+        console.sendRequest(
                 cluster.drawNode(faultScheduler.random()),
                 change,
                 timeoutMillis,
@@ -100,16 +100,16 @@ final class MembershipFaults implements FaultScheduler.Fault {
         if (outcome instanceof ChangeOutcome.Done && !faultScheduler.hasEnded() && faultScheduler.oneIn(2)) {
             destroyRemovedNodes(change.base());
         }
-        if (repeats(change, outcome)) {
-            open.put(change, outcome.toString());
-            ask(change);
+        if (shouldRepeat(change, outcome)) {
+            openRequests.put(change, outcome.toString());
+            sendRequest(change);
         } else {
-            open.remove(change);
+            openRequests.remove(change);
             scheduleChange();
         }
     }
 
-    private boolean repeats(IntendedChange change, ChangeOutcome outcome) {
+    private boolean shouldRepeat(IntendedChange change, ChangeOutcome outcome) {
         if (!(outcome instanceof ChangeOutcome.Open)) {
             return faultScheduler.oneIn(8); // repeat as if the answer had been lost
         }
@@ -138,12 +138,12 @@ final class MembershipFaults implements FaultScheduler.Fault {
     }
 
     private void onMembershipChanged() {
-        cluster.scheduler().after(1, () -> cluster.liveMembers().forEach(SimulatedNode::updatePlan));
-        faultScheduler.runWithin(faultScheduler.logUniform(1, 30), this::interrupt);
+        cluster.scheduler().after(1, () -> cluster.liveMembers().forEach(SimulatedNode::restartIfPlanOutdated));
+        faultScheduler.runWithin(faultScheduler.logUniform(1, 30), this::injectFaultDuringChange);
     }
 
     /** Injects a fault just after a step of a change. Faults at random times seldom hit these few milliseconds. */
-    private void interrupt() {
+    private void injectFaultDuringChange() {
         RunConfig config = cluster.config();
         SimulatedNode node = faultScheduler.oneOf(cluster.nodes());
         if (config.has(FaultClass.POWER_LOSS_OF_ALL) && faultScheduler.oneIn(12)) {

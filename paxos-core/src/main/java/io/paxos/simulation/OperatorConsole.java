@@ -23,7 +23,7 @@ final class OperatorConsole {
     /**
      * Sends or repeats a request. The callback runs once, as a separate simulation event, never inside a node's code.
      */
-    void ask(SimulatedNode node, IntendedChange change, long timeoutMillis, Consumer<ChangeOutcome> callback) {
+    void sendRequest(SimulatedNode node, IntendedChange change, long timeoutMillis, Consumer<ChangeOutcome> callback) {
         SimulatedProcess process = node.process();
         if (process == null || node.runsOldRelease()) {
             deliver(new ChangeOutcome.Open(ChangeOutcome.Reason.UNREACHABLE, node.id() + " does not answer"), callback);

@@ -33,7 +33,7 @@ final class OtherJvms implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 120;
 
     private final Path directory;
-    private int started;
+    private int startedJvms;
 
     OtherJvms() throws IOException {
         directory = Files.createTempDirectory("paxos-check-").toAbsolutePath();
@@ -124,7 +124,7 @@ final class OtherJvms implements AutoCloseable {
                         libraryLocation().toString(),
                         OtherJvmMain.class.getName(),
                         directory.toString(),
-                        Integer.toString(++started))
+                        Integer.toString(++startedJvms))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();

@@ -19,20 +19,20 @@ final class PieceCorruption {
     private final SplittableRandom random;
 
     /** The last piece that was seen at each offset. */
-    private final TreeMap<Long, SnapshotPiece> seen = new TreeMap<>();
+    private final TreeMap<Long, SnapshotPiece> lastPieceByOffset = new TreeMap<>();
 
     PieceCorruption(SplittableRandom random) {
         this.random = random;
     }
 
     /** Returns the frame, or a corrupted copy with the given probability. */
-    Frame of(Frame frame, int perMille) {
+    Frame maybeCorrupt(Frame frame, int perMille) {
         if (!(frame.message() instanceof SnapshotPiece piece) || piece.piece().length() == 0) {
             return frame;
         }
-        SnapshotPiece earlier = seen.put(piece.offset(), piece);
-        if (seen.size() > REMEMBERED_MAX) {
-            seen.pollFirstEntry();
+        SnapshotPiece earlier = lastPieceByOffset.put(piece.offset(), piece);
+        if (lastPieceByOffset.size() > REMEMBERED_MAX) {
+            lastPieceByOffset.pollFirstEntry();
         }
         if (random.nextInt(1_000) >= perMille) {
             return frame;

@@ -26,7 +26,7 @@ final class QueryCheck<I> {
         for (ScriptedCommand command : script.commands()) {
             // Call apply first. It advances the state machine's time, and the query must see the same time.
             byte[] result = command.isValid() ? machine.apply(command).clone() : null;
-            byte[] answer = command.isRead() ? ask(machine, command) : null;
+            byte[] answer = command.isRead() ? queryOrNull(machine, command) : null;
             if (result != null && answer != null && !agree(script.inputs().get(command.number() - 1), result, answer)) {
                 throw subject.failure(
                         "query and apply disagree about " + command + ": query returned " + ByteSummary.of(answer)
@@ -37,7 +37,7 @@ final class QueryCheck<I> {
         reportExceptions();
     }
 
-    private byte @Nullable [] ask(GuardedMachine machine, ScriptedCommand read) {
+    private byte @Nullable [] queryOrNull(GuardedMachine machine, ScriptedCommand read) {
         reads++;
         try {
             return machine.query(read);

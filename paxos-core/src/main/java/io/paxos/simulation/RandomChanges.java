@@ -16,13 +16,13 @@ final class RandomChanges {
     private static final int TRIES = 20;
 
     private final SimulatedCluster cluster;
-    private final FaultScheduler choices;
+    private final FaultScheduler faultScheduler;
     private final boolean flexibleQuorums;
 
-    RandomChanges(SimulatedCluster cluster, FaultScheduler choices) {
+    RandomChanges(SimulatedCluster cluster, FaultScheduler faultScheduler) {
         this.cluster = cluster;
-        this.choices = choices;
-        this.flexibleQuorums = cluster.config().allowsFlexibleQuorums() && choices.oneIn(2);
+        this.faultScheduler = faultScheduler;
+        this.flexibleQuorums = cluster.config().allowsFlexibleQuorums() && faultScheduler.oneIn(2);
     }
 
     /** Returns a change of the latest membership, or null if none was found. */
@@ -35,11 +35,11 @@ final class RandomChanges {
             if (voters < 1 || voters > SimulationOptions.NODES_MOST) {
                 continue;
             }
-            if (voters != base.voters().size() || choices.oneIn(3)) {
-                change.quorums(RunConfig.quorums(choices.random(), voters, flexibleQuorums));
+            if (voters != base.voters().size() || faultScheduler.oneIn(3)) {
+                change.quorums(RunConfig.quorums(faultScheduler.random(), voters, flexibleQuorums));
             }
             if (isFeasible(base, change.wanted())) {
-                return choices.oneIn(8) ? change.forced() : change;
+                return faultScheduler.oneIn(8) ? change.forced() : change;
             }
         }
         return null;
@@ -47,20 +47,21 @@ final class RandomChanges {
 
     private IntendedChange drawMembers(Membership base) {
         IntendedChange change = new IntendedChange(base);
-        List<SimulatedNode> nodes = choices.shuffled(cluster.nodes());
+        List<SimulatedNode> nodes = faultScheduler.shuffled(cluster.nodes());
         List<SimulatedNode> wiped =
                 nodes.stream().filter(SimulatedNode::hasLostItsVote).toList();
-        if (!wiped.isEmpty() && choices.oneIn(2)) {
+        if (!wiped.isEmpty() && faultScheduler.oneIn(2)) {
             return change.voter(wiped.get(0));
         }
-        switch (choices.random().nextInt(8)) {
+        switch (faultScheduler.random().nextInt(8)) {
             case 0 ->
                 change.onlyVoters(nodes.stream()
-                        .filter(node -> !LossBudget.namesAsVoter(base, node.id()) && mayGainVote(node))
+                        .filter(node -> !LossBudget.listsAsVoter(base, node.id()) && mayGainVote(node))
                         .toList());
-            case 1 -> change.onlyVoters(nodes.subList(0, choices.random().nextInt(nodes.size()) + 1));
+            case 1 -> change.onlyVoters(nodes.subList(0, faultScheduler.random().nextInt(nodes.size()) + 1));
             case 2 -> {} // only the quorums change
-            case 3, 4 -> nodes.stream().limit(choices.random().nextInt(2, 4)).forEach(node -> changeRole(change, node));
+            case 3, 4 ->
+                nodes.stream().limit(faultScheduler.random().nextInt(2, 4)).forEach(node -> changeRole(change, node));
             default -> changeRole(change, nodes.get(0));
         }
         return change;
@@ -68,9 +69,9 @@ final class RandomChanges {
 
     private void changeRole(IntendedChange change, SimulatedNode node) {
         Membership base = change.base();
-        if (!base.isVoter(node.member()) && !choices.oneIn(4)) {
+        if (!base.isVoter(node.member()) && !faultScheduler.oneIn(4)) {
             change.voter(node);
-        } else if (base.isLearner(node.id()) || (node.isMember() && choices.oneIn(2))) {
+        } else if (base.isLearner(node.id()) || (node.isMember() && faultScheduler.oneIn(2))) {
             change.remove(node);
         } else {
             change.learner(node);

@@ -37,7 +37,7 @@ public final class Reduction {
     private SimulationOptions options;
     private SimulationResult smallest;
     private int runs;
-    private int nodesTried;
+    private int largestSizeTried;
 
     private Reduction(
             Simulation<?, ?, ?> simulation, SimulationOptions options, SimulationResult failure, int runsMax) {
@@ -75,16 +75,16 @@ public final class Reduction {
     private void reduce() {
         boolean isSmaller = true;
         while (isSmaller && runs < runsMax) {
-            isSmaller = fewerFaults();
-            isSmaller |= !simulation.hasFixedQuorums() && fewerNodes();
-            isSmaller |= lessLoad();
+            isSmaller = tryFewerFaults();
+            isSmaller |= !simulation.hasFixedQuorums() && tryFewerNodes();
+            isSmaller |= tryLessLoad();
         }
         // The seed may still decide whether the remaining fault classes are on. Enabling them explicitly describes the
         // same run more clearly.
-        keepIfItFails(options.withFaults(options.faults().withEveryPossible()), 0);
+        keepIfItFails(options.withFaults(options.faults().withDrawnClassesOn()), 0);
     }
 
-    private boolean fewerFaults() {
+    private boolean tryFewerFaults() {
         boolean isSmaller = false;
         for (FaultClass each : options.faults().possible()) {
             isSmaller |= keepIfItFails(options.withFaults(options.faults().without(each)), 0);
@@ -100,11 +100,11 @@ public final class Reduction {
         return isSmaller;
     }
 
-    private boolean fewerNodes() {
+    private boolean tryFewerNodes() {
         // Try each cluster size only once, because passing runs take the longest. If a size has passed, it is unlikely
         // to fail later with fewer faults.
-        while (nodesTried + 1 < options.nodesMax()) {
-            int nodes = ++nodesTried;
+        while (largestSizeTried + 1 < options.nodesMax()) {
+            int nodes = ++largestSizeTried;
             if (keepIfItFails(options.withNodes(nodes, nodes), OTHER_SEEDS)) {
                 return true;
             }
@@ -113,7 +113,7 @@ public final class Reduction {
                 && keepIfItFails(options.withNodes(options.nodesMax(), options.nodesMax()), OTHER_SEEDS);
     }
 
-    private boolean lessLoad() {
+    private boolean tryLessLoad() {
         int operations = options.operations();
         long millis = options.safetyMillis();
         boolean isSmaller = false;

@@ -48,7 +48,8 @@ public final class Regions {
         for (int a = 0; a < names.size(); a++) {
             for (int b = a + 1; b < names.size(); b++) {
                 if (roundTripMillis[a][b] < 0) {
-                    throw invalid("each pair of regions needs a round trip; add one such as " + pair(a, b) + "=80ms");
+                    throw invalid(
+                            "each pair of regions needs a round trip; add one such as " + pairName(a, b) + "=80ms");
                 }
             }
         }
@@ -110,9 +111,9 @@ public final class Regions {
         // Names can contain hyphens, so compare with all pairs instead of splitting the word.
         for (int a = 0; a < names.size(); a++) {
             for (int b = 0; b < names.size(); b++) {
-                if (a != b && pair(a, b).equals(link.group(1))) {
+                if (a != b && pairName(a, b).equals(link.group(1))) {
                     if (roundTripMillis[a][b] >= 0) {
-                        throw invalid("the round trip " + pair(a, b) + " is listed twice");
+                        throw invalid("the round trip " + pairName(a, b) + " is listed twice");
                     }
                     roundTripMillis[a][b] = millis;
                     roundTripMillis[b][a] = millis;
@@ -123,7 +124,7 @@ public final class Regions {
         throw invalid("'" + word + "' must join two of the regions " + String.join(", ", names));
     }
 
-    private String pair(int a, int b) {
+    private String pairName(int a, int b) {
         return names.get(a) + "-" + names.get(b);
     }
 

@@ -30,7 +30,7 @@ final class RunConfig {
 
     private final SimulationOptions options;
     private final Set<FaultClass> faults;
-    private final int nodes;
+    private final int voterCount;
     private final int learners;
     private final int spareNodes;
     private final QuorumSystem quorums;
@@ -64,9 +64,9 @@ final class RunConfig {
         boolean defaults = overrides.nodeDefaults();
         this.options = options;
         this.faults = options.faults().draw(random, separateRandom);
-        this.nodes = random.nextInt(options.nodesMin(), options.nodesMax() + 1);
+        this.voterCount = random.nextInt(options.nodesMin(), options.nodesMax() + 1);
         this.quorums =
-                Objects.requireNonNullElse(overrides.quorums(), quorums(random, nodes, options.flexibleQuorums()));
+                Objects.requireNonNullElse(overrides.quorums(), quorums(random, voterCount, options.flexibleQuorums()));
         boolean changesMembers = faults.contains(FaultClass.MEMBERSHIP);
         // A membership change takes effect only after alpha further slots, which take time to simulate. So only a few
         // runs with such changes use the largest alpha.
@@ -80,9 +80,9 @@ final class RunConfig {
                 faults.contains(FaultClass.SNAPSHOTS) ? baseOptions.with(drawSnapshots(random)) : baseOptions;
         this.segmentBytesMax = defaults ? 1 << 20 : pick(random, 8 << 10, 16 << 10, 64 << 20);
         this.encodesFrames = random.nextInt(100) < options.encodedFramesPercent();
-        this.drifts = new long[nodes + LEARNERS_MAX + SPARE_NODES_MAX];
-        this.clockOrigins = new long[nodes + LEARNERS_MAX + SPARE_NODES_MAX];
-        for (int i = 0; i < nodes; i++) {
+        this.drifts = new long[voterCount + LEARNERS_MAX + SPARE_NODES_MAX];
+        this.clockOrigins = new long[voterCount + LEARNERS_MAX + SPARE_NODES_MAX];
+        for (int i = 0; i < voterCount; i++) {
             drawClock(i, random);
         }
         this.submittedCommandsMax = defaults ? 16_384 : pick(random, 4, 64, 16_384);
@@ -96,12 +96,12 @@ final class RunConfig {
         this.hasRemoteClients = random.nextBoolean();
         // Do not reorder the calls of the random generator. Tests rely on the runs that specific seeds produce.
         this.learners = !defaults && random.nextBoolean() ? random.nextInt(1, LEARNERS_MAX + 1) : 0;
-        for (int i = nodes; i < nodes + learners; i++) {
+        for (int i = voterCount; i < voterCount + learners; i++) {
             drawClock(i, random);
         }
         this.spareNodes = changesMembers && !defaults ? separateRandom.nextInt(1, SPARE_NODES_MAX + 1) : 0;
         for (int i = 0; i < spareNodes; i++) {
-            drawClock(nodes + learners + i, separateRandom);
+            drawClock(voterCount + learners + i, separateRandom);
         }
         this.readers = defaults || random.nextInt(3) == 0 ? 0 : random.nextInt(1, 4);
         boolean wantsLeases = random.nextBoolean() && readers > 0;
@@ -112,7 +112,7 @@ final class RunConfig {
                 ? LeaseTerms.of(driverOptions.timing().electionTimeoutMinMillis(), (int) DRIFT_PARTS_PER_MILLION_MAX)
                 : LeaseTerms.OFF;
         if (outOfBound) {
-            for (int i = 0; i < nodes; i++) {
+            for (int i = 0; i < voterCount; i++) {
                 drifts[i] = random.nextLong(-OUT_OF_BOUND_PARTS_PER_MILLION, OUT_OF_BOUND_PARTS_PER_MILLION + 1);
             }
         }
@@ -187,7 +187,7 @@ final class RunConfig {
 
     /** Returns the number of voters. They have the lowest node ids. */
     int voters() {
-        return nodes;
+        return voterCount;
     }
 
     /** Returns the number of learners. Their ids follow those of the voters. */
@@ -293,7 +293,7 @@ final class RunConfig {
         return options.operations();
     }
 
-    long safetyMicros() {
+    long faultPhaseMicros() {
         return 1_000 * options.safetyMillis();
     }
 
@@ -312,7 +312,7 @@ final class RunConfig {
 
     @Override
     public String toString() {
-        return nodes + " nodes, " + (learners == 0 ? "" : learners + " learners, ") + quorums + ", alpha " + alpha
+        return voterCount + " nodes, " + (learners == 0 ? "" : learners + " learners, ") + quorums + ", alpha " + alpha
                 + ", " + clients + " clients"
                 + (openLoop ? " in an open loop" : "") + (hasRemoteClients ? ", half of them remote" : "")
                 + (readers > 0 ? ", " + readers + " readers" : "")

@@ -44,9 +44,9 @@ final class SimulatedApplyWorker {
     private final long boot;
     private final StateMachine machine;
     private final LogApplier logApplier;
-    private final RestorePoint restored;
+    private final RestorePoint restorePoint;
     private final SnapshotId partialSnapshot;
-    private final ArrayDeque<ApplyTask> waiting = new ArrayDeque<>();
+    private final ArrayDeque<ApplyTask> queuedTasks = new ArrayDeque<>();
     private boolean applying;
     /**
      * The interval at which nodes compare hashes of their state. It is shorter than in production, because runs are
@@ -77,14 +77,14 @@ final class SimulatedApplyWorker {
                 new TracingApplication(machine), SessionId.ofNode(recovered.self()), boot, DIGEST_EVERY_SLOTS);
         StartupState startupState = StartupState.find(snapshots.files().store(), recovered);
         this.partialSnapshot = startupState.partial();
-        this.restored = startupState.snapshot().isNone()
+        this.restorePoint = startupState.snapshot().isNone()
                 ? RestorePoint.NOTHING
                 : restore(startupState.snapshot()).restored();
     }
 
     /** Returns the state that the process restored at its start. */
-    RestorePoint restored() {
-        return restored;
+    RestorePoint restorePoint() {
+        return restorePoint;
     }
 
     /** Returns the snapshot that an earlier process received in part. */
@@ -92,23 +92,24 @@ final class SimulatedApplyWorker {
         return partialSnapshot;
     }
 
-    void founded(Membership membership) {
-        logApplier.founded(membership);
+    void onFounded(Membership membership) {
+        logApplier.setFoundingMembership(membership);
     }
 
     void add(ApplyTask task) {
-        waiting.add(task);
+        queuedTasks.add(task);
     }
 
     /** Schedules the next batch, if work is waiting and none is in progress. */
-    void begin() {
-        if (!applying && !waiting.isEmpty()) {
+    void scheduleBatch() {
+        if (!applying && !queuedTasks.isEmpty()) {
             applying = true;
-            cluster.scheduler().after(node.random().nextLong(1, cluster.conditions().applyMicrosMax + 1), this::finish);
+            cluster.scheduler()
+                    .after(node.random().nextLong(1, cluster.conditions().applyMicrosMax + 1), this::runBatch);
         }
     }
 
-    private void finish() {
+    private void runBatch() {
         if (process.isDead()) {
             return;
         }
@@ -118,7 +119,7 @@ final class SimulatedApplyWorker {
             if (!slots.isEmpty()) {
                 apply(slots);
             } else {
-                runOtherTask(waiting.removeFirst());
+                runOtherTask(queuedTasks.removeFirst());
             }
         } catch (IOException unreadable) {
             process.fail(
@@ -132,18 +133,18 @@ final class SimulatedApplyWorker {
             process.fail("the state machine threw " + thrown, false);
             return;
         }
-        begin();
+        scheduleBatch();
     }
 
     /** Removes the next batch of slots from the queue. The batch is empty if other work comes first. */
     private List<Proposal> takeSlots() {
         List<Proposal> slots = new ArrayList<>();
-        while (slots.size() < SLOTS_PER_REPORT && waiting.peekFirst() instanceof ApplyTask.Slots next) {
-            waiting.removeFirst();
+        while (slots.size() < SLOTS_PER_REPORT && queuedTasks.peekFirst() instanceof ApplyTask.Slots next) {
+            queuedTasks.removeFirst();
             int count = Math.min(SLOTS_PER_REPORT - slots.size(), next.chosen().size());
             slots.addAll(next.chosen().subList(0, count));
             if (count < next.chosen().size()) {
-                waiting.addFirst(new ApplyTask.Slots(
+                queuedTasks.addFirst(new ApplyTask.Slots(
                         next.chosen().subList(count, next.chosen().size())));
             }
         }
@@ -163,7 +164,7 @@ final class SimulatedApplyWorker {
         }
         AppliedReport report = logApplier.apply(slots);
         checkMembers(report.members());
-        process.enqueue(driver -> driver.applied(report));
+        process.enqueue(driver -> driver.onApplied(report));
     }
 
     /**
@@ -171,13 +172,13 @@ final class SimulatedApplyWorker {
      * trace cannot do this, because they see only the membership that a node writes to its journal.
      */
     private void checkMembers(@Nullable MemberTable members) {
-        MembershipHistory expected = cluster.recorder().historyAsOf(applied());
+        MembershipHistory expected = cluster.recorder().historyAsOf(appliedSlot());
         MembershipHistory actual = members == null ? cluster.recorder().historyAsOf(0) : members.history();
         if (!actual.equals(expected)) {
             cluster.recorder()
-                    .report(
+                    .reportViolation(
                             "OneMembershipPerSlot",
-                            node.id() + " has applied slot " + applied() + " with " + actual
+                            node.id() + " has applied slot " + appliedSlot() + " with " + actual
                                     + ", but the log results in " + expected);
         }
     }
@@ -187,20 +188,20 @@ final class SimulatedApplyWorker {
             try {
                 snapshots.write(take.founding(), logApplier.capture());
             } catch (UnsupportedOperationException unsupported) {
-                snapshots.unsupported();
+                snapshots.reportUnsupported();
             }
         } else if (task instanceof ApplyTask.Reads reads) {
             ReadBatchResult report =
                     reads.readAll(logApplier.applied(), () -> node.clock().millisAt(cluster.nowMicros()));
-            process.enqueue(driver -> driver.readsDone(report));
+            process.enqueue(driver -> driver.onReadsDone(report));
         } else if (task instanceof ApplyTask.Install install) {
             InstallResult report = restore(install.id());
-            if (report.older()) {
-                cluster.snapshotCounters().tooLate++;
+            if (report.skipped()) {
+                cluster.snapshotCounters().obsoleteSnapshots++;
             } else {
                 cluster.snapshotCounters().installed++;
             }
-            process.enqueue(driver -> driver.snapshots().installed(report));
+            process.enqueue(driver -> driver.snapshots().onInstallFinished(report));
         } else if (task instanceof ApplyTask.Attach attach) {
             logApplier.attach(attach.session(), attach.boot(), attach.receiver());
         } else if (task instanceof ApplyTask.Detach detach) {
@@ -210,7 +211,7 @@ final class SimulatedApplyWorker {
 
     private InstallResult restore(SnapshotId id) throws IOException {
         InstallResult report = snapshots.files().restore(id, null, logApplier);
-        if (!report.older()) {
+        if (!report.skipped()) {
             cluster.recorder()
                     .record(new TraceEvent.Restored(cluster.nowMicros(), node.id(), boot, id.slot(), appliedHash));
             checkMembers(report.restored().members());
@@ -282,7 +283,7 @@ final class SimulatedApplyWorker {
     }
 
     /** Returns the last applied slot. */
-    long applied() {
+    long appliedSlot() {
         return logApplier.applied();
     }
 }

@@ -30,7 +30,7 @@ final class SimulatedClients<I, O> {
      * The timeout of operations after the faults, in election timeouts. It is twice the time within which
      * {@code ProgressAfterFaults} requires an answer.
      */
-    private static final int FINAL_TIMEOUTS = 20;
+    private static final int ELECTION_TIMEOUTS_AFTER_FAULTS = 20;
 
     private final SimulatedCluster cluster;
     private final VirtualTimeScheduler scheduler;
@@ -47,7 +47,7 @@ final class SimulatedClients<I, O> {
     private int openOperations;
     private int operationsLeft;
     private boolean faultsEnded;
-    private boolean progressed;
+    private boolean succeededAfterFaults;
     private boolean stopped;
 
     SimulatedClients(SimulatedCluster cluster, Workload<?, I, O> workload) {
@@ -59,7 +59,7 @@ final class SimulatedClients<I, O> {
         this.operationsLeft = config.operations();
         // Spread the operations over the period in which faults are injected. The factor 2 is needed because a pause
         // averages half of this maximum.
-        this.pauseMicrosMax = Math.max(1, 2 * config.safetyMicros() * config.clients() / config.operations());
+        this.pauseMicrosMax = Math.max(1, 2 * config.faultPhaseMicros() * config.clients() / config.operations());
     }
 
     void start() {
@@ -119,18 +119,18 @@ final class SimulatedClients<I, O> {
         long invokedMicros = scheduler.nowMicros();
         cluster.recorder().record(new TraceEvent.ClientInvoked(invokedMicros, operation, client, node.id(), input));
         openOperations++;
-        counts.asked++;
+        counts.submitted++;
         long timeoutMillis = afterFaults
-                ? FINAL_TIMEOUTS * config.electionTimeoutMaxMillis()
+                ? ELECTION_TIMEOUTS_AFTER_FAULTS * config.electionTimeoutMaxMillis()
                 : random.nextLong(100, 8 * config.electionTimeoutMaxMillis());
         byte[] payload = OperationPayload.of(operation, workload.encode(input));
-        cluster.recorder().seal(OperationPayload.checksumOf(payload));
+        cluster.recorder().addToFingerprint(OperationPayload.checksumOf(payload));
         Consumer<CommandOutcome> completion = outcome -> {
             openOperations--;
             recordOutcome(client, node, operation, input, historyIndex, outcome);
             if (outcome instanceof CommandOutcome.Applied) {
-                counts.answered(scheduler.nowMicros() - invokedMicros);
-                progressed |= afterFaults;
+                counts.recordLatency(scheduler.nowMicros() - invokedMicros);
+                succeededAfterFaults |= afterFaults;
             }
             if (!config.isOpenLoop()) {
                 scheduleNext(client);
@@ -156,7 +156,7 @@ final class SimulatedClients<I, O> {
         Answer answer;
         Object traceDetail;
         if (outcome instanceof CommandOutcome.Applied applied) {
-            cluster.recorder().seal(OperationPayload.checksumOf(applied.result()));
+            cluster.recorder().addToFingerprint(OperationPayload.checksumOf(applied.result()));
             O output = workload.decode(input, applied.result());
             lastAnswers.put(client, output);
             answer = Answer.DONE;
@@ -177,7 +177,7 @@ final class SimulatedClients<I, O> {
             counts.unknown++;
             // An outcome can be unknown even without faults, if the node skipped the command by installing a snapshot.
             // Submit one more operation, so that the cluster can still show progress.
-            operationsLeft += faultsEnded && !progressed ? 1 : 0;
+            operationsLeft += faultsEnded && !succeededAfterFaults ? 1 : 0;
         } else {
             history.neverTookEffect(historyIndex);
             answer = Answer.REFUSED;
@@ -198,11 +198,11 @@ final class SimulatedClients<I, O> {
 
     /** Returns whether an operation that was submitted after the faults has succeeded. */
     boolean hasProgressed() {
-        return progressed;
+        return succeededAfterFaults;
     }
 
     /** Returns the history under construction. Read-only clients add to it, so one check covers reads and writes. */
-    History.Builder<I, O> historySoFar() {
+    History.Builder<I, O> historyBuilder() {
         return history;
     }
 
@@ -221,13 +221,13 @@ final class SimulatedClients<I, O> {
 
     /** The counters and latencies of a run. */
     static final class AnswerCounts {
-        long asked;
+        long submitted;
         long refused;
         long unknown;
         private long[] latencies = new long[256];
         private int count;
 
-        private void answered(long micros) {
+        private void recordLatency(long micros) {
             if (count == latencies.length) {
                 latencies = java.util.Arrays.copyOf(latencies, 2 * count);
             }

@@ -4,7 +4,7 @@ package io.paxos.simulation;
 /** A node's monotonic clock. It has its own origin and rate, and can jump forward. */
 final class SimulatedClock {
 
-    private static final long PARTS = 1_000_000;
+    private static final long MILLION = 1_000_000;
 
     private final long ratePartsPerMillion;
     private long localMicros;
@@ -18,26 +18,26 @@ final class SimulatedClock {
      */
     SimulatedClock(long originMicros, long driftPartsPerMillion) {
         this.localMicros = originMicros;
-        this.ratePartsPerMillion = PARTS + driftPartsPerMillion;
+        this.ratePartsPerMillion = MILLION + driftPartsPerMillion;
     }
 
     private void advanceTo(long nowMicros) {
-        localMicros += (nowMicros - virtualMicros) * ratePartsPerMillion / PARTS;
+        localMicros += (nowMicros - virtualMicros) * ratePartsPerMillion / MILLION;
         virtualMicros = nowMicros;
     }
 
     long millisAt(long nowMicros) {
-        if (ratePartsPerMillion == PARTS) {
+        if (ratePartsPerMillion == MILLION) {
             advanceTo(nowMicros);
             return localMicros / 1_000;
         }
         // Advance the stored reading only by whole seconds. Their conversion to local time is exact, so rounding errors
         // do not accumulate.
-        if (nowMicros - virtualMicros > PARTS) {
-            advanceTo(virtualMicros + PARTS);
+        if (nowMicros - virtualMicros > MILLION) {
+            advanceTo(virtualMicros + MILLION);
             return millisAt(nowMicros);
         }
-        return (localMicros + (nowMicros - virtualMicros) * ratePartsPerMillion / PARTS) / 1_000;
+        return (localMicros + (nowMicros - virtualMicros) * ratePartsPerMillion / MILLION) / 1_000;
     }
 
     void jump(long nowMicros, long byMillis) {

@@ -37,8 +37,8 @@ final class SimulatedConnection {
     private @Nullable List<Command> frame;
 
     private long frameMicros;
-    private long lastRequestMicros;
-    private long lastAnswerMicros;
+    private long lastRequestArrivalMicros;
+    private long lastAnswerArrivalMicros;
     private @Nullable Attachment attachment;
     private Ballot reportedLeader;
     private boolean closed;
@@ -69,14 +69,14 @@ final class SimulatedConnection {
     }
 
     void attach(SessionId id) {
-        toNode(() -> {
+        sendToNode(() -> {
             attachment = new Attachment(id);
             process.attach(id, attachment);
         });
     }
 
     void detach() {
-        toNode(() -> {
+        sendToNode(() -> {
             if (attachment != null) {
                 process.detach(attachment.id, attachment);
                 attachment = null;
@@ -87,7 +87,7 @@ final class SimulatedConnection {
     void send(Command command) {
         if (frame == null || frameMicros != scheduler.nowMicros()) {
             List<Command> commands = new ArrayList<>();
-            toNode(() -> Objects.requireNonNull(attachment).submit(commands));
+            sendToNode(() -> Objects.requireNonNull(attachment).submit(commands));
             frame = commands;
             frameMicros = scheduler.nowMicros();
         }
@@ -106,21 +106,23 @@ final class SimulatedConnection {
     void reportLeaderChange() {
         Ballot leader = process.status().replica().leader();
         if (!leader.isNone() && !leader.equals(reportedLeader)) {
-            toClient(session::onLeaderChanged);
+            sendToClient(session::onLeaderChanged);
         }
         reportedLeader = leader;
     }
 
-    private void toNode(VirtualTimeScheduler.Action request) {
+    private void sendToNode(VirtualTimeScheduler.Action request) {
         frame = null;
-        lastRequestMicros = Math.max(lastRequestMicros, scheduler.nowMicros() + random.nextLong(1, DELAY_MICROS_MAX));
-        scheduler.at(lastRequestMicros, request);
+        lastRequestArrivalMicros =
+                Math.max(lastRequestArrivalMicros, scheduler.nowMicros() + random.nextLong(1, DELAY_MICROS_MAX));
+        scheduler.at(lastRequestArrivalMicros, request);
     }
 
     /** Runs the callback at the client after a network delay, and passes it the time of arrival in milliseconds. */
-    private void toClient(LongConsumer answer) {
-        lastAnswerMicros = Math.max(lastAnswerMicros, scheduler.nowMicros() + random.nextLong(1, DELAY_MICROS_MAX));
-        scheduler.at(lastAnswerMicros, () -> {
+    private void sendToClient(LongConsumer answer) {
+        lastAnswerArrivalMicros =
+                Math.max(lastAnswerArrivalMicros, scheduler.nowMicros() + random.nextLong(1, DELAY_MICROS_MAX));
+        scheduler.at(lastAnswerArrivalMicros, () -> {
             if (!closed && !process.isDead()) {
                 long nowMillis = scheduler.nowMicros() / 1_000;
                 answer.accept(nowMillis);
@@ -161,7 +163,7 @@ final class SimulatedConnection {
 
         private void answer(LongConsumer answer) {
             if (attachment == this) {
-                toClient(answer);
+                sendToClient(answer);
             }
         }
 

@@ -35,7 +35,7 @@ final class SimulatedFile {
     private boolean forceHasFailed;
 
     /** The previous durable contents of each sector; null unless they are kept. */
-    private byte @Nullable [] older;
+    private byte @Nullable [] olderSectors;
 
     /** Creates a file whose contents are durable. */
     SimulatedFile(byte[] content) {
@@ -61,8 +61,8 @@ final class SimulatedFile {
     int write(ByteBuffer source, int position) {
         int count = source.remaining();
         int end = position + count;
-        bytes = grown(bytes, end);
-        int changedFrom = position + sameBytes(source, position, count);
+        bytes = withCapacity(bytes, end);
+        int changedFrom = position + unchangedPrefixBytes(source, position, count);
         source.get(bytes, position, count);
         length = Math.max(length, end);
         if (changedFrom < end) {
@@ -73,14 +73,14 @@ final class SimulatedFile {
     }
 
     /** Returns the number of leading bytes that a write leaves unchanged. */
-    private int sameBytes(ByteBuffer source, int position, int count) {
+    private int unchangedPrefixBytes(ByteBuffer source, int position, int count) {
         int comparableBytes = forceHasFailed ? 0 : Math.max(0, Math.min(count, length - position));
         int firstMismatch = source.slice(source.position(), comparableBytes)
                 .mismatch(ByteBuffer.wrap(bytes, position, comparableBytes));
         return firstMismatch < 0 ? comparableBytes : firstMismatch;
     }
 
-    private static byte[] grown(byte[] array, int capacityMin) {
+    private static byte[] withCapacity(byte[] array, int capacityMin) {
         return capacityMin <= array.length
                 ? array
                 : Arrays.copyOf(array, Math.max(capacityMin, Math.max(INITIAL_CAPACITY_BYTES, 2 * array.length)));
@@ -98,7 +98,7 @@ final class SimulatedFile {
     void force() {
         if (dirtyFrom < dirtyTo) {
             savePreviousSectors();
-            forced = grown(forced, dirtyTo);
+            forced = withCapacity(forced, dirtyTo);
             System.arraycopy(bytes, dirtyFrom, forced, dirtyFrom, dirtyTo - dirtyFrom);
             lastForcedFrom = Math.max(0, dirtyFrom - UNCHANGED_PREFIX_BYTES_MAX);
         }
@@ -122,7 +122,7 @@ final class SimulatedFile {
         if (dirtyFrom >= dirtyTo) {
             return;
         }
-        forced = grown(forced, dirtyTo);
+        forced = withCapacity(forced, dirtyTo);
         // Vary the probability, so that some writes lose almost all of their sectors and others only one.
         int survivalEighths = random.nextInt(9);
         for (int from = dirtyFrom / SECTOR_BYTES * SECTOR_BYTES; from < dirtyTo; from += SECTOR_BYTES) {
@@ -145,16 +145,16 @@ final class SimulatedFile {
     }
 
     void keepOlderSectors() {
-        older = new byte[0];
+        olderSectors = new byte[0];
     }
 
     private void savePreviousSectors() {
-        byte[] previous = older;
+        byte[] previous = olderSectors;
         if (previous != null) {
             int from = dirtyFrom / SECTOR_BYTES * SECTOR_BYTES;
-            previous = grown(previous, dirtyTo);
-            System.arraycopy(grown(forced, dirtyTo), from, previous, from, dirtyTo - from);
-            older = previous;
+            previous = withCapacity(previous, dirtyTo);
+            System.arraycopy(withCapacity(forced, dirtyTo), from, previous, from, dirtyTo - from);
+            olderSectors = previous;
         }
     }
 
@@ -162,14 +162,14 @@ final class SimulatedFile {
     boolean loseSector(int sector, boolean toOlder) {
         int from = sector * SECTOR_BYTES;
         byte[] replacement = new byte[SECTOR_BYTES];
-        byte[] previous = older;
+        byte[] previous = olderSectors;
         if (toOlder && previous != null) {
-            replacement = Arrays.copyOfRange(grown(previous, from + SECTOR_BYTES), from, from + SECTOR_BYTES);
+            replacement = Arrays.copyOfRange(withCapacity(previous, from + SECTOR_BYTES), from, from + SECTOR_BYTES);
         }
         if (Arrays.equals(replacement, 0, SECTOR_BYTES, bytes, from, from + SECTOR_BYTES)) {
             return false;
         }
-        forced = grown(forced, length);
+        forced = withCapacity(forced, length);
         System.arraycopy(replacement, 0, bytes, from, SECTOR_BYTES);
         System.arraycopy(replacement, 0, forced, from, SECTOR_BYTES);
         return true;
@@ -188,7 +188,7 @@ final class SimulatedFile {
     void flip(long bit) {
         int at = (int) (bit / 8);
         bytes[at] ^= (byte) (1 << bit % 8);
-        forced = grown(forced, length);
+        forced = withCapacity(forced, length);
         forced[at] = bytes[at];
     }
 

@@ -29,8 +29,8 @@ final class SimulatedJournalWriter {
     private final SimulatedCluster cluster;
     private final Journal journal;
     private final List<Write> writes = new ArrayList<>();
-    private @Nullable List<Write> appending;
-    private long appends;
+    private @Nullable List<Write> batchInProgress;
+    private long finishedAppends;
     private boolean reportedLowSpace;
     private boolean spaceCheckScheduled;
 
@@ -49,39 +49,39 @@ final class SimulatedJournalWriter {
     }
 
     /** Begins the next append, if records are waiting and none is in progress. */
-    void begin() {
-        if (appending == null
+    void beginAppend() {
+        if (batchInProgress == null
                 && !writes.isEmpty()
                 && !(isDeferred && journal.space().isShort())) {
             List<Write> batch = List.copyOf(writes);
             writes.clear();
-            appending = batch;
-            cluster.scheduler().after(node.forceMicros(), () -> finish(batch));
+            batchInProgress = batch;
+            cluster.scheduler().after(node.forceMicros(), () -> finishAppend(batch));
         }
     }
 
-    private void finish(List<Write> batch) {
+    private void finishAppend(List<Write> batch) {
         if (process.isDead()) {
             return;
         }
         List<DurableRecord> records = recordsOf(batch);
         if (records.stream().anyMatch(DurableRecord.Trimmed.class::isInstance)) {
-            node.stepBegins(CrashPoint.Step.TRIM);
+            node.beginStep(CrashPoint.Step.TRIM);
         }
         int count;
         try {
             count = journal.tryAppend(records);
         } catch (IOException | RuntimeException failed) {
-            appending = null;
-            if (!node.crashedInStep()) {
+            batchInProgress = null;
+            if (!node.endStepAndMaybeCrash()) {
                 process.fail(
                         "the journal failed: " + failed.getMessage(),
                         node.disk().hasFailed());
             }
             return;
         }
-        appending = null;
-        if (node.crashedInStep()) {
+        batchInProgress = null;
+        if (node.endStepAndMaybeCrash()) {
             return;
         }
         isDeferred = count < records.size();
@@ -95,20 +95,20 @@ final class SimulatedJournalWriter {
             writes.add(0, new Write(sequence, List.copyOf(records.subList(count, records.size()))));
             reportSpace();
         } else {
-            process.enqueue(driver -> driver.forced(sequence));
+            process.enqueue(driver -> driver.onForced(sequence));
             prepare();
         }
 
-        appends++;
-        long appendNumber = appends;
+        finishedAppends++;
+        long appendNumber = finishedAppends;
         cluster.scheduler().after(1_000 * Journal.IDLE_MARK_MILLIS, () -> markIdle(appendNumber));
-        begin();
+        beginAppend();
     }
 
     private void prepare() {
         journal.prepare();
         if (isDeferred && !journal.space().isShort()) {
-            begin();
+            beginAppend();
         } else {
             reportSpace();
         }
@@ -118,7 +118,7 @@ final class SimulatedJournalWriter {
         JournalSpace space = journal.space();
         if (space.isShort() != reportedLowSpace) {
             reportedLowSpace = space.isShort();
-            process.enqueue(driver -> driver.journalSpace(!space.isShort(), space.detail()));
+            process.enqueue(driver -> driver.onJournalSpace(!space.isShort(), space.detail()));
         }
         if (space.isShort() && !spaceCheckScheduled) {
             spaceCheckScheduled = true;
@@ -141,7 +141,7 @@ final class SimulatedJournalWriter {
     }
 
     private void markIdle(long appendNumber) {
-        if (process.isDead() || appending != null || appends != appendNumber) {
+        if (process.isDead() || batchInProgress != null || finishedAppends != appendNumber) {
             return;
         }
         try {
@@ -185,9 +185,9 @@ final class SimulatedJournalWriter {
         }
         try {
             List<Proposal> page = journal.readChosen(read.slots(), read.bytesMax());
-            process.enqueue(driver -> driver.chosenRead(read, page));
+            process.enqueue(driver -> driver.onChosenRead(read, page));
         } catch (UnknownSlotsException unknown) {
-            process.enqueue(driver -> driver.chosenUnknown(read, unknown.slots()));
+            process.enqueue(driver -> driver.onChosenLost(read, unknown.slots()));
         } catch (IOException failed) {
             process.fail(
                     "the journal cannot be read: " + failed.getMessage(),
@@ -197,7 +197,7 @@ final class SimulatedJournalWriter {
 
     /** Performs a random part of the current append, as a killed process would. */
     void die() {
-        List<Write> batch = appending;
+        List<Write> batch = batchInProgress;
         if (batch == null) {
             return;
         }

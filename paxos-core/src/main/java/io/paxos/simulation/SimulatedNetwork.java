@@ -36,7 +36,7 @@ final class SimulatedNetwork {
         public void onArrival() {
             Loss loss = to.receive(frame, bytes);
             if (loss == null) {
-                recorder.delivered(id, from, to.id(), frame.message());
+                recorder.recordDelivered(id, from, to.id(), frame.message());
             } else {
                 onLoss(loss);
             }
@@ -44,7 +44,7 @@ final class SimulatedNetwork {
 
         @Override
         public void onLoss(Loss loss) {
-            recorder.dropped(id, from, to.id(), frame.message(), loss);
+            recorder.recordDropped(id, from, to.id(), frame.message(), loss);
         }
     }
 
@@ -55,12 +55,12 @@ final class SimulatedNetwork {
     private final List<SimulatedNode> nodes;
     private final EnvironmentConditions conditions;
     private final boolean encodes;
-    private final int[][] cuts;
+    private final int[][] cutCounts;
     private final long[][] busyUntilMicros;
     private final long[][] lastArrivalMicros;
     private final @Nullable Packet[] replayCandidates = new @Nullable Packet[REMEMBERED_FRAMES];
     private ByteBuffer buffer = ByteBuffer.allocate(FRAME_BUFFER_BYTES);
-    private long frames;
+    private long lastFrameId;
     private @Nullable Regions regions;
 
     /** @param encodes whether frames pass through the codec */
@@ -77,13 +77,13 @@ final class SimulatedNetwork {
         this.nodes = nodes;
         this.conditions = conditions;
         this.encodes = encodes;
-        this.cuts = new int[nodes.size()][nodes.size()];
+        this.cutCounts = new int[nodes.size()][nodes.size()];
         this.busyUntilMicros = new long[nodes.size()][nodes.size()];
         this.lastArrivalMicros = new long[nodes.size()][nodes.size()];
     }
 
     /** Adds the delays between regions to all later packets. */
-    void place(Regions placement) {
+    void setRegions(Regions placement) {
         regions = placement;
     }
 
@@ -91,11 +91,11 @@ final class SimulatedNetwork {
 
     /** Cuts one direction. Each cut needs its own {@link #restore}. */
     void cut(TraceEvent.Link link) {
-        cuts[link.from().number() - 1][link.to().number() - 1]++;
+        cutCounts[link.from().number() - 1][link.to().number() - 1]++;
     }
 
     void restore(TraceEvent.Link link) {
-        cuts[link.from().number() - 1][link.to().number() - 1]--;
+        cutCounts[link.from().number() - 1][link.to().number() - 1]--;
     }
 
     // ---- frames ---------------------------------------------------------------------------------------------
@@ -103,7 +103,7 @@ final class SimulatedNetwork {
     void send(SimulatedNode from, NodeId address, Frame frame) {
         SimulatedNode to = nodes.get(address.number() - 1);
         Frame carried = conditions.damagedPiecesPerMille > 0
-                ? pieceCorruption.of(frame, conditions.damagedPiecesPerMille)
+                ? pieceCorruption.maybeCorrupt(frame, conditions.damagedPiecesPerMille)
                 : frame;
         int bytes;
         if (encodes) {
@@ -112,15 +112,15 @@ final class SimulatedNetwork {
         } else {
             bytes = FrameCodec.encodedLength(carried);
         }
-        long id = ++frames;
-        recorder.sent(id, from.id(), address, carried.message(), bytes);
+        long id = ++lastFrameId;
+        recorder.recordSent(id, from.id(), address, carried.message(), bytes);
         carry(from, to, bytes, new TracedFrame(recorder, id, from.id(), to, carried, bytes));
     }
 
     /** Sends any payload, subject to the current cuts and conditions. */
     void carry(SimulatedNode from, SimulatedNode to, int bytes, Payload payload) {
         Packet packet = new Packet(from, to, bytes, payload);
-        if (cuts[from.index()][to.index()] > 0) {
+        if (cutCounts[from.index()][to.index()] > 0) {
             packet.payload.onLoss(Loss.CUT);
             return;
         }
@@ -146,7 +146,7 @@ final class SimulatedNetwork {
         FrameCodec.encode(frame, buffer.clear());
         buffer.flip();
         Frame decoded = FrameCodec.decode(buffer);
-        recorder.seal(buffer.getInt(FrameCodec.HEADER_BYTES - Integer.BYTES));
+        recorder.addToFingerprint(buffer.getInt(FrameCodec.HEADER_BYTES - Integer.BYTES));
         return decoded;
     }
 

@@ -77,7 +77,7 @@ final class SimulatedNode {
     /** Returns whether the latest membership contains this node's id, even if the node's disk was replaced since. */
     boolean isMember() {
         Membership current = cluster.history().current();
-        return current.isLearner(id) || LossBudget.namesAsVoter(current, id);
+        return current.isLearner(id) || LossBudget.listsAsVoter(current, id);
     }
 
     boolean isLiveMember() {
@@ -109,7 +109,7 @@ final class SimulatedNode {
      * Restarts a node that has not joined yet, if its configured voters are outdated. Otherwise the node might send its
      * requests to join only to former voters.
      */
-    void updatePlan() {
+    void restartIfPlanOutdated() {
         List<NodeId> voters = FoundingPlan.of(cluster.history().current()).voters();
         if (joined || voters.equals(configuredVoters)) {
             return;
@@ -117,7 +117,7 @@ final class SimulatedNode {
         if (joining) {
             crash(false);
             start();
-        } else if (isLearner()) {
+        } else if (isFoundingLearner()) {
             reinstall();
         }
     }
@@ -138,7 +138,7 @@ final class SimulatedNode {
     }
 
     /** Returns whether the node is a learner in the cluster's initial membership. */
-    boolean isLearner() {
+    boolean isFoundingLearner() {
         return cluster.plan().isLearner(id);
     }
 
@@ -159,9 +159,9 @@ final class SimulatedNode {
         crashPoint = point;
     }
 
-    void stepBegins(CrashPoint.Step step) {
+    void beginStep(CrashPoint.Step step) {
         if (crashPoint != null) {
-            crashPoint.begins(step, disk);
+            crashPoint.beginStep(step, disk);
         }
     }
 
@@ -169,8 +169,8 @@ final class SimulatedNode {
      * Ends a step of snapshot work. If the {@link CrashPoint} selects that step, crashes and restarts the node and
      * returns true.
      */
-    boolean crashedInStep() {
-        boolean mustCrash = crashPoint != null && crashPoint.ends(disk);
+    boolean endStepAndMaybeCrash() {
+        boolean mustCrash = crashPoint != null && crashPoint.endStep(disk);
         if (mustCrash) {
             crash(true);
             start();
@@ -204,12 +204,12 @@ final class SimulatedNode {
         return diskIsSlow;
     }
 
-    void slowDisk(boolean slow) {
+    void setDiskSlow(boolean slow) {
         diskIsSlow = slow;
     }
 
     /** Marks the node's directory as corrupted. */
-    void damage() {
+    void markDamaged() {
         damaged = true;
     }
 
@@ -238,7 +238,7 @@ final class SimulatedNode {
     }
 
     private boolean isSpare() {
-        return !isLearner() && !cluster.plan().voters().contains(id);
+        return !isFoundingLearner() && !cluster.plan().voters().contains(id);
     }
 
     private void format(boolean voteless) {
@@ -280,7 +280,7 @@ final class SimulatedNode {
      */
     void wipe(boolean byMistake) {
         joining = isSpare() || cluster.history().allowsChanges();
-        formattedByMistake = byMistake && !isLearner() && !joining;
+        formattedByMistake = byMistake && !isFoundingLearner() && !joining;
         oldRelease &= !joining;
         damaged = false;
         joined = false;
@@ -289,7 +289,7 @@ final class SimulatedNode {
         disk.limitCapacity(Long.MAX_VALUE);
         disk.wipe();
         incarnation = new Incarnation(random.nextLong(1, Long.MAX_VALUE));
-        format(joining || !(byMistake || isLearner()));
+        format(joining || !(byMistake || isFoundingLearner()));
     }
 
     /** Replaces the machine by one with an empty directory, and starts it. */
@@ -321,7 +321,7 @@ final class SimulatedNode {
     /** Returns whether this voter lost its directory. */
     boolean hasLostItsVote() {
         Membership current = cluster.history().current();
-        return LossBudget.namesAsVoter(current, id) && !current.isVoter(member());
+        return LossBudget.listsAsVoter(current, id) && !current.isVoter(member());
     }
 
     /** Returns whether the node has ever written a vote durably. */
@@ -400,7 +400,7 @@ final class SimulatedNode {
     }
 
     /** Records that the process stopped itself, and whether an injected fault explains the stop. */
-    void stopped(SimulatedProcess stopping, String reason, boolean explainedByFault) {
+    void onProcessStopped(SimulatedProcess stopping, String reason, boolean explainedByFault) {
         if (process == stopping) {
             process = null;
             disk.kill();

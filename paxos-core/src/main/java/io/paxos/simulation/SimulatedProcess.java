@@ -105,7 +105,13 @@ final class SimulatedProcess implements DriverPorts {
                 random.nextLong(),
                 node.isJoining());
         this.driver = new Driver(
-                replica, recovered, applyWorker.restored(), cluster.driverOptions(), limiter, this, random.nextLong());
+                replica,
+                recovered,
+                applyWorker.restorePoint(),
+                cluster.driverOptions(),
+                limiter,
+                this,
+                random.nextLong());
         driver.snapshots().resumeFrom(applyWorker.partialSnapshot());
         driver.advertise(new NodeAddress(IntendedChange.addressOf(node.id()), ""));
     }
@@ -167,11 +173,11 @@ final class SimulatedProcess implements DriverPorts {
             return;
         }
         if (droppedFrames > 0) {
-            driver.dropped(DropReason.INBOX_FULL, droppedFrames);
+            driver.onFramesDropped(DropReason.INBOX_FULL, droppedFrames);
             droppedFrames = 0;
         }
-        journalWriter.begin();
-        applyWorker.begin();
+        journalWriter.beginAppend();
+        applyWorker.scheduleBatch();
         scheduleIterationBy(scheduler.nowMicros() + cluster.config().tickMicros());
     }
 
@@ -207,8 +213,8 @@ final class SimulatedProcess implements DriverPorts {
         return driver.status();
     }
 
-    long applied() {
-        return applyWorker.applied();
+    long appliedSlot() {
+        return applyWorker.appliedSlot();
     }
 
     boolean isDead() {
@@ -255,7 +261,7 @@ final class SimulatedProcess implements DriverPorts {
         if (!dead) {
             UnmarkingReceiver attached = new UnmarkingReceiver(release, receiver);
             receivers.put(session, attached);
-            work(new ApplyTask.Attach(session, 1, attached));
+            enqueueApplyTask(new ApplyTask.Attach(session, 1, attached));
         }
     }
 
@@ -263,7 +269,7 @@ final class SimulatedProcess implements DriverPorts {
         UnmarkingReceiver attached = receivers.get(session);
         if (!dead && attached != null && attached.client().equals(receiver)) {
             receivers.remove(session);
-            work(new ApplyTask.Detach(session, attached));
+            enqueueApplyTask(new ApplyTask.Detach(session, attached));
         }
     }
 
@@ -315,7 +321,7 @@ final class SimulatedProcess implements DriverPorts {
     /** Kills the process. The outcome of its pending commands stays unknown. */
     void die() {
         dead = true;
-        snapshots.die();
+        snapshots.interruptCurrentTask();
         journalWriter.die();
         notifyCallers(new CommandOutcome.Failed("the process was killed", null));
     }
@@ -330,7 +336,7 @@ final class SimulatedProcess implements DriverPorts {
     void fail(String reason, boolean explainedByFault) {
         if (!dead) {
             dead = true;
-            node.stopped(this, reason, explainedByFault);
+            node.onProcessStopped(this, reason, explainedByFault);
             notifyCallers(new CommandOutcome.Failed(reason, null));
         }
     }
@@ -358,8 +364,8 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     @Override
-    public void founded(Membership membership) {
-        applyWorker.founded(membership);
+    public void onFounded(Membership membership) {
+        applyWorker.onFounded(membership);
     }
 
     @Override
@@ -380,9 +386,9 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     /** Queues work for the apply thread. */
-    void work(ApplyTask task) {
+    void enqueueApplyTask(ApplyTask task) {
         applyWorker.add(task);
-        applyWorker.begin();
+        applyWorker.scheduleBatch();
     }
 
     @Override
@@ -397,7 +403,7 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     @Override
-    public void notice(Notice notice) {
+    public void onNotice(Notice notice) {
         if (notice instanceof Notice.LeaderChanged changed) {
             cluster.recorder()
                     .record(new TraceEvent.LeaderChanged(
@@ -411,7 +417,7 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     @Override
-    public void diverged(Divergence divergence) {
+    public void onDiverged(Divergence divergence) {
         fail(divergence.toString(), false); // always a bug: no fault excuses replicas that differ
     }
 

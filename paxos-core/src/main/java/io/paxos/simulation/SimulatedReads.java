@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedReads<I, O> {
 
-    private static final int FIRST_READER = 1_000;
+    private static final int FIRST_READER_CLIENT_ID = 1_000;
     private static final long PAUSE_MICROS_MAX = 120_000;
-    private static final int TRIES = 64;
+    private static final int INPUT_DRAWS_MAX = 64;
     private static final int AGE_MILLIS_BITS = 11;
     private static final List<ReadTask.Kind> KINDS =
             List.of(ReadTask.Kind.LINEARIZABLE, ReadTask.Kind.LEASED, ReadTask.Kind.AT_LEAST, ReadTask.Kind.LOCAL);
@@ -34,17 +34,17 @@ final class SimulatedReads<I, O> {
     private final Workload<?, I, O> workload;
     private final SplittableRandom random;
     private final History.Builder<I, O> history;
-    private final Map<QueryAtSlot, Integer> answers = new HashMap<>();
+    private final Map<QueryAtSlot, Integer> answerChecksums = new HashMap<>();
     private final long[] highestSlotByReader;
 
     /** The highest slot that any client has seen in a linearizable answer. */
     private long answeredSlot;
 
     /** Each value of {@link #answeredSlot}, by the virtual time at which it was reached. */
-    private final TreeMap<Long, Long> answeredSlots = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
+    private final TreeMap<Long, Long> answeredSlotByMicros = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
     private int pendingReads;
-    private long answered;
+    private long answerCount;
     private boolean stopped;
 
     private record QueryAtSlot(long slot, int query) {}
@@ -53,7 +53,7 @@ final class SimulatedReads<I, O> {
     static final class Caller implements ReadTask.Reader {
         private final byte[] query;
         private final ReadCallback callback;
-        private @Nullable UnaryOperator<byte[]> machine;
+        private @Nullable UnaryOperator<byte[]> queryMethod;
         private byte @Nullable [] queryResult;
         private boolean completed;
 
@@ -65,7 +65,7 @@ final class SimulatedReads<I, O> {
              * @param result null if the read failed
              * @param slot the last slot applied before the read
              */
-            void ended(byte @Nullable [] result, long slot);
+            void onCompleted(byte @Nullable [] result, long slot);
         }
 
         Caller(byte[] query, ReadCallback callback) {
@@ -75,7 +75,7 @@ final class SimulatedReads<I, O> {
 
         /** Binds the read to the query method of a process. */
         void bindTo(UnaryOperator<byte[]> method) {
-            machine = method;
+            queryMethod = method;
         }
 
         boolean isCompleted() {
@@ -84,7 +84,7 @@ final class SimulatedReads<I, O> {
 
         @Override
         public void read() {
-            UnaryOperator<byte[]> boundQuery = Objects.requireNonNull(machine);
+            UnaryOperator<byte[]> boundQuery = Objects.requireNonNull(queryMethod);
             try {
                 queryResult = boundQuery.apply(query.clone());
             } catch (RuntimeException thrown) {
@@ -105,7 +105,7 @@ final class SimulatedReads<I, O> {
         private void complete(byte @Nullable [] result, long slot) {
             if (!completed) {
                 completed = true;
-                callback.ended(result, slot);
+                callback.onCompleted(result, slot);
             }
         }
     }
@@ -139,15 +139,15 @@ final class SimulatedReads<I, O> {
         return pendingReads == 0;
     }
 
-    long answered() {
-        return answered;
+    long answerCount() {
+        return answerCount;
     }
 
     /** Records that a client received a linearizable answer at this slot. */
-    void acknowledged(long slot) {
+    void onAcknowledged(long slot) {
         if (slot > answeredSlot) {
             answeredSlot = slot;
-            answeredSlots.put(scheduler.nowMicros(), slot);
+            answeredSlotByMicros.put(scheduler.nowMicros(), slot);
         }
     }
 
@@ -161,7 +161,7 @@ final class SimulatedReads<I, O> {
 
     private void sendRead(int reader) {
         SimulatedNode node = cluster.drawNode(random);
-        I input = nextRead();
+        I input = drawReadInput();
         SimulatedProcess process = node.process();
         if (process == null || input == null) {
             scheduleNextRead(reader);
@@ -174,7 +174,8 @@ final class SimulatedReads<I, O> {
         String level = bounded ? "notOlderThan(" + ageMillisMax + " ms)" : kind.name();
         long requestedSlot = kind == ReadTask.Kind.AT_LEAST ? highestSlotByReader[reader] : 0;
         long slotMin = linearizable || bounded ? answeredSlotBefore(ageMillisMax) : requestedSlot;
-        int historyIndex = linearizable ? history.invoke(FIRST_READER + reader, input, scheduler.nowMicros()) : -1;
+        int historyIndex =
+                linearizable ? history.invoke(FIRST_READER_CLIENT_ID + reader, input, scheduler.nowMicros()) : -1;
         byte[] query = workload.encode(input);
         pendingReads++;
         Caller caller = new Caller(query, (result, slot) -> {
@@ -184,11 +185,11 @@ final class SimulatedReads<I, O> {
                     history.neverTookEffect(historyIndex);
                 }
             } else {
-                answered++;
+                answerCount++;
                 checkAnswer(level, node, slotMin, query, result, slot);
                 highestSlotByReader[reader] = Math.max(highestSlotByReader[reader], slot);
                 if (linearizable) {
-                    acknowledged(slot);
+                    onAcknowledged(slot);
                     O output = workload.decode(input, result);
                     if (output == null) {
                         history.acknowledge(historyIndex, scheduler.nowMicros());
@@ -214,8 +215,8 @@ final class SimulatedReads<I, O> {
             return 0;
         }
         long outdatedMicros = 0;
-        for (Map.Entry<Long, Long> answer : answeredSlots.descendingMap().entrySet()) {
-            if (answer.getValue() <= process.applied()) {
+        for (Map.Entry<Long, Long> answer : answeredSlotByMicros.descendingMap().entrySet()) {
+            if (answer.getValue() <= process.appliedSlot()) {
                 break;
             }
             outdatedMicros = scheduler.nowMicros() - answer.getKey();
@@ -230,12 +231,12 @@ final class SimulatedReads<I, O> {
      * virtual time has neither drift nor pauses.
      */
     private long answeredSlotBefore(long millis) {
-        return Objects.requireNonNull(answeredSlots.floorEntry(scheduler.nowMicros() - 1_000 * millis))
+        return Objects.requireNonNull(answeredSlotByMicros.floorEntry(scheduler.nowMicros() - 1_000 * millis))
                 .getValue();
     }
 
-    private @Nullable I nextRead() {
-        for (int i = 0; i < TRIES; i++) {
+    private @Nullable I drawReadInput() {
+        for (int i = 0; i < INPUT_DRAWS_MAX; i++) {
             I input = workload.nextInput(random, 1);
             if (workload.isRead(input)) {
                 return input;
@@ -245,20 +246,20 @@ final class SimulatedReads<I, O> {
     }
 
     private void checkAnswer(String level, SimulatedNode node, long slotMin, byte[] query, byte[] result, long slot) {
-        cluster.recorder().seal(slot);
-        cluster.recorder().seal(OperationPayload.checksumOf(result));
+        cluster.recorder().addToFingerprint(slot);
+        cluster.recorder().addToFingerprint(OperationPayload.checksumOf(result));
         if (slot < slotMin) {
             cluster.recorder()
-                    .report(
+                    .reportViolation(
                             "ReadsAreNotOld",
                             "a " + level + " read at " + node.id() + " saw slot " + slot + ", but slot " + slotMin
                                     + " was already acknowledged or was requested");
         }
-        Integer earlierChecksum = answers.putIfAbsent(
+        Integer earlierChecksum = answerChecksums.putIfAbsent(
                 new QueryAtSlot(slot, OperationPayload.checksumOf(query)), OperationPayload.checksumOf(result));
         if (earlierChecksum != null && earlierChecksum != OperationPayload.checksumOf(result)) {
             cluster.recorder()
-                    .report(
+                    .reportViolation(
                             "ReadsSeeOneState",
                             "a " + level + " read at " + node.id() + " differs from an equal query at slot " + slot);
         }

@@ -54,10 +54,10 @@ final class SimulatedSession implements ClientSession.Port {
     private final boolean hasRejections;
 
     /** Commands that nodes have forwarded to the leader. Some are submitted again later, as delayed duplicates. */
-    private final List<Command> forwarded = new ArrayList<>();
+    private final List<Command> forwardedCommands = new ArrayList<>();
 
     /** For each session, the sequence number of the last command that was recorded as a {@link TraceEvent}. */
-    private final Map<SessionId, Long> traced = new TreeMap<>();
+    private final Map<SessionId, Long> lastTracedSequences = new TreeMap<>();
 
     private @Nullable SimulatedConnection connection;
     private long offlineUntilMillis;
@@ -129,12 +129,12 @@ final class SimulatedSession implements ClientSession.Port {
     }
 
     private void injectFaults() {
-        if (!forwarded.isEmpty() && random.nextInt(LATE_COPIES_ONE_IN) == 0) {
-            int from = random.nextInt(forwarded.size());
-            int to = Math.min(forwarded.size(), from + random.nextInt(1, 5));
+        if (!forwardedCommands.isEmpty() && random.nextInt(LATE_COPIES_ONE_IN) == 0) {
+            int from = random.nextInt(forwardedCommands.size());
+            int to = Math.min(forwardedCommands.size(), from + random.nextInt(1, 5));
             SimulatedProcess process = randomNode().process();
             if (process != null) {
-                process.submitForClients(List.copyOf(forwarded.subList(from, to)));
+                process.submitForClients(List.copyOf(forwardedCommands.subList(from, to)));
             }
         }
         if (connection != null && random.nextInt(DISCONNECTS_ONE_IN) == 0) {
@@ -193,11 +193,12 @@ final class SimulatedSession implements ClientSession.Port {
      * outage here, while the command is in flight.
      */
     void onForwarded(Command command) {
-        if (forwarded.size() < FORWARDED_MAX) {
-            forwarded.add(command);
+        if (forwardedCommands.size() < FORWARDED_MAX) {
+            forwardedCommands.add(command);
         }
-        if (command.kind() == Command.Kind.COMMAND && command.sequence() > traced.getOrDefault(command.session(), 0L)) {
-            traced.put(command.session(), command.sequence());
+        if (command.kind() == Command.Kind.COMMAND
+                && command.sequence() > lastTracedSequences.getOrDefault(command.session(), 0L)) {
+            lastTracedSequences.put(command.session(), command.sequence());
             cluster.recorder()
                     .record(new TraceEvent.SessionCommanded(
                             scheduler.nowMicros(),

@@ -68,20 +68,20 @@ final class SimulatedSnapshots implements SnapshotPorts {
         }
         busy = false;
         Task task = tasks.removeFirst();
-        node.stepBegins(task.step());
+        node.beginStep(task.step());
         try {
             task.work().run();
         } catch (IOException failure) {
             process.fail("a snapshot task failed: " + failure, node.hasCauseToStop());
             return;
         }
-        if (!node.crashedInStep()) {
+        if (!node.endStepAndMaybeCrash()) {
             scheduleNext();
         }
     }
 
     /** Performs a random part of the current task, as a killed process would. */
-    void die() {
+    void interruptCurrentTask() {
         Task interrupted = busy ? tasks.peekFirst() : null;
         if (interrupted == null) {
             return;
@@ -103,11 +103,11 @@ final class SimulatedSnapshots implements SnapshotPorts {
 
     @Override
     public void take(Founding founding) {
-        process.work(new ApplyTask.Take(founding));
+        process.enqueueApplyTask(new ApplyTask.Take(founding));
     }
 
-    void unsupported() {
-        process.enqueue(driver -> driver.snapshots().notTaken(false));
+    void reportUnsupported() {
+        process.enqueue(driver -> driver.snapshots().onNotTaken(false));
     }
 
     void write(Founding founding, SnapshotContent capture) {
@@ -115,9 +115,9 @@ final class SimulatedSnapshots implements SnapshotPorts {
             try {
                 SnapshotId id = files.write(founding, capture);
                 long floor = files.store().floor();
-                process.enqueue(driver -> driver.snapshots().taken(id, floor));
+                process.enqueue(driver -> driver.snapshots().onTaken(id, floor));
             } catch (IOException failure) {
-                process.enqueue(driver -> driver.snapshots().notTaken(true));
+                process.enqueue(driver -> driver.snapshots().onNotTaken(true));
             }
         });
     }
@@ -141,7 +141,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
             // The peer is answered as if the snapshot did not exist.
         }
         SnapshotFiles.Piece reply = piece;
-        process.enqueue(driver -> driver.snapshots().read(read, reply.id(), reply.bytes()));
+        process.enqueue(driver -> driver.snapshots().onPieceRead(read, reply.id(), reply.bytes()));
     }
 
     @Override
@@ -159,7 +159,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
                 cluster.snapshotCounters().resumedAfterRestart++;
             }
             firstReceive = false;
-            process.enqueue(driver -> driver.snapshots().stored(id, offset));
+            process.enqueue(driver -> driver.snapshots().onStored(id, offset));
         });
     }
 
@@ -169,7 +169,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
         enqueueReceiveStep(CrashPoint.Step.STORE, id, () -> {
             queuedBytes -= piece.length();
             if (files.store(id, offset, piece)) {
-                process.enqueue(driver -> driver.snapshots().stored(id, offset + piece.length()));
+                process.enqueue(driver -> driver.snapshots().onStored(id, offset + piece.length()));
             }
         });
     }
@@ -183,7 +183,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
     public void install(SnapshotId id) {
         enqueueReceiveStep(CrashPoint.Step.FINISH, id, () -> {
             if (files.finish(id)) {
-                process.work(new ApplyTask.Install(id));
+                process.enqueueApplyTask(new ApplyTask.Install(id));
             }
         });
     }
@@ -197,11 +197,11 @@ final class SimulatedSnapshots implements SnapshotPorts {
                 boolean isStale =
                         failure instanceof SnapshotException refusal && refusal.kind() == SnapshotException.Kind.STALE;
                 if (isStale) {
-                    cluster.snapshotCounters().tooLate++;
+                    cluster.snapshotCounters().obsoleteSnapshots++;
                 } else {
-                    cluster.snapshotCounters().notStored++;
+                    cluster.snapshotCounters().storeFailures++;
                 }
-                process.enqueue(driver -> driver.snapshots().notStored(id));
+                process.enqueue(driver -> driver.snapshots().onStoreFailed(id));
             }
         });
     }

@@ -115,13 +115,13 @@ public final class Simulation<S, I, O> {
 
     /** Runs one seed to its end, or to its first violation. */
     public SimulationResult run(long seed) {
-        return new Run(seed).result();
+        return new Run(seed).execute();
     }
 
     private final class Run {
 
         private static final long SLICE_MICROS = 10_000;
-        private static final int SETTLE_TIMEOUTS = 40;
+        private static final int SETTLE_ELECTION_TIMEOUTS = 40;
         private static final long CHANGE_MICROS_PER_SLOT = 50_000;
         private static final long READS_SALT = 0x5eadL << 40;
 
@@ -132,10 +132,10 @@ public final class Simulation<S, I, O> {
         private final SimulatedCluster cluster;
         private final SimulatedClients<I, O> clients;
         private final SimulatedReads<I, O> reads;
-        private final MembershipFaults operators;
+        private final MembershipFaults membershipFaults;
         private long faultsEndedMicros;
         private long recoveryMillis = -1;
-        private @Nullable String undecided;
+        private @Nullable String undecidedReason;
 
         Run(long seed) {
             this.seed = seed;
@@ -147,16 +147,16 @@ public final class Simulation<S, I, O> {
             this.cluster = new SimulatedCluster(scheduler, recorder, config, workload::newStateMachine);
             this.clients = new SimulatedClients<>(cluster, workload);
             this.reads = new SimulatedReads<>(
-                    cluster, workload, clients.historySoFar(), new SplittableRandom(seed ^ READS_SALT));
-            this.operators = new MembershipFaults(cluster);
-            clients.setSlotListener(reads::acknowledged);
+                    cluster, workload, clients.historyBuilder(), new SplittableRandom(seed ^ READS_SALT));
+            this.membershipFaults = new MembershipFaults(cluster);
+            clients.setSlotListener(reads::onAcknowledged);
         }
 
-        SimulationResult result() {
+        SimulationResult execute() {
             begin();
-            safetyPhase();
+            runSafetyPhase();
             if (!recorder.hasViolation()) {
-                livenessPhase();
+                runLivenessPhase();
             }
             if (!recorder.hasViolation() && config.restartsAllNodes()) {
                 restartAllNodes();
@@ -165,10 +165,15 @@ public final class Simulation<S, I, O> {
                 checkHistory();
             }
             for (SimulatedNode node : cluster.nodes()) {
-                recorder.seal(node.disk().checksum());
+                recorder.addToFingerprint(node.disk().checksum());
             }
             return new SimulationResult(
-                    seed, config.toString(), recorder.judges().violation(), undecided, metrics(), recorder.trace());
+                    seed,
+                    config.toString(),
+                    recorder.judges().violation(),
+                    undecidedReason,
+                    metrics(),
+                    recorder.trace());
         }
 
         private void begin() {
@@ -177,19 +182,19 @@ public final class Simulation<S, I, O> {
             reads.start();
         }
 
-        private void safetyPhase() {
+        private void runSafetyPhase() {
             FaultInjector faults = new FaultInjector(cluster);
             PlannedFaults plannedFaults = new PlannedFaults(cluster, options.faults());
             faults.begin();
             plannedFaults.begin();
-            operators.begin();
-            runUntil(config.safetyMicros());
-            operators.end();
+            membershipFaults.begin();
+            runUntil(config.faultPhaseMicros());
+            membershipFaults.end();
             plannedFaults.end();
             faults.end();
         }
 
-        private void livenessPhase() {
+        private void runLivenessPhase() {
             faultsEndedMicros = scheduler.nowMicros();
             recorder.record(new TraceEvent.FaultsEnded(faultsEndedMicros));
             clients.endFaults();
@@ -200,11 +205,11 @@ public final class Simulation<S, I, O> {
                 clients.stop();
                 runUntilSettled();
             }
-            String unfinishedChange = operators.unfinishedChange();
+            String unfinishedChange = membershipFaults.unfinishedChange();
             if (unfinishedChange != null) {
-                recorder.report("ProgressAfterFaults", unfinishedChange);
+                recorder.reportViolation("ProgressAfterFaults", unfinishedChange);
             }
-            recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), live()));
+            recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), liveMemberIds()));
         }
 
         private void runUntilSettled() {
@@ -226,7 +231,7 @@ public final class Simulation<S, I, O> {
          */
         private long deadline() {
             boolean voteLost = cluster.nodes().stream().anyMatch(SimulatedNode::hasLostItsVote);
-            long timeouts = voteLost ? 3 * SETTLE_TIMEOUTS : SETTLE_TIMEOUTS;
+            long timeouts = voteLost ? 3 * SETTLE_ELECTION_TIMEOUTS : SETTLE_ELECTION_TIMEOUTS;
             long changeMicros = config.has(FaultClass.MEMBERSHIP) ? config.alpha() * CHANGE_MICROS_PER_SLOT : 0;
             return scheduler.nowMicros() + changeMicros + timeouts * 1_000 * config.electionTimeoutMaxMillis();
         }
@@ -244,14 +249,14 @@ public final class Simulation<S, I, O> {
             while (scheduler.nowMicros() < deadline && !recorder.hasViolation() && !haveConverged(applied)) {
                 runUntil(scheduler.nowMicros() + SLICE_MICROS);
             }
-            recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), live()));
+            recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), liveMemberIds()));
         }
 
         private long highestApplied() {
             long slots = 0;
             for (SimulatedNode node : cluster.nodes()) {
                 SimulatedProcess process = node.process();
-                slots = Math.max(slots, process == null ? 0 : process.applied());
+                slots = Math.max(slots, process == null ? 0 : process.appliedSlot());
             }
             return slots;
         }
@@ -273,7 +278,7 @@ public final class Simulation<S, I, O> {
             }
         }
 
-        private List<NodeId> live() {
+        private List<NodeId> liveMemberIds() {
             return cluster.liveMembers().stream().map(SimulatedNode::id).toList();
         }
 
@@ -285,20 +290,20 @@ public final class Simulation<S, I, O> {
                     && reads.isDone()
                     && clients.hasProgressed()
                     && haveConverged(cluster.history().lastChangeSlot())
-                    && operators.unfinishedChange() == null;
+                    && membershipFaults.unfinishedChange() == null;
         }
 
         /** Returns whether all live nodes have applied the same number of slots, and at least the given number. */
         private boolean haveConverged(long appliedMin) {
             long applied = -1;
-            for (NodeId id : live()) {
+            for (NodeId id : liveMemberIds()) {
                 SimulatedProcess process = cluster.node(id).process();
                 if (process == null
-                        || process.applied() < appliedMin
-                        || (applied >= 0 && process.applied() != applied)) {
+                        || process.appliedSlot() < appliedMin
+                        || (applied >= 0 && process.appliedSlot() != applied)) {
                     return false;
                 }
-                applied = process.applied();
+                applied = process.appliedSlot();
             }
             return true;
         }
@@ -312,7 +317,7 @@ public final class Simulation<S, I, O> {
                         .report(new Judges.Violation(
                                 "Linearizability", violation.explanation(), scheduler.nowMicros()));
             } else if (verdict instanceof Verdict.Undecided<I, O> inconclusive) {
-                undecided = "key " + inconclusive.key() + ": the check of the history " + inconclusive.reason();
+                undecidedReason = "key " + inconclusive.key() + ": the check of the history " + inconclusive.reason();
             }
         }
 
@@ -320,7 +325,7 @@ public final class Simulation<S, I, O> {
             SimulatedClients.AnswerCounts counts = clients.counts();
             return new SimulationMetrics(
                     scheduler.nowMicros() / 1_000,
-                    counts.asked,
+                    counts.submitted,
                     counts.answers(),
                     counts.refused,
                     counts.unknown,
@@ -331,7 +336,7 @@ public final class Simulation<S, I, O> {
                     recoveryMillis,
                     cluster.snapshotCounters().installed,
                     cluster.snapshotCounters().resumedAfterRestart,
-                    cluster.snapshotCounters().tooLate);
+                    cluster.snapshotCounters().obsoleteSnapshots);
         }
     }
 }

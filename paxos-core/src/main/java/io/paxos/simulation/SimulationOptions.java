@@ -48,20 +48,20 @@ public record SimulationOptions(
             1, NODES_MOST, true, 200, 3_000, 50, 300, 450, 100, FaultPlan.drawn(), 10, CHECK_STEPS_DEFAULT, 0);
 
     public SimulationOptions {
-        require("nodesMin", nodesMin, 1, NODES_MOST);
-        require("nodesMax", nodesMax, nodesMin, NODES_MOST);
-        require("operations", operations, 1, OPERATIONS_MAX);
-        require("safetyMillis", safetyMillis, 0, DAY_MILLIS);
-        require("heartbeatMillis", heartbeatMillis, 1, DAY_MILLIS);
-        require("electionTimeoutMinMillis", electionTimeoutMinMillis, 3 * heartbeatMillis, DAY_MILLIS);
-        require("electionTimeoutMaxMillis", electionTimeoutMaxMillis, electionTimeoutMinMillis + 1, DAY_MILLIS);
-        require("retransmitMillis", retransmitMillis, 1, DAY_MILLIS);
-        require("encodedFramesPercent", encodedFramesPercent, 0, 100);
-        require("checkStepsMax", checkStepsMax, 1, CHECK_STEPS_MAX);
-        require("traceEventsMax", traceEventsMax, 0, Integer.MAX_VALUE);
+        requireInRange("nodesMin", nodesMin, 1, NODES_MOST);
+        requireInRange("nodesMax", nodesMax, nodesMin, NODES_MOST);
+        requireInRange("operations", operations, 1, OPERATIONS_MAX);
+        requireInRange("safetyMillis", safetyMillis, 0, DAY_MILLIS);
+        requireInRange("heartbeatMillis", heartbeatMillis, 1, DAY_MILLIS);
+        requireInRange("electionTimeoutMinMillis", electionTimeoutMinMillis, 3 * heartbeatMillis, DAY_MILLIS);
+        requireInRange("electionTimeoutMaxMillis", electionTimeoutMaxMillis, electionTimeoutMinMillis + 1, DAY_MILLIS);
+        requireInRange("retransmitMillis", retransmitMillis, 1, DAY_MILLIS);
+        requireInRange("encodedFramesPercent", encodedFramesPercent, 0, 100);
+        requireInRange("checkStepsMax", checkStepsMax, 1, CHECK_STEPS_MAX);
+        requireInRange("traceEventsMax", traceEventsMax, 0, Integer.MAX_VALUE);
     }
 
-    private static void require(String field, long value, long min, long max) {
+    private static void requireInRange(String field, long value, long min, long max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(
                     field + ": " + value + " is outside the allowed range " + min + ".." + max);

@@ -6,9 +6,9 @@ final class SnapshotCounters {
     long installed;
 
     /** Snapshots that were obsolete when the node tried to store or install them. */
-    long tooLate;
+    long obsoleteSnapshots;
 
     long resumedAfterRestart;
-    long notStored;
+    long storeFailures;
     long damagedSnapshots;
 }

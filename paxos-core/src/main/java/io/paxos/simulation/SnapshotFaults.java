@@ -51,7 +51,7 @@ final class SnapshotFaults implements FaultScheduler.Fault {
         }
         String description = node.disk().damageSnapshots(faultScheduler.random());
         if (description != null) {
-            node.damage();
+            node.markDamaged();
             cluster.recorder()
                     .record(new TraceEvent.DiskFault(
                             cluster.nowMicros(), node.id(), Harm.SNAPSHOTS_DAMAGED, description));

@@ -34,12 +34,12 @@ public final class StateMachineCheck<M extends StateMachine> {
         Function<? super M, byte[]> digest = machine -> new byte[0];
         SimulationOptions options = SimulationOptions.DEFAULT;
         long firstSeed = 1;
-        int seeds = 100;
+        int seedCount = 100;
 
         @Nullable
-        Path reports;
+        Path reportDirectory;
 
-        boolean equalSnapshots = true;
+        boolean requiresEqualSnapshots = true;
         boolean usesOtherJvms = true;
         // Not a logger: many tests have no logging backend, and the warning would be lost.
         Consumer<String> warnings = warning -> System.err.println("StateMachineCheck warning: " + warning);
@@ -49,9 +49,9 @@ public final class StateMachineCheck<M extends StateMachine> {
             copy.digest = digest;
             copy.options = options;
             copy.firstSeed = firstSeed;
-            copy.seeds = seeds;
-            copy.reports = reports;
-            copy.equalSnapshots = equalSnapshots;
+            copy.seedCount = seedCount;
+            copy.reportDirectory = reportDirectory;
+            copy.requiresEqualSnapshots = requiresEqualSnapshots;
             copy.usesOtherJvms = usesOtherJvms;
             copy.warnings = warnings;
             return copy;
@@ -66,7 +66,7 @@ public final class StateMachineCheck<M extends StateMachine> {
         this.workload = workload;
         this.settings = settings;
         this.subject = new CheckSubject<>(
-                stateMachines, settings.digest, settings.firstSeed, settings.equalSnapshots, settings.warnings);
+                stateMachines, settings.digest, settings.firstSeed, settings.requiresEqualSnapshots, settings.warnings);
     }
 
     /**
@@ -111,13 +111,13 @@ public final class StateMachineCheck<M extends StateMachine> {
         }
         return change(copy -> {
             copy.firstSeed = first;
-            copy.seeds = count;
+            copy.seedCount = count;
         });
     }
 
     /** Returns a copy that writes an HTML report of a failing cluster into the directory. By default it writes none. */
     public StateMachineCheck<M> reportingTo(Path directory) {
-        return change(copy -> copy.reports = directory);
+        return change(copy -> copy.reportDirectory = directory);
     }
 
     /**
@@ -127,7 +127,7 @@ public final class StateMachineCheck<M extends StateMachine> {
      * Equal bytes also let a node resume an interrupted snapshot transfer from a different member.
      */
     public StateMachineCheck<M> withSnapshotBytesUnequal() {
-        return change(copy -> copy.equalSnapshots = false);
+        return change(copy -> copy.requiresEqualSnapshots = false);
     }
 
     /**
@@ -232,8 +232,8 @@ public final class StateMachineCheck<M extends StateMachine> {
      * @throws AssertionError for the first seed that fails or stays undecided; the message explains how to replay it
      */
     public void assertGoodInClusters() {
-        ClusterCheck check = new ClusterCheck(subject, workload, settings.options, settings.reports);
-        for (int i = 0; i < settings.seeds; i++) {
+        ClusterCheck check = new ClusterCheck(subject, workload, settings.options, settings.reportDirectory);
+        for (int i = 0; i < settings.seedCount; i++) {
             check.run(settings.firstSeed + i);
         }
     }

@@ -15,14 +15,14 @@ final class ValidationCheck {
     private final CommandScript<?> script;
     private final SplittableRandom random;
     private final GuardedMachine machine;
-    private int lastNumber;
+    private int lastCommandNumber;
 
     ValidationCheck(CheckSubject<?> subject, CommandScript<?> script) {
         this.subject = subject;
         this.script = script;
         this.random = new SplittableRandom(subject.seed());
         this.machine = subject.newMachine();
-        this.lastNumber = script.commands().size();
+        this.lastCommandNumber = script.commands().size();
     }
 
     /**
@@ -119,7 +119,7 @@ final class ValidationCheck {
 
     private void send(String description, byte[] command) {
         if (machine.refusalOf(command) == null) {
-            machine.apply(new ScriptedCommand(++lastNumber, description, command, true, false));
+            machine.apply(new ScriptedCommand(++lastCommandNumber, description, command, true, false));
         }
     }
 }

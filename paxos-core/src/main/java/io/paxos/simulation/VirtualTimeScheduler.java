@@ -27,13 +27,13 @@ final class VirtualTimeScheduler {
     private int size;
 
     private final long seed;
-    private final SplittableRandom seeds;
+    private final SplittableRandom rootRandom;
     private long nowMicros;
     private long lastSequence;
 
     VirtualTimeScheduler(long seed) {
         this.seed = seed;
-        this.seeds = new SplittableRandom(seed);
+        this.rootRandom = new SplittableRandom(seed);
     }
 
     /**
@@ -41,7 +41,7 @@ final class VirtualTimeScheduler {
      * depends on the order of the calls, which must therefore stay fixed.
      */
     SplittableRandom newRandom() {
-        return seeds.split();
+        return rootRandom.split();
     }
 
     /**

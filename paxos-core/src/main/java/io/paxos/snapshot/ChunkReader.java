@@ -13,12 +13,12 @@ final class ChunkReader {
 
     private final SnapshotFile file;
     private final ByteBuffer buffer = ByteBuffer.allocate(SnapshotLayout.BUFFER_BYTES);
-    private boolean isRestored;
+    private boolean allowsLogChunks;
     private int checksum;
     private long position;
     private byte kind;
     private int length;
-    private long chunks;
+    private long chunkCount;
     private long sessionsBytes;
     private long stateBytes;
 
@@ -33,7 +33,7 @@ final class ChunkReader {
         SnapshotMeta meta = SnapshotHeader.decode(header, file.path());
         checksum = SnapshotHeader.checksum(header);
         position = SnapshotLayout.HEADER_BYTES;
-        isRestored = meta.isRestored();
+        allowsLogChunks = meta.isRestored();
         return meta;
     }
 
@@ -44,21 +44,21 @@ final class ChunkReader {
      * @return false if no further complete chunk is available
      */
     boolean next(long limit) throws SnapshotException {
-        if (isAtEnd() || limit - position < SnapshotLayout.HEAD_BYTES) {
+        if (isAtEnd() || limit - position < SnapshotLayout.CHUNK_HEAD_BYTES) {
             return false;
         }
-        buffer.clear().position(SnapshotLayout.BUFFER_HEAD).limit(SnapshotLayout.BUFFER_PAYLOAD);
+        buffer.clear().position(SnapshotLayout.BUFFER_HEAD_OFFSET).limit(SnapshotLayout.BUFFER_PAYLOAD_OFFSET);
         file.read(buffer, position);
-        int payloadBytes = buffer.getInt(SnapshotLayout.BUFFER_HEAD + 4);
-        byte nextKind = requireHead(buffer.getInt(SnapshotLayout.BUFFER_HEAD), payloadBytes);
-        int chunkBytes = SnapshotLayout.HEAD_BYTES + payloadBytes + SnapshotLayout.CRC_BYTES;
+        int payloadBytes = buffer.getInt(SnapshotLayout.BUFFER_HEAD_OFFSET + 4);
+        byte nextKind = requireHead(buffer.getInt(SnapshotLayout.BUFFER_HEAD_OFFSET), payloadBytes);
+        int chunkBytes = SnapshotLayout.CHUNK_HEAD_BYTES + payloadBytes + SnapshotLayout.CRC_BYTES;
         if (limit - position < chunkBytes) {
             return false;
         }
-        buffer.limit(SnapshotLayout.BUFFER_HEAD + chunkBytes);
-        file.read(buffer, position + SnapshotLayout.HEAD_BYTES);
+        buffer.limit(SnapshotLayout.BUFFER_HEAD_OFFSET + chunkBytes);
+        file.read(buffer, position + SnapshotLayout.CHUNK_HEAD_BYTES);
         buffer.putInt(0, checksum);
-        int crcOffset = SnapshotLayout.BUFFER_PAYLOAD + payloadBytes;
+        int crcOffset = SnapshotLayout.BUFFER_PAYLOAD_OFFSET + payloadBytes;
         int expected = Crc32c.of(buffer, 0, crcOffset);
         if (buffer.getInt(crcOffset) != expected) {
             throw damaged("the chunk does not match its checksum, or does not follow the previous chunk");
@@ -72,7 +72,7 @@ final class ChunkReader {
     private byte requireHead(int head, int payloadBytes) throws SnapshotException {
         byte nextKind = (byte) (head >>> 24);
         boolean isKnown = nextKind >= SnapshotLayout.KIND_SESSIONS
-                && nextKind <= (isRestored ? SnapshotLayout.KIND_LOG : SnapshotLayout.KIND_END)
+                && nextKind <= (allowsLogChunks ? SnapshotLayout.KIND_LOG : SnapshotLayout.KIND_END)
                 && (head & 0xffffff) == 0;
         boolean isValidLength = nextKind == SnapshotLayout.KIND_END
                 ? payloadBytes == SnapshotLayout.END_PAYLOAD_BYTES
@@ -85,8 +85,8 @@ final class ChunkReader {
 
     private void acceptChunk(byte nextKind, int payloadBytes, int chunkBytes) throws SnapshotException {
         if (nextKind == SnapshotLayout.KIND_END) {
-            buffer.position(SnapshotLayout.BUFFER_PAYLOAD);
-            boolean totalsMatch = buffer.getLong() == chunks
+            buffer.position(SnapshotLayout.BUFFER_PAYLOAD_OFFSET);
+            boolean totalsMatch = buffer.getLong() == chunkCount
                     && buffer.getLong() == sessionsBytes
                     && buffer.getLong() == stateBytes
                     && buffer.getLong() == position + chunkBytes;
@@ -94,7 +94,7 @@ final class ChunkReader {
                 throw damaged("the totals in the end chunk do not match the file");
             }
         } else {
-            chunks++;
+            chunkCount++;
         }
         sessionsBytes += nextKind == SnapshotLayout.KIND_SESSIONS ? payloadBytes : 0;
         stateBytes += nextKind == SnapshotLayout.KIND_STATE ? payloadBytes : 0;
@@ -129,7 +129,7 @@ final class ChunkReader {
 
     /** Returns the offset of the current payload in {@link #array}. The next read overwrites the payload. */
     int payloadOffset() {
-        return SnapshotLayout.BUFFER_PAYLOAD;
+        return SnapshotLayout.BUFFER_PAYLOAD_OFFSET;
     }
 
     int payloadLength() {
@@ -144,8 +144,8 @@ final class ChunkReader {
     ByteBuffer chunk() {
         return ByteBuffer.wrap(
                 buffer.array(),
-                SnapshotLayout.BUFFER_HEAD,
-                SnapshotLayout.HEAD_BYTES + length + SnapshotLayout.CRC_BYTES);
+                SnapshotLayout.BUFFER_HEAD_OFFSET,
+                SnapshotLayout.CHUNK_HEAD_BYTES + length + SnapshotLayout.CRC_BYTES);
     }
 
     /** Returns the id of the snapshot. Valid after the end chunk has been read. */

@@ -21,7 +21,7 @@ final class ChunkWriter {
     private byte kind = SnapshotLayout.KIND_SESSIONS;
     private int checksum;
     private long position;
-    private long chunks;
+    private long chunkCount;
     private long sessionsBytes;
     private long stateBytes;
 
@@ -33,7 +33,7 @@ final class ChunkWriter {
         checksum = SnapshotHeader.checksum(header);
         file.write(header, 0);
         position = SnapshotLayout.HEADER_BYTES;
-        buffer.position(SnapshotLayout.BUFFER_PAYLOAD);
+        buffer.position(SnapshotLayout.BUFFER_PAYLOAD_OFFSET);
     }
 
     /**
@@ -54,7 +54,7 @@ final class ChunkWriter {
         int at = from;
         int end = from + length;
         while (at < end) {
-            int space = SnapshotLayout.BUFFER_PAYLOAD + SnapshotLayout.PAYLOAD_BYTES_MAX - buffer.position();
+            int space = SnapshotLayout.BUFFER_PAYLOAD_OFFSET + SnapshotLayout.PAYLOAD_BYTES_MAX - buffer.position();
             int count = Math.min(space, end - at);
             buffer.put(bytes, at, count);
             at += count;
@@ -66,32 +66,32 @@ final class ChunkWriter {
 
     /** Writes any buffered payload as a chunk. */
     void flush() throws SnapshotException {
-        if (buffer.position() > SnapshotLayout.BUFFER_PAYLOAD) {
+        if (buffer.position() > SnapshotLayout.BUFFER_PAYLOAD_OFFSET) {
             writeChunk();
-            chunks++;
+            chunkCount++;
         }
     }
 
     private void writeChunk() throws SnapshotException {
-        int length = buffer.position() - SnapshotLayout.BUFFER_PAYLOAD;
+        int length = buffer.position() - SnapshotLayout.BUFFER_PAYLOAD_OFFSET;
         buffer.putInt(0, checksum)
-                .putInt(SnapshotLayout.BUFFER_HEAD, kind << 24)
-                .putInt(SnapshotLayout.BUFFER_HEAD + 4, length);
+                .putInt(SnapshotLayout.BUFFER_HEAD_OFFSET, kind << 24)
+                .putInt(SnapshotLayout.BUFFER_HEAD_OFFSET + 4, length);
         checksum = Crc32c.of(buffer, 0, buffer.position());
         buffer.putInt(checksum);
-        buffer.flip().position(SnapshotLayout.BUFFER_HEAD);
+        buffer.flip().position(SnapshotLayout.BUFFER_HEAD_OFFSET);
         int bytes = buffer.remaining();
         file.write(buffer, position);
         position += bytes;
-        buffer.clear().position(SnapshotLayout.BUFFER_PAYLOAD);
+        buffer.clear().position(SnapshotLayout.BUFFER_PAYLOAD_OFFSET);
     }
 
     /** Writes the end chunk, and returns the id of the snapshot. */
     SnapshotId end() throws SnapshotException {
         flush();
         kind = SnapshotLayout.KIND_END;
-        long length = position + SnapshotLayout.END_BYTES;
-        buffer.putLong(chunks).putLong(sessionsBytes).putLong(stateBytes).putLong(length);
+        long length = position + SnapshotLayout.END_CHUNK_BYTES;
+        buffer.putLong(chunkCount).putLong(sessionsBytes).putLong(stateBytes).putLong(length);
         writeChunk();
         return new SnapshotId(slot, position, checksum);
     }

@@ -24,7 +24,7 @@ public final class IncomingSnapshot implements Closeable {
     private final SnapshotId id;
     private final String partFileName;
     private final SnapshotFile file;
-    private final ChunkReader chunks;
+    private final ChunkReader chunkReader;
     private @Nullable SnapshotMeta meta;
     private long offset;
     private volatile boolean isOpen = true;
@@ -34,7 +34,7 @@ public final class IncomingSnapshot implements Closeable {
         this.id = id;
         this.partFileName = SnapshotFileNames.part(id);
         this.file = file;
-        this.chunks = new ChunkReader(file);
+        this.chunkReader = new ChunkReader(file);
     }
 
     static IncomingSnapshot begin(SnapshotStore store, Storage storage, SnapshotId id, long forceEveryBytes)
@@ -78,14 +78,14 @@ public final class IncomingSnapshot implements Closeable {
             return;
         }
         try {
-            SnapshotMeta header = requireExpectedSlot(chunks.readHeader());
+            SnapshotMeta header = requireExpectedSlot(chunkReader.readHeader());
             file.write(SnapshotHeader.encode(header), 0);
             meta = header;
-            offset = chunks.position();
-            while (chunks.next(size)) {
-                ByteBuffer chunk = chunks.chunk();
-                file.write(chunk, chunks.position() - chunk.remaining());
-                offset = chunks.position();
+            offset = chunkReader.position();
+            while (chunkReader.next(size)) {
+                ByteBuffer chunk = chunkReader.chunk();
+                file.write(chunk, chunkReader.position() - chunk.remaining());
+                offset = chunkReader.position();
                 requireExpectedIdIfComplete(header);
             }
         } catch (SnapshotException failure) {
@@ -138,7 +138,7 @@ public final class IncomingSnapshot implements Closeable {
             verifyReceivedChunks();
         } catch (SnapshotException failure) {
             if (failure.kind() == SnapshotException.Kind.DAMAGED) {
-                offset = chunks.position();
+                offset = chunkReader.position();
             } else {
                 abandon();
             }
@@ -148,10 +148,10 @@ public final class IncomingSnapshot implements Closeable {
 
     private void verifyReceivedChunks() throws SnapshotException {
         if (meta == null && offset >= SnapshotLayout.HEADER_BYTES) {
-            meta = requireExpectedSlot(chunks.readHeader());
+            meta = requireExpectedSlot(chunkReader.readHeader());
         }
         if (meta != null) {
-            while (chunks.next(offset)) {
+            while (chunkReader.next(offset)) {
                 requireExpectedIdIfComplete(meta);
             }
         }
@@ -165,8 +165,8 @@ public final class IncomingSnapshot implements Closeable {
     }
 
     private void requireExpectedIdIfComplete(SnapshotMeta header) throws SnapshotException {
-        if (chunks.isAtEnd() && !chunks.id(header).equals(id)) {
-            throw mismatch("it is " + chunks.id(header) + ", not " + id);
+        if (chunkReader.isAtEnd() && !chunkReader.id(header).equals(id)) {
+            throw mismatch("it is " + chunkReader.id(header) + ", not " + id);
         }
     }
 
@@ -192,7 +192,7 @@ public final class IncomingSnapshot implements Closeable {
                     null);
         }
         try {
-            if (!chunks.isAtEnd()) {
+            if (!chunkReader.isAtEnd()) {
                 throw mismatch("its last chunk goes beyond the end, " + id.bytes());
             }
             file.force();

@@ -20,12 +20,12 @@ final class RetainedSnapshots {
     private static final int NEWEST_KEPT_COUNT = 2;
 
     private final TreeMap<Long, SnapshotId> kept = new TreeMap<>();
-    private final TreeSet<Long> uncertain = new TreeSet<>();
+    private final TreeSet<Long> uncertainSlots = new TreeSet<>();
 
     /** The slots of the snapshots that were read completely and passed verification. */
-    private final TreeSet<Long> readWhole = new TreeSet<>();
+    private final TreeSet<Long> verifiedSlots = new TreeSet<>();
 
-    private final SortedMap<Long, Integer> holds = new TreeMap<>();
+    private final SortedMap<Long, Integer> holdCountsBySlot = new TreeMap<>();
 
     /** Adds a snapshot that has not been verified yet. */
     synchronized void add(SnapshotId id) {
@@ -34,21 +34,21 @@ final class RetainedSnapshots {
 
     /** Adds or updates a snapshot that has passed verification. */
     synchronized void confirm(SnapshotId id) {
-        uncertain.remove(id.slot());
-        readWhole.add(id.slot());
+        uncertainSlots.remove(id.slot());
+        verifiedSlots.add(id.slot());
         kept.put(id.slot(), id);
     }
 
     /** Marks a file that could not be identified or verified. It stays among the {@link #candidates}. */
     synchronized void markUncertain(long slot) {
         remove(slot);
-        uncertain.add(slot);
+        uncertainSlots.add(slot);
     }
 
     synchronized void remove(long slot) {
         kept.remove(slot);
-        uncertain.remove(slot);
-        readWhole.remove(slot);
+        uncertainSlots.remove(slot);
+        verifiedSlots.remove(slot);
     }
 
     /** Returns the snapshots, oldest first. */
@@ -58,7 +58,7 @@ final class RetainedSnapshots {
 
     /** Returns the slots of all files that may be snapshots, newest first. */
     synchronized List<Long> candidates() {
-        NavigableSet<Long> slots = new TreeSet<>(uncertain);
+        NavigableSet<Long> slots = new TreeSet<>(uncertainSlots);
         slots.addAll(kept.keySet());
         return List.copyOf(slots.descendingSet());
     }
@@ -82,12 +82,12 @@ final class RetainedSnapshots {
         if (!contains(id)) {
             return false;
         }
-        holds.merge(id.slot(), 1, Integer::sum);
+        holdCountsBySlot.merge(id.slot(), 1, Integer::sum);
         return true;
     }
 
     synchronized void release(SnapshotId id) {
-        holds.computeIfPresent(id.slot(), (slot, holders) -> holders == 1 ? null : holders - 1);
+        holdCountsBySlot.computeIfPresent(id.slot(), (slot, holders) -> holders == 1 ? null : holders - 1);
     }
 
     /**
@@ -97,7 +97,7 @@ final class RetainedSnapshots {
      * file that a slow member is fetching, so that member would never finish.
      */
     synchronized List<SnapshotId> removeUnneeded() {
-        if (!readWhole.contains(newestSlot())) {
+        if (!verifiedSlots.contains(newestSlot())) {
             return List.of();
         }
         List<SnapshotId> older = new ArrayList<>(kept.values());
@@ -107,14 +107,14 @@ final class RetainedSnapshots {
         older.remove(held);
         for (SnapshotId each : older) {
             remove(each.slot());
-            holds.remove(each.slot());
+            holdCountsBySlot.remove(each.slot());
         }
         return older;
     }
 
     private @Nullable SnapshotId oldestHeld(List<SnapshotId> ascending) {
         for (SnapshotId each : ascending) {
-            if (holds.containsKey(each.slot())) {
+            if (holdCountsBySlot.containsKey(each.slot())) {
                 return each;
             }
         }
@@ -125,8 +125,8 @@ final class RetainedSnapshots {
     public synchronized String toString() {
         Map<String, Object> parts = new TreeMap<>();
         parts.put("kept", kept.keySet());
-        parts.put("doubtful", uncertain);
-        parts.put("held", holds.keySet());
+        parts.put("doubtful", uncertainSlots);
+        parts.put("held", holdCountsBySlot.keySet());
         return parts.toString();
     }
 }

@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotFileNames {
 
     private static final String PREFIX = "snapshot-";
-    private static final String SNAP = ".snap";
-    private static final String TEMPORARY_SUFFIX = SNAP + ".new";
-    private static final String DAMAGED = SNAP + ".damaged";
-    private static final String PART = ".part";
+    private static final String COMPLETE_SUFFIX = ".snap";
+    private static final String TEMPORARY_SUFFIX = COMPLETE_SUFFIX + ".new";
+    private static final String DAMAGED_SUFFIX = COMPLETE_SUFFIX + ".damaged";
+    private static final String PART_SUFFIX = ".part";
     private static final int LONG_DIGITS = 16;
     private static final int INT_DIGITS = 8;
 
     private SnapshotFileNames() {}
 
-    static String snap(long slot) {
-        return PREFIX + HexFormat.of().toHexDigits(slot) + SNAP;
+    static String complete(long slot) {
+        return PREFIX + HexFormat.of().toHexDigits(slot) + COMPLETE_SUFFIX;
     }
 
     static String temporary(long slot) {
@@ -35,20 +35,20 @@ final class SnapshotFileNames {
     }
 
     static String damaged(long slot) {
-        return PREFIX + HexFormat.of().toHexDigits(slot) + DAMAGED;
+        return PREFIX + HexFormat.of().toHexDigits(slot) + DAMAGED_SUFFIX;
     }
 
     static String part(SnapshotId id) {
         HexFormat hex = HexFormat.of();
         return PREFIX + hex.toHexDigits(id.slot()) + "-" + hex.toHexDigits(id.bytes()) + "-"
-                + hex.toHexDigits(id.checksum()) + PART;
+                + hex.toHexDigits(id.checksum()) + PART_SUFFIX;
     }
 
     /** Returns the slot in the name of a complete snapshot, or -1 for any other name. */
     static long slotOf(String name) {
-        boolean hasExpectedLength = name.length() == PREFIX.length() + LONG_DIGITS + SNAP.length();
-        return hasExpectedLength && name.startsWith(PREFIX) && name.endsWith(SNAP)
-                ? number(name, PREFIX.length(), LONG_DIGITS)
+        boolean hasExpectedLength = name.length() == PREFIX.length() + LONG_DIGITS + COMPLETE_SUFFIX.length();
+        return hasExpectedLength && name.startsWith(PREFIX) && name.endsWith(COMPLETE_SUFFIX)
+                ? parseHex(name, PREFIX.length(), LONG_DIGITS)
                 : -1;
     }
 
@@ -57,23 +57,23 @@ final class SnapshotFileNames {
     }
 
     static boolean isDamaged(String name) {
-        return name.startsWith(PREFIX) && name.endsWith(DAMAGED);
+        return name.startsWith(PREFIX) && name.endsWith(DAMAGED_SUFFIX);
     }
 
     static boolean isPart(String name) {
-        return name.startsWith(PREFIX) && name.endsWith(PART);
+        return name.startsWith(PREFIX) && name.endsWith(PART_SUFFIX);
     }
 
     /** Returns the id in the name of a partial file, or null for any other name. */
-    static @Nullable SnapshotId partOf(String name) {
+    static @Nullable SnapshotId idOfPart(String name) {
         int bytesAt = PREFIX.length() + LONG_DIGITS + 1;
         int checksumAt = bytesAt + LONG_DIGITS + 1;
-        if (!isPart(name) || name.length() != checksumAt + INT_DIGITS + PART.length()) {
+        if (!isPart(name) || name.length() != checksumAt + INT_DIGITS + PART_SUFFIX.length()) {
             return null;
         }
-        long slot = number(name, PREFIX.length(), LONG_DIGITS);
-        long bytes = number(name, bytesAt, LONG_DIGITS);
-        long checksum = number(name, checksumAt, INT_DIGITS);
+        long slot = parseHex(name, PREFIX.length(), LONG_DIGITS);
+        long bytes = parseHex(name, bytesAt, LONG_DIGITS);
+        long checksum = parseHex(name, checksumAt, INT_DIGITS);
         if (slot < 1 || bytes < SnapshotLayout.FILE_BYTES_MIN || checksum < 0) {
             return null;
         }
@@ -85,7 +85,7 @@ final class SnapshotFileNames {
         }
     }
 
-    private static long number(String name, int from, int digits) {
+    private static long parseHex(String name, int from, int digits) {
         String hex = name.substring(from, from + digits);
         boolean isHex = hex.chars().allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'));
         return isHex ? Long.parseUnsignedLong(hex, 16) : -1;

@@ -53,9 +53,9 @@ public record SnapshotInspection(String file, long slot, long bytes, State state
         List<SnapshotInspection> reports = new ArrayList<>();
         for (String name : storage.list()) {
             long slot = SnapshotFileNames.slotOf(name);
-            SnapshotId part = SnapshotFileNames.partOf(name);
+            SnapshotId part = SnapshotFileNames.idOfPart(name);
             if (slot > 0) {
-                reports.add(read(storage, name, slot));
+                reports.add(inspectFile(storage, name, slot));
             } else if (part != null) {
                 reports.add(new SnapshotInspection(name, part.slot(), size(storage, name), State.PART, "of " + part));
             } else if (SnapshotFileNames.isTemporary(name) || SnapshotFileNames.isDamaged(name)) {
@@ -66,7 +66,7 @@ public record SnapshotInspection(String file, long slot, long bytes, State state
         return reports;
     }
 
-    private static SnapshotInspection read(Storage storage, String name, long slot) {
+    private static SnapshotInspection inspectFile(Storage storage, String name, long slot) {
         long bytes = 0;
         try (SnapshotFile file = SnapshotFile.open(storage, name)) {
             bytes = file.size();

@@ -30,18 +30,18 @@ final class SnapshotLayout {
      */
     static final byte KIND_LOG = 4;
 
-    static final int HEAD_BYTES = 8;
+    static final int CHUNK_HEAD_BYTES = 8;
     static final int PAYLOAD_BYTES_MAX = 64 << 10;
     static final int END_PAYLOAD_BYTES = 4 * Long.BYTES;
     static final int CRC_BYTES = Integer.BYTES;
-    static final int END_BYTES = HEAD_BYTES + END_PAYLOAD_BYTES + CRC_BYTES;
-    static final int FILE_BYTES_MIN = HEADER_BYTES + END_BYTES;
+    static final int END_CHUNK_BYTES = CHUNK_HEAD_BYTES + END_PAYLOAD_BYTES + CRC_BYTES;
+    static final int FILE_BYTES_MIN = HEADER_BYTES + END_CHUNK_BYTES;
 
     // Offsets in the buffer for one chunk: previous checksum, head (kind and length), payload, checksum. The first
     // three are adjacent, so one pass over the buffer computes the chunk's checksum.
-    static final int BUFFER_HEAD = CRC_BYTES;
-    static final int BUFFER_PAYLOAD = BUFFER_HEAD + HEAD_BYTES;
-    static final int BUFFER_BYTES = BUFFER_PAYLOAD + PAYLOAD_BYTES_MAX + CRC_BYTES;
+    static final int BUFFER_HEAD_OFFSET = CRC_BYTES;
+    static final int BUFFER_PAYLOAD_OFFSET = BUFFER_HEAD_OFFSET + CHUNK_HEAD_BYTES;
+    static final int BUFFER_BYTES = BUFFER_PAYLOAD_OFFSET + PAYLOAD_BYTES_MAX + CRC_BYTES;
 
     private SnapshotLayout() {}
 }

@@ -35,7 +35,7 @@ public final class SnapshotSource implements Closeable {
 
     /** Returns the name that the snapshot of a slot has in a node's directory. */
     public static String fileOf(long slot) {
-        return SnapshotFileNames.snap(slot);
+        return SnapshotFileNames.complete(slot);
     }
 
     /** Opens a file and verifies its header. */

@@ -70,7 +70,7 @@ public final class SnapshotStore {
                 store.deleteLeftover(name);
             } else if (slot > 0) {
                 isEmpty = false;
-                store.readIdUnchecked(name, slot);
+                store.registerUnverified(name, slot);
             }
         }
         SnapshotId partial = store.partial();
@@ -84,7 +84,7 @@ public final class SnapshotStore {
     }
 
     /** Registers a snapshot under the length and checksum at the end of its file. Does not verify the content. */
-    private void readIdUnchecked(String name, long slot) {
+    private void registerUnverified(String name, long slot) {
         try (SnapshotFile file = SnapshotFile.open(storage, name)) {
             long bytes = file.size();
             if (bytes >= SnapshotLayout.FILE_BYTES_MIN) {
@@ -125,7 +125,7 @@ public final class SnapshotStore {
     public NewestSnapshot newest() {
         List<DamagedSnapshot> damaged = new ArrayList<>();
         for (long slot : kept.candidates()) {
-            String name = SnapshotFileNames.snap(slot);
+            String name = SnapshotFileNames.complete(slot);
             try {
                 SnapshotId id = verify(name, slot, WriteThrottle.NONE);
                 kept.confirm(id);
@@ -160,7 +160,7 @@ public final class SnapshotStore {
 
     /** Renames a damaged snapshot. Returns its new name, or the old one if the rename fails. */
     private String quarantine(long slot) {
-        String name = SnapshotFileNames.snap(slot);
+        String name = SnapshotFileNames.complete(slot);
         String damagedName = SnapshotFileNames.damaged(slot);
         try {
             for (String each : storage.list()) {
@@ -264,7 +264,7 @@ public final class SnapshotStore {
     public @Nullable SnapshotId partial() throws SnapshotException {
         SnapshotId newestPartial = null;
         for (String name : list()) {
-            SnapshotId id = SnapshotFileNames.partOf(name);
+            SnapshotId id = SnapshotFileNames.idOfPart(name);
             if (id != null
                     && id.slot() > kept.newestSlot()
                     && (newestPartial == null || id.slot() > newestPartial.slot())) {
@@ -293,7 +293,7 @@ public final class SnapshotStore {
 
     /** Gives a complete, forced file its final name, and verifies it. Deletes the file if a step fails. */
     synchronized void publish(SnapshotId id, String from, WriteThrottle throttle) throws SnapshotException {
-        String name = SnapshotFileNames.snap(id.slot());
+        String name = SnapshotFileNames.complete(id.slot());
         String currentName = from;
         boolean isPublished = false;
         try {
@@ -329,7 +329,7 @@ public final class SnapshotStore {
 
     private void deleteUnneeded() {
         for (SnapshotId each : kept.removeUnneeded()) {
-            deleteLeftover(SnapshotFileNames.snap(each.slot()));
+            deleteLeftover(SnapshotFileNames.complete(each.slot()));
         }
     }
 
@@ -395,7 +395,7 @@ public final class SnapshotStore {
     }
 
     private SnapshotFile openKept(SnapshotId id) throws SnapshotException {
-        String name = SnapshotFileNames.snap(id.slot());
+        String name = SnapshotFileNames.complete(id.slot());
         if (kept.contains(id)) {
             try {
                 return SnapshotFile.open(storage, name);

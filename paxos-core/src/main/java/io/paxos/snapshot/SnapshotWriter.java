@@ -68,7 +68,7 @@ public final class SnapshotWriter implements Closeable {
             id = chunks.end();
             file.force();
         } catch (SnapshotException failed) {
-            throw giveUp(failed);
+            throw abandonAfter(failed);
         }
         isOpen = false;
         file.close();
@@ -96,7 +96,7 @@ public final class SnapshotWriter implements Closeable {
     }
 
     /** Discards the file, because its content is unknown after a failed write or force. */
-    private SnapshotException giveUp(SnapshotException failed) {
+    private SnapshotException abandonAfter(SnapshotException failed) {
         failure = failed;
         abandon();
         return failed;
@@ -113,12 +113,12 @@ public final class SnapshotWriter implements Closeable {
 
     private final class StateStream extends OutputStream {
 
-        private final byte[] single = new byte[1];
+        private final byte[] singleByte = new byte[1];
 
         @Override
         public void write(int b) throws IOException {
-            single[0] = (byte) b;
-            write(single, 0, 1);
+            singleByte[0] = (byte) b;
+            write(singleByte, 0, 1);
         }
 
         @Override
@@ -128,7 +128,7 @@ public final class SnapshotWriter implements Closeable {
             try {
                 chunks.append(SnapshotLayout.KIND_STATE, bytes, from, length);
             } catch (SnapshotException failed) {
-                throw giveUp(failed);
+                throw abandonAfter(failed);
             }
         }
     }

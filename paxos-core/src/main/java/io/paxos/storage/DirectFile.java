@@ -80,7 +80,7 @@ public final class DirectFile implements StorageFile {
 
     /** Rewrites the first block as a test, because some devices accept the open and refuse the write. */
     private void rewriteFirstBlock() throws IOException {
-        ByteBuffer block = StorageIo.blocks(BLOCK_BYTES);
+        ByteBuffer block = StorageIo.allocateAligned(BLOCK_BYTES);
         StorageIo.readFully(this, "", block, 0);
         StorageIo.writeFully(this, block.clear(), 0);
     }

@@ -35,8 +35,8 @@ final class DirectoryLock implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryLock.class);
 
-    private static final String THIS_PROCESS = "this process has it open already";
-    private static final String OTHER_PROCESS = "another process has it open";
+    private static final String HELD_BY_THIS_PROCESS = "this process has it open already";
+    private static final String HELD_BY_OTHER_PROCESS = "another process has it open";
 
     /**
      * Maximum number of attempts to lock a region. An attempt can fail because {@link #isHeld} in another process locks
@@ -103,7 +103,7 @@ final class DirectoryLock implements Closeable {
         try {
             directoryChannel.tryLock(0, Long.MAX_VALUE, true);
         } catch (OverlappingFileLockException held) {
-            throw new DirectoryLockedException(THIS_PROCESS);
+            throw new DirectoryLockedException(HELD_BY_THIS_PROCESS);
         } catch (IOException unsupported) {
             LOG.debug("the file system of {} cannot lock directories", directory, unsupported);
         }
@@ -140,11 +140,11 @@ final class DirectoryLock implements Closeable {
     private static void requireUnlocked(Path file, FileChannel opened, boolean shared) throws IOException {
         try (FileLock whole = opened.tryLock(0, Long.MAX_VALUE, shared)) {
             if (whole == null) {
-                throw new DirectoryLockedException(OTHER_PROCESS);
+                throw new DirectoryLockedException(HELD_BY_OTHER_PROCESS);
             }
         } catch (OverlappingFileLockException held) {
             KEPT_OPEN.put(file, opened);
-            throw new DirectoryLockedException(THIS_PROCESS);
+            throw new DirectoryLockedException(HELD_BY_THIS_PROCESS);
         } catch (IOException failed) {
             opened.close();
             throw failed;
@@ -169,11 +169,11 @@ final class DirectoryLock implements Closeable {
                     return lock;
                 }
             } catch (OverlappingFileLockException held) {
-                throw new DirectoryLockedException(THIS_PROCESS);
+                throw new DirectoryLockedException(HELD_BY_THIS_PROCESS);
             }
             LockSupport.parkNanos(ATTEMPT_PAUSE_NANOS);
         }
-        throw new DirectoryLockedException(OTHER_PROCESS);
+        throw new DirectoryLockedException(HELD_BY_OTHER_PROCESS);
     }
 
     /**

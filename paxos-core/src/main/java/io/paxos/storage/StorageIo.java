@@ -13,10 +13,10 @@ public final class StorageIo {
     public static final int BLOCK_BYTES = 4096;
 
     /** Shared and off-heap, so that writing zeros needs no large allocation and no copy. */
-    private static final ByteBuffer ZEROS = blocks(1 << 20).asReadOnlyBuffer();
+    private static final ByteBuffer ZEROS = allocateAligned(1 << 20).asReadOnlyBuffer();
 
     /** Allocates a direct buffer whose first byte is aligned to a block. */
-    public static ByteBuffer blocks(int bytes) {
+    public static ByteBuffer allocateAligned(int bytes) {
         return ByteBuffer.allocateDirect(bytes + BLOCK_BYTES)
                 .alignedSlice(BLOCK_BYTES)
                 .limit(bytes)
@@ -24,7 +24,7 @@ public final class StorageIo {
     }
 
     /** Rounds a length up to a multiple of the block size, which must be a power of two. */
-    public static long wholeBlocks(long bytes, int blockBytes) {
+    public static long roundUpToBlocks(long bytes, int blockBytes) {
         return (bytes + blockBytes - 1) & -blockBytes;
     }
 

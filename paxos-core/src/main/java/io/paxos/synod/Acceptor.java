@@ -38,7 +38,7 @@ public record Acceptor(Memory memory) {
             return rejects(from, ballot);
         }
         Vote vote = new Vote(ballot, accept.value());
-        return remembers(Memory.voted(vote), from, new Accepted(ballot, accept.value()));
+        return remembers(Memory.afterVote(vote), from, new Accepted(ballot, accept.value()));
     }
 
     /**

@@ -43,12 +43,12 @@ public record Effects(List<Memory> writes, List<Envelope> sendNow, List<Envelope
 
     Effects and(Effects later) {
         return new Effects(
-                joined(writes, later.writes),
-                joined(sendNow, later.sendNow),
-                joined(sendAfterWrites, later.sendAfterWrites));
+                concatenate(writes, later.writes),
+                concatenate(sendNow, later.sendNow),
+                concatenate(sendAfterWrites, later.sendAfterWrites));
     }
 
-    private static <T> List<T> joined(List<T> first, List<T> second) {
+    private static <T> List<T> concatenate(List<T> first, List<T> second) {
         List<T> both = new ArrayList<>(first);
         both.addAll(second);
         return both;

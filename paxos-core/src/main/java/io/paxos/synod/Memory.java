@@ -23,7 +23,7 @@ public record Memory(Ballot promised, @Nullable Vote vote) {
      * Returns the state after a vote, which also promises the vote's ballot. One write stores both, so a crash cannot
      * separate them.
      */
-    static Memory voted(Vote vote) {
+    static Memory afterVote(Vote vote) {
         return new Memory(vote.ballot(), vote);
     }
 }

@@ -84,16 +84,16 @@ public record Proposer(
         }
         Value safe = vote != null ? vote.value() : value;
         if (safe == null) {
-            return new Step<>(ended(Phase.FOUND_EMPTY, null), Effects.NONE);
+            return new Step<>(enterPhase(Phase.FOUND_EMPTY, null), Effects.NONE);
         }
-        return new Step<>(ended(Phase.PROPOSING, safe), Effects.now(toOthers(self, new Accept(ballot, safe))));
+        return new Step<>(enterPhase(Phase.PROPOSING, safe), Effects.now(toOthers(self, new Accept(ballot, safe))));
     }
 
     Step<Proposer> onRejected(Rejected rejected) {
         Proposer updated = new Proposer(
                 group, phase, ballot, Ballot.max(highestSeen, rejected.promised()), value, promised, highest);
         boolean endsAttempt = phase != Phase.FOUND_EMPTY && rejected.ballot().equals(ballot);
-        return new Step<>(endsAttempt ? updated.ended(Phase.IDLE, null) : updated, Effects.NONE);
+        return new Step<>(endsAttempt ? updated.enterPhase(Phase.IDLE, null) : updated, Effects.NONE);
     }
 
     private static @Nullable Vote higher(@Nullable Vote a, @Nullable Vote b) {
@@ -104,7 +104,7 @@ public record Proposer(
     }
 
     /** Enters the given phase, and discards the collected promises. */
-    private Proposer ended(Phase next, @Nullable Value proposed) {
+    private Proposer enterPhase(Phase next, @Nullable Value proposed) {
         return new Proposer(group, next, ballot, highestSeen, proposed, VoterSet.EMPTY, null);
     }
 

@@ -16,12 +16,12 @@ final class BootRegistry {
     /**
      * One start of a transport.
      *
-     * @param run distinguishes two starts with the same boot number; unique within the network
+     * @param startId distinguishes two starts with the same boot number; unique within the network
      */
-    record TransportStart(Introduction introduction, long run) {}
+    record TransportStart(Introduction introduction, long startId) {}
 
     private final NodeId owner;
-    private final Map<NodeId, TransportStart> latest = new ConcurrentHashMap<>();
+    private final Map<NodeId, TransportStart> latestStarts = new ConcurrentHashMap<>();
 
     BootRegistry(NodeId owner) {
         this.owner = owner;
@@ -30,17 +30,17 @@ final class BootRegistry {
     /** Returns a refusal if the peer runs on a copied directory. Otherwise remembers the peer and returns null. */
     @Nullable
     CopyRefusal admit(TransportStart peer) {
-        TransportStart known = latest.get(peer.introduction().self().node());
-        return known != null && known.run() == peer.run() ? null : admitNew(peer);
+        TransportStart known = latestStarts.get(peer.introduction().self().node());
+        return known != null && known.startId() == peer.startId() ? null : admitNew(peer);
     }
 
     private synchronized @Nullable CopyRefusal admitNew(TransportStart peer) {
         MemberId member = peer.introduction().self();
         long boot = peer.introduction().boot();
-        TransportStart known = latest.getOrDefault(member.node(), peer);
+        TransportStart known = latestStarts.getOrDefault(member.node(), peer);
         long knownBoot = known.introduction().boot();
-        if (known.run() == peer.run() || !known.introduction().self().equals(member) || boot > knownBoot) {
-            latest.put(member.node(), peer);
+        if (known.startId() == peer.startId() || !known.introduction().self().equals(member) || boot > knownBoot) {
+            latestStarts.put(member.node(), peer);
             return null;
         }
         return new CopyRefusal(

@@ -27,9 +27,9 @@ public final class InProcessNetwork {
     private static final long LINK_BYTES_UPPER_BOUND = 1L << 40;
 
     private final long linkBytesMax;
-    private final Map<NodeId, InProcessTransport> started = new ConcurrentHashMap<>();
+    private final Map<NodeId, InProcessTransport> runningTransports = new ConcurrentHashMap<>();
     private final Set<Link> cut = ConcurrentHashMap.newKeySet();
-    private final AtomicLong runs = new AtomicLong();
+    private final AtomicLong startCounter = new AtomicLong();
 
     private record Link(NodeId from, NodeId to) {}
 
@@ -77,24 +77,24 @@ public final class InProcessNetwork {
 
     /** Registers the transport. Returns false if the node already has a running one. */
     boolean join(NodeId node, InProcessTransport transport) {
-        return started.putIfAbsent(node, transport) == null;
+        return runningTransports.putIfAbsent(node, transport) == null;
     }
 
-    long nextRun() {
-        return runs.incrementAndGet();
+    long nextStartId() {
+        return startCounter.incrementAndGet();
     }
 
     Set<NodeId> startedNodes() {
-        return new TreeSet<>(started.keySet());
+        return new TreeSet<>(runningTransports.keySet());
     }
 
     void leave(NodeId node, InProcessTransport transport) {
-        started.remove(node, transport);
+        runningTransports.remove(node, transport);
     }
 
     /** Returns the recipient's transport, or null if it is not running or the link is cut. */
     @Nullable
     InProcessTransport route(NodeId from, NodeId to) {
-        return cut.contains(new Link(from, to)) ? null : started.get(to);
+        return cut.contains(new Link(from, to)) ? null : runningTransports.get(to);
     }
 }

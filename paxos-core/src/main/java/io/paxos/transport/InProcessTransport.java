@@ -39,8 +39,8 @@ public final class InProcessTransport implements Transport {
     private final long linkBytesMax;
     private final BootRegistry boots;
     private final AtomicReference<@Nullable Member> member = new AtomicReference<>();
-    private final LongAdder dropped = new LongAdder();
-    private final LongAdder received = new LongAdder();
+    private final LongAdder droppedFrames = new LongAdder();
+    private final LongAdder receivedFrames = new LongAdder();
 
     /** Deliveries hold the read lock. Closing takes the write lock to wait for them. */
     private final ReentrantReadWriteLock deliveryLock = new ReentrantReadWriteLock();
@@ -51,7 +51,7 @@ public final class InProcessTransport implements Transport {
     private volatile boolean closed;
 
     private record Member(BootRegistry.TransportStart start, Receiver receiver) {
-        Introduction self() {
+        Introduction identity() {
             return start.introduction();
         }
     }
@@ -75,7 +75,7 @@ public final class InProcessTransport implements Transport {
             throw new IllegalArgumentException(
                     "self: " + self.self() + " starts a transport that was made for " + node);
         }
-        Member local = new Member(new BootRegistry.TransportStart(self, network.nextRun()), receiver);
+        Member local = new Member(new BootRegistry.TransportStart(self, network.nextStartId()), receiver);
         if (closed || !member.compareAndSet(null, local)) {
             throw new IllegalStateException("the in-process transport of " + node + " was started or closed before");
         }
@@ -103,7 +103,7 @@ public final class InProcessTransport implements Transport {
         Member remote = peer.member.get();
         if (local == null
                 || remote == null
-                || !local.self().cluster().equals(remote.self().cluster())) {
+                || !local.identity().cluster().equals(remote.identity().cluster())) {
             return false;
         }
         CopyRefusal refusal = peer.boots.admit(local.start());
@@ -117,13 +117,13 @@ public final class InProcessTransport implements Transport {
     @Override
     public void send(NodeId to, Frame frame) {
         if (closed || member.get() == null || to.equals(node)) {
-            dropped.increment();
+            droppedFrames.increment();
             return;
         }
         UnflushedFrames queue = queues.computeIfAbsent(to, unused -> new UnflushedFrames());
         long bytes = encodedLength(frame);
         if (queue.bytes + bytes > linkBytesMax) {
-            dropped.increment();
+            droppedFrames.increment();
             return;
         }
         queue.bytes += bytes;
@@ -148,8 +148,8 @@ public final class InProcessTransport implements Transport {
             UnflushedFrames queue = entry.getValue();
             for (Frame frame : queue.frames) {
                 InProcessTransport target = closed ? null : network.route(node, entry.getKey());
-                if (target == null || !handshake(target) || !target.deliver(self.self(), frame)) {
-                    dropped.increment();
+                if (target == null || !handshake(target) || !target.deliver(self.identity(), frame)) {
+                    droppedFrames.increment();
                 }
             }
             queue.frames.clear();
@@ -170,7 +170,7 @@ public final class InProcessTransport implements Transport {
             if (closed) {
                 return false;
             }
-            received.increment();
+            receivedFrames.increment();
             self.receiver().receive(frame);
         } catch (Throwable thrown) { // a bug in this node must not stop the sender
             LOG.error(
@@ -193,7 +193,7 @@ public final class InProcessTransport implements Transport {
         return !closed
                 && self != null
                 && remote != null
-                && remote.self().cluster().equals(self.self().cluster());
+                && remote.identity().cluster().equals(self.identity().cluster());
     }
 
     @Override
@@ -208,12 +208,12 @@ public final class InProcessTransport implements Transport {
 
     /** Returns the number of frames that this node sent and that were not delivered. */
     public long framesDropped() {
-        return dropped.sum();
+        return droppedFrames.sum();
     }
 
     /** Returns the number of frames passed to this node's receiver. */
     public long framesReceived() {
-        return received.sum();
+        return receivedFrames.sum();
     }
 
     @Override

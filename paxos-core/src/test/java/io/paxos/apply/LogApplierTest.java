@@ -151,7 +151,7 @@ class LogApplierTest {
             value = Kind.class,
             names = {"MEMBERSHIP", "MEMBERSHIP_COMPLETE", "FEATURE_LEVEL"})
     void malformedMembershipCommandIsNeverSkipped(Kind kind) {
-        sequence.founded(new Membership(1, List.of(SELF), List.of(), new QuorumSystem.Majority(), 4));
+        sequence.setFoundingMembership(new Membership(1, List.of(SELF), List.of(), new QuorumSystem.Majority(), 4));
         Command command = new Command(kind, SessionId.NONE, 0, 0, 0, new byte[0]);
         assertThrows(CorruptValueException.class, () -> sequence.apply(List.of(slot(1, 0, command))));
         assertEquals(0, sequence.applied());
@@ -244,9 +244,9 @@ class LogApplierTest {
         LogApplier into = new LogApplier(second, OWN, BOOT);
         InstallResult report = restored(into, capture);
         assertEquals(new RestorePoint(2, 500, 500), report.restored());
-        assertEquals(4, report.ownDue());
+        assertEquals(4, report.ownNextSequence());
         assertEquals(List.of("", "2", "3"), texts(report.ownResults()));
-        assertFalse(report.older() || report.superseded());
+        assertFalse(report.skipped() || report.superseded());
         AppliedReport more = into.apply(List.of(slot(3, 450, command(3), command(4))));
         assertEquals(List.of("2@500", "3@500", "4@500"), second.kept);
         assertEquals(4, more.results().get(0).sequence());
@@ -261,11 +261,11 @@ class LogApplierTest {
         SnapshotContent old = one.capture();
         one.apply(List.of(slot(2, 0, command(3))));
         InstallResult report = restored(one, old);
-        assertTrue(report.older());
+        assertTrue(report.skipped());
         assertEquals(List.of("2@0", "3@0"), first.kept);
         assertEquals(2, one.applied());
         SnapshotContent same = one.capture();
-        assertTrue(restored(one, same).older(), "a snapshot of the applied slot is also skipped");
+        assertTrue(restored(one, same).skipped(), "a snapshot of the applied slot is also skipped");
     }
 
     @Test
@@ -302,7 +302,8 @@ class LogApplierTest {
     @Test
     void aSnapshotKeepsTheProcessIdOfAnOpening() throws IOException {
         LogApplier one = new LogApplier(new Keeping(), OTHER, 1);
-        one.apply(List.of(slot(1, 0, new Command(Kind.SESSION_OPEN, OWN, BOOT, 1, 0, NodeProcesses.openingOf(42)))));
+        one.apply(List.of(
+                slot(1, 0, new Command(Kind.SESSION_OPEN, OWN, BOOT, 1, 0, NodeProcesses.openingPayloadOf(42)))));
         assertEquals(
                 42,
                 restored(new LogApplier(new Keeping(), OWN, BOOT), one.capture())

@@ -72,7 +72,7 @@ class MemberTableTest {
             public void restore(DataInput in) {}
         };
         LogApplier applier = new LogApplier(stateless, SessionId.ofNode(B), 1);
-        applier.founded(membership(1, A));
+        applier.setFoundingMembership(membership(1, A));
         return applier;
     }
 

@@ -20,12 +20,12 @@ class NodeProcessesTest {
     @Test
     void onlyTheOpeningOfAnotherProcessMakesABootAmbiguous() {
         NodeProcesses processes = new NodeProcesses();
-        processes.onOpening(opening(2, NodeProcesses.openingOf(7)));
-        processes.onOpening(opening(2, NodeProcesses.openingOf(7)));
-        processes.onOpening(opening(1, NodeProcesses.openingOf(6)));
+        processes.onOpening(opening(2, NodeProcesses.openingPayloadOf(7)));
+        processes.onOpening(opening(2, NodeProcesses.openingPayloadOf(7)));
+        processes.onOpening(opening(1, NodeProcesses.openingPayloadOf(6)));
         assertEquals(7, processes.processOf(SESSION, 2));
         assertEquals(NodeProcesses.UNKNOWN, processes.processOf(SESSION, 3));
-        processes.onOpening(opening(2, NodeProcesses.openingOf(8)));
+        processes.onOpening(opening(2, NodeProcesses.openingPayloadOf(8)));
         assertEquals(NodeProcesses.NO_MATCH, processes.processOf(SESSION, 2));
         processes.onOpening(opening(3, new byte[0]));
         assertEquals(NodeProcesses.NO_MATCH, processes.processOf(SESSION, 3));

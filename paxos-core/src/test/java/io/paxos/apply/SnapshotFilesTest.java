@@ -106,7 +106,7 @@ class SnapshotFilesTest {
         SnapshotFiles files = with(FOUNDING, 10);
         logApplier.apply(slots(1, 12));
         InstallResult replaced = files.restore(files.newest(), null, logApplier);
-        assertTrue(replaced.older());
+        assertTrue(replaced.skipped());
         assertEquals(0, machine.restores);
         assertEquals(12, logApplier.applied());
         logApplier.apply(slots(13, 13));
@@ -117,7 +117,7 @@ class SnapshotFilesTest {
         SnapshotFiles files = with(FOUNDING, 10);
         logApplier.apply(slots(1, 9));
         InstallResult replaced = files.restore(files.newest(), FOUNDING.id(), logApplier);
-        assertFalse(replaced.older());
+        assertFalse(replaced.skipped());
         assertEquals(chain, logApplier.capture().chain());
         assertEquals(10, logApplier.applied());
     }

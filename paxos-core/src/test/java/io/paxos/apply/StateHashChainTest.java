@@ -14,11 +14,11 @@ class StateHashChainTest {
     @Test
     void hashesFollowTheDocumentedFormulas() {
         StateHashChain chain = new StateHashChain(0, true);
-        chain.verdict(SessionTable.Verdict.APPLY);
-        chain.result(new byte[] {7, 8});
-        chain.verdict(SessionTable.Verdict.DUPLICATE);
-        chain.slot(1, 0x89abcdef);
-        chain.slot(2, 5);
+        chain.addVerdict(SessionTable.Verdict.APPLY);
+        chain.addResult(new byte[] {7, 8});
+        chain.addVerdict(SessionTable.Verdict.DUPLICATE);
+        chain.endSlot(1, 0x89abcdef);
+        chain.endSlot(2, 5);
 
         assertEquals(0x9a702a2df14cc33cL, chain.value());
         assertEquals(

@@ -150,10 +150,10 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
             driver.submit(submissions.get(i));
         }
         if (forcedWrite > 0) {
-            driver.forced(forcedWrite);
+            driver.onForced(forcedWrite);
         }
         if (applied != null) {
-            driver.applied(applied);
+            driver.onApplied(applied);
         }
         received.clear();
         submissions.clear();
@@ -257,10 +257,10 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     }
 
     @Override
-    public void notice(Notice notice) {}
+    public void onNotice(Notice notice) {}
 
     @Override
-    public void diverged(Divergence divergence) {
+    public void onDiverged(Divergence divergence) {
         throw new IllegalStateException(String.valueOf(divergence));
     }
 

@@ -60,14 +60,14 @@ class DiskHealthTest {
         assertEquals(
                 List.of("disk slow: oldest write was 812 ms, healthy again for 300 of 2000 ms"),
                 disk.report().reasons());
-        disk.space(false, "no next segment in data/n1: wanted 67108864 bytes, free 4096");
+        disk.onJournalSpace(false, "no next segment in data/n1: wanted 67108864 bytes, free 4096");
         assertEquals(
                 List.of(
                         "disk full: no next segment in data/n1: wanted 67108864 bytes, free 4096",
                         "disk slow: oldest write was 812 ms, healthy again for 300 of 2000 ms"),
                 disk.report().reasons());
         assertFalse(disk.report().mayVote());
-        disk.space(true, "");
+        disk.onJournalSpace(true, "");
         disk.observe(0, 3_000);
         assertEquals(DiskStatus.HEALTHY, disk.report());
     }

@@ -22,7 +22,7 @@ final class DiskMonitorTest {
                 DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, limits), clock);
         clock.advance(0);
         watch.onWrite(1, List.of(new DurableRecord.KnownChosen(1)));
-        watch.space(false, "full");
+        watch.onJournalSpace(false, "full");
         assertFalse(watch.isBlocked());
 
         clock.advance(100_000);
@@ -30,7 +30,7 @@ final class DiskMonitorTest {
         assertNull(watch.reasonToStop());
         assertTrue(watch.isBlocked());
 
-        watch.space(true, "");
+        watch.onJournalSpace(true, "");
         watch.observe();
         assertEquals(DiskStatus.HEALTHY, watch.report());
         assertNull(watch.reasonToStop());

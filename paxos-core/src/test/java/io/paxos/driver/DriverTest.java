@@ -110,8 +110,8 @@ class DriverTest {
     @Test
     void aCompletionThatComesTwiceChangesNothing() {
         TurnedNode leader = cluster.settle();
-        leader.driver.forced(1);
-        leader.driver.forced(1);
+        leader.driver.onForced(1);
+        leader.driver.onForced(1);
         List<CommandOutcome> outcome = leader.submit("x", 5_000);
         cluster.runUntil("x is applied", () -> !outcome.isEmpty());
         assertEquals("done x", resultOf(outcome));
@@ -124,10 +124,10 @@ class DriverTest {
         TurnedNode node = cluster.followers().get(0);
         NodeId peer = new NodeId(9);
         CopyRefusal refusal = new CopyRefusal(peer, CopyRefusal.Why.SAME_BOOT, "here and there");
-        node.driver.refusedAsCopy(refusal);
+        node.driver.onRefusedAsCopy(refusal);
         assertEquals(List.of(refusal.reason()), node.stops);
         assertTrue(node.markedAsCopy);
-        node.driver.refusedAsCopy(new CopyRefusal(peer, CopyRefusal.Why.NEWER_BOOT, "here and there"));
+        node.driver.onRefusedAsCopy(new CopyRefusal(peer, CopyRefusal.Why.NEWER_BOOT, "here and there"));
         assertEquals(1, node.stops.size());
     }
 
@@ -436,7 +436,7 @@ class DriverTest {
         MemberId asker = cluster.followers().get(0).self;
         SnapshotId ten = new SnapshotId(10, 100, 7);
         leader.driver.receive(new Frame(founding, 0, asker, 1, new Message.SnapshotRequest(6, SnapshotId.NONE, 0, 64)));
-        leader.driver.snapshots().read(leader.snapshots.reads.get(0), ten, Value.of(new byte[64]));
+        leader.driver.snapshots().onPieceRead(leader.snapshots.reads.get(0), ten, Value.of(new byte[64]));
         assertEquals(List.of("read none from 0, 64", "hold " + ten), leader.snapshots.take());
         cluster.run(4_900);
         assertEquals(List.of(), leader.snapshots.take());
@@ -557,7 +557,7 @@ class DriverTest {
         AppliedReport report = copy.apply.apply(
                 all.stream().filter(each -> each.slot() > applied).toList());
         assertTrue(report.superseded());
-        copy.driver.applied(report);
+        copy.driver.onApplied(report);
         assertEquals(1, copy.stops.size());
     }
 

@@ -20,9 +20,9 @@ class HeartbeatGapsTest {
     void heartbeatMoreThanOneIntervalLateIsCounted() {
         gaps.onHeartbeat(LEADER, 1_000);
         gaps.onHeartbeat(LEADER, 1_100);
-        assertEquals(0, gaps.late());
+        assertEquals(0, gaps.lateCount());
         gaps.onHeartbeat(LEADER, 1_201);
-        assertEquals(1, gaps.late());
+        assertEquals(1, gaps.lateCount());
         assertEquals(101, gaps.longestMillis(1_201));
     }
 
@@ -44,14 +44,14 @@ class HeartbeatGapsTest {
         assertEquals(400, gaps.longestMillis(10_999));
         gaps.onHeartbeat(LEADER, 11_000);
         assertEquals(50, gaps.longestMillis(11_000));
-        assertEquals(1, gaps.late());
+        assertEquals(1, gaps.lateCount());
     }
 
     @Test
     void aLongSilenceForgetsEverythingBefore() {
         gaps.onHeartbeat(LEADER, 1_000);
         gaps.onHeartbeat(LEADER, 1_090);
-        gaps.leader(Ballot.NONE, 1_100);
+        gaps.onLeaderChanged(Ballot.NONE, 1_100);
         assertEquals(90, gaps.longestMillis(5_000));
         assertEquals(0, gaps.longestMillis(60_000));
     }
@@ -59,11 +59,11 @@ class HeartbeatGapsTest {
     @Test
     void firstHeartbeatOfANewLeaderEndsNoGap() {
         gaps.onHeartbeat(LEADER, 1_000);
-        gaps.leader(Ballot.NONE, 1_450); // losing the leader also counts as a gap
+        gaps.onLeaderChanged(Ballot.NONE, 1_450); // losing the leader also counts as a gap
         gaps.onHeartbeat(LATER, 3_000);
-        gaps.leader(LATER, 3_000);
+        gaps.onLeaderChanged(LATER, 3_000);
         assertEquals(450, gaps.longestMillis(3_000));
-        assertEquals(1, gaps.late());
+        assertEquals(1, gaps.lateCount());
     }
 
     @Test

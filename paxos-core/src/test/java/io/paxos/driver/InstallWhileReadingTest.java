@@ -26,7 +26,7 @@ class InstallWhileReadingTest {
         feed.suspend();
         assertNull(feed.nextRead(2, 0));
 
-        feed.installed(30);
+        feed.onSnapshotInstalled(30);
         JournalRead next = feed.nextRead(2, 0);
         assertNotNull(next);
         assertEquals(new SlotRange(31, 40), next.slots());
@@ -55,7 +55,7 @@ class InstallWhileReadingTest {
         RestorePoint restored = new RestorePoint(50, 7, 100);
         again.driver
                 .snapshots()
-                .installed(new InstallResult(
+                .onInstallFinished(new InstallResult(
                         new SnapshotId(50, 100, 1),
                         false,
                         restored,
@@ -64,7 +64,7 @@ class InstallWhileReadingTest {
                         Long.MAX_VALUE,
                         false,
                         NodeProcesses.UNKNOWN));
-        again.driver.chosenRead(read, page);
+        again.driver.onChosenRead(read, page);
         again.driver.endIteration();
 
         assertEquals(1, page.get(0).slot());

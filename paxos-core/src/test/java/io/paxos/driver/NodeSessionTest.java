@@ -36,7 +36,7 @@ class NodeSessionTest {
 
     @Test
     void theSessionOpensItselfBeforeItsFirstCommand() {
-        session.leaderChanged(true);
+        session.onLeaderChanged(true);
         submit(1);
         List<Command> chunk = handOn();
         assertEquals(List.of(1L, 2L), sequences(chunk));
@@ -53,10 +53,10 @@ class NodeSessionTest {
     void nothingIsSentWithoutALeader() {
         submit(3);
         assertEquals(List.of(), session.nextChunk(nowMillis));
-        session.leaderChanged(true);
+        session.onLeaderChanged(true);
         assertEquals(List.of(1L, 2L, 3L, 4L), sequences(handOn()));
         assertEquals(List.of(), session.nextChunk(nowMillis));
-        session.leaderChanged(false);
+        session.onLeaderChanged(false);
         submit(1);
         assertEquals(List.of(), session.nextChunk(nowMillis));
     }
@@ -64,7 +64,7 @@ class NodeSessionTest {
     /** 45 bytes of overhead and 100 of payload: six commands and the opening fit into 1,000 bytes. */
     @Test
     void chunksAreBoundedInBytesAndFollowEachOther() {
-        session.leaderChanged(true);
+        session.onLeaderChanged(true);
         for (int i = 0; i < 10; i++) {
             submitBytes(100);
         }
@@ -90,9 +90,9 @@ class NodeSessionTest {
         submit(4);
         handOn();
         applied(2);
-        session.leaderChanged(false);
+        session.onLeaderChanged(false);
         submit(1);
-        session.leaderChanged(true);
+        session.onLeaderChanged(true);
         assertEquals(List.of(3L, 4L, 5L, 6L), sequences(handOn()));
         assertEquals(List.of(), session.nextChunk(nowMillis));
     }
@@ -108,7 +108,7 @@ class NodeSessionTest {
         List<CommandOutcome> second = submit(1);
         List<Command> chunk = session.nextChunk(nowMillis);
         assertEquals(List.of(3L), sequences(chunk));
-        session.chunkRejected(chunk, RefusalReason.NO_LEADER, nowMillis);
+        session.onChunkRejected(chunk, RefusalReason.NO_LEADER, nowMillis);
         assertEquals(List.of(), session.nextChunk(nowMillis));
         session.expire(nowMillis + 60_000);
         assertEquals(List.of(NodeOutcomes.timedOut(ID, BOOT, 2)), first);
@@ -121,7 +121,7 @@ class NodeSessionTest {
         open();
         submit(1);
         List<Command> chunk = session.nextChunk(nowMillis);
-        session.chunkRejected(chunk, RefusalReason.OVERLOADED, nowMillis);
+        session.onChunkRejected(chunk, RefusalReason.OVERLOADED, nowMillis);
         session.expire(nowMillis + 60_000);
         nowMillis += 60_000;
         submit(1);
@@ -132,7 +132,7 @@ class NodeSessionTest {
     void unsentCommandFailsAsOverloadedWhenTheLeaderIsFull() {
         open();
         List<CommandOutcome> outcome = submit(1);
-        session.chunkRejected(session.nextChunk(nowMillis), RefusalReason.OVERLOADED, nowMillis);
+        session.onChunkRejected(session.nextChunk(nowMillis), RefusalReason.OVERLOADED, nowMillis);
         session.expire(nowMillis + 60_000);
         assertEquals(List.of(NodeOutcomes.OVERLOADED), outcome);
         assertEquals(0, limiter.commands());
@@ -144,12 +144,12 @@ class NodeSessionTest {
         open();
         submit(4);
         handOn();
-        session.rejectedRemotely(4, RefusalReason.OVERLOADED, nowMillis);
+        session.onRejectedRemotely(4, RefusalReason.OVERLOADED, nowMillis);
         List<CommandOutcome> late = submit(1);
         assertEquals(List.of(), session.nextChunk(nowMillis + RETRY_MILLIS / 2 - 1));
         nowMillis += 2 * RETRY_MILLIS;
         assertEquals(List.of(4L, 5L, 6L), sequences(handOn()));
-        session.rejectedRemotely(4, RefusalReason.OVERLOADED, nowMillis);
+        session.onRejectedRemotely(4, RefusalReason.OVERLOADED, nowMillis);
         List<CommandOutcome> never = submit(1);
         session.expire(nowMillis + 60_000);
         assertEquals(List.of(NodeOutcomes.timedOut(ID, BOOT, 6)), late);
@@ -165,7 +165,7 @@ class NodeSessionTest {
             handOn();
         }
         for (long sequence = 2; sequence <= 6; sequence++) {
-            session.rejectedRemotely(sequence, RefusalReason.OVERLOADED, nowMillis);
+            session.onRejectedRemotely(sequence, RefusalReason.OVERLOADED, nowMillis);
         }
         nowMillis += 2 * RETRY_MILLIS;
         assertEquals(List.of(2L, 3L, 4L, 5L, 6L), sequences(handOn()));
@@ -177,11 +177,11 @@ class NodeSessionTest {
         submit(2);
         handOn();
         for (int i = 0; i < 5; i++) {
-            session.rejectedRemotely(3, RefusalReason.OVERLOADED, nowMillis);
+            session.onRejectedRemotely(3, RefusalReason.OVERLOADED, nowMillis);
             nowMillis += 800;
             handOn();
         }
-        session.rejectedRemotely(3, RefusalReason.OVERLOADED, nowMillis);
+        session.onRejectedRemotely(3, RefusalReason.OVERLOADED, nowMillis);
         applied(2);
         nowMillis += RETRY_MILLIS;
         assertEquals(List.of(3L), sequences(handOn()));
@@ -193,7 +193,7 @@ class NodeSessionTest {
         submit(2);
         handOn();
         applied(2, 3);
-        session.rejectedRemotely(2, RefusalReason.NO_LEADER, nowMillis);
+        session.onRejectedRemotely(2, RefusalReason.NO_LEADER, nowMillis);
         submit(1);
         assertEquals(List.of(4L), sequences(handOn()));
     }
@@ -219,7 +219,7 @@ class NodeSessionTest {
         open();
         submit(2);
         handOn();
-        session.applied(report(2, 1, 2), nowMillis);
+        session.onApplied(report(2, 1, 2), nowMillis);
         assertEquals(List.of(), session.nextChunk(nowMillis));
     }
 
@@ -272,7 +272,7 @@ class NodeSessionTest {
         List<CommandOutcome> kept = submit(1);
         handOn();
         SessionResult third = result(3);
-        session.restored(4, List.of(third), nowMillis);
+        session.onSnapshotInstalled(4, List.of(third), nowMillis);
         assertEquals(List.of(new CommandOutcome.ResultGone(null), CommandOutcome.of(third)), lost);
         assertEquals(List.of(), kept);
         assertTrue(session.isOpen());
@@ -285,17 +285,17 @@ class NodeSessionTest {
     /** The snapshot is from before this boot opened its session. */
     @Test
     void aSnapshotFromBeforeTheOpeningLosesNothing() {
-        session.leaderChanged(true);
+        session.onLeaderChanged(true);
         submit(1);
         handOn();
-        session.restored(1, List.of(), nowMillis);
+        session.onSnapshotInstalled(1, List.of(), nowMillis);
         assertFalse(session.isOpen());
-        session.leaderChanged(true);
+        session.onLeaderChanged(true);
         assertEquals(List.of(1L, 2L), sequences(handOn()));
     }
 
     private void open() {
-        session.leaderChanged(true);
+        session.onLeaderChanged(true);
         handOn();
         applied(1);
     }
@@ -317,17 +317,17 @@ class NodeSessionTest {
     private List<Command> handOn() {
         List<Command> chunk = session.nextChunk(nowMillis);
         if (!chunk.isEmpty()) {
-            session.chunkAccepted(chunk, nowMillis);
+            session.onChunkAccepted(chunk, nowMillis);
         }
         return chunk;
     }
 
     private void applied(long... sequences) {
-        session.applied(report(sequences[0], sequences.length, 0), nowMillis);
+        session.onApplied(report(sequences[0], sequences.length, 0), nowMillis);
     }
 
     private void gap(long expected) {
-        session.applied(report(0, 0, expected), nowMillis);
+        session.onApplied(report(0, 0, expected), nowMillis);
     }
 
     private static AppliedReport report(long first, int results, long missingSequence) {

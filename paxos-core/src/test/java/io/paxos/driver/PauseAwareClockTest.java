@@ -36,10 +36,10 @@ class PauseAwareClockTest {
     @Test
     void iterationTimesIncludePauses() {
         clock.advance(1_000);
-        assertEquals(1_000, clock.lastIterationMillis());
+        assertEquals(1_000, clock.previousIterationMillis());
         clock.advance(1_301);
         assertEquals(1_301, clock.iterationMillis());
-        assertEquals(1_000, clock.lastIterationMillis());
+        assertEquals(1_000, clock.previousIterationMillis());
     }
 
     @Test

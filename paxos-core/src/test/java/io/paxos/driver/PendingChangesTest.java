@@ -271,7 +271,7 @@ class PendingChangesTest {
         cluster.run(3_000);
         SnapshotCoordinator snapshots = joining.driver.snapshots();
         snapshots.leader(n(9));
-        snapshots.needed(new Notice.SnapshotNeeded(n(9), 2));
+        snapshots.onSnapshotNeeded(new Notice.SnapshotNeeded(n(9), 2));
         SnapshotId id = new SnapshotId(2, 100, 7);
         for (int source : List.of(1, 2, 3, 9)) {
             TurnedNode.Sent asked = joining.sent.remove(0);
@@ -281,7 +281,7 @@ class PendingChangesTest {
                     n(source),
                     new Message.SnapshotPiece(nonce, source == 9 ? id : SnapshotId.NONE, 0, Value.of(new byte[0])));
         }
-        snapshots.stored(id, 43);
+        snapshots.onStored(id, 43);
         cluster.run(300);
         assertEquals(Map.of(n(4), 43), view(1).snapshotPercent());
         assertTrue(view(1).openChanges().get(0).detail().endsWith("slots behind, snapshot 43 %"));

@@ -148,7 +148,7 @@ class SickDiskTest {
     void leaderWithAFullDiskTransfersLeadershipAndVotesOnlyWithFreeSpace() {
         TurnedNode full = settled();
         TurnedNode follower = cluster.followers().get(0);
-        full.driver.journalSpace(false, "no next segment in data/n1");
+        full.driver.onJournalSpace(false, "no next segment in data/n1");
         long from = cluster.nowMillis;
         cluster.runUntil("another leads", () -> someOtherLeads(full));
         assertTrue(cluster.nowMillis - from <= TIMEOUT_MILLIS, "after " + (cluster.nowMillis - from) + " ms");
@@ -165,7 +165,7 @@ class SickDiskTest {
                 List.of("disk full: no next segment in data/n1"), disk(full).reasons());
         assertTrue(full.driver.status().dropped().get(DropReason.JOURNAL_FULL) >= 20);
 
-        full.driver.journalSpace(true, "");
+        full.driver.onJournalSpace(true, "");
         cluster.runUntil("it has everything", () -> full.applied().containsAll(follower.applied()));
         assertTrue(full.driver.isReady());
         assertEquals(List.of(), full.stops);
@@ -175,14 +175,14 @@ class SickDiskTest {
     @Test
     void leaderResignsWhenItsFollowersHaveFullDisks() {
         TurnedNode leader = settled();
-        cluster.followers().forEach(node -> node.driver.journalSpace(false, "full"));
+        cluster.followers().forEach(node -> node.driver.onJournalSpace(false, "full"));
         cluster.run(2 * TIMEOUT_MILLIS);
         assertEquals(
                 List.of(),
                 cluster.nodes.stream()
                         .filter(node -> role(node) == Role.LEADING)
                         .toList());
-        cluster.nodes.forEach(node -> node.driver.journalSpace(true, ""));
+        cluster.nodes.forEach(node -> node.driver.onJournalSpace(true, ""));
         List<CommandOutcome> outcome = leader.submit("x", 60_000);
         cluster.runUntil("it is applied", () -> !outcome.isEmpty());
     }
@@ -240,7 +240,7 @@ class SickDiskTest {
         full.diskStuck = true;
         leader.submit("x", 60_000);
         cluster.runUntil("a write waits", () -> full.unforcedWrites() > 0);
-        full.driver.journalSpace(false, "full");
+        full.driver.onJournalSpace(false, "full");
         cluster.run(29_000);
         assertFalse(full.driver.status().replica().leader().isNone(), "it still receives heartbeats");
         cluster.run(2_000);
@@ -250,7 +250,7 @@ class SickDiskTest {
         assertTrue(full.driver.status().dropped().get(DropReason.JOURNAL_FULL) - dropped >= heartbeats - 1);
 
         full.diskStuck = false;
-        full.driver.journalSpace(true, "");
+        full.driver.onJournalSpace(true, "");
         cluster.runUntil(
                 "it resumes", () -> full.driver.isReady() && full.applied().contains("x"));
         assertEquals(List.of(), full.stops);

@@ -75,7 +75,7 @@ class SnapshotFetchTest {
 
     /** Starts fetching {@link #TEN} from B, and returns the first piece requests. */
     private List<Asked> begun() {
-        fetch.needed(B, 25, 3, 0);
+        fetch.onSnapshotNeeded(B, 25, 3, 0);
         Asked which = takeAsked().get(0);
         assertEquals(B, which.whom());
         assertTrue(which.request().wanted().isNone());
@@ -163,7 +163,7 @@ class SnapshotFetchTest {
         assertEquals(List.of(), takeAsked());
         fetch.onPiece(B, new SnapshotPiece(kept.request().nonce(), TEN, 9_999, bytes(1)), 1_003);
         assertEquals(List.of(), ports.take());
-        fetch.installed(TEN);
+        fetch.onInstallFinished(TEN);
         assertFalse(fetch.isInstalling());
         assertTrue(fetch.fetching().isNone());
         fetch.onTime(10_000);
@@ -249,7 +249,7 @@ class SnapshotFetchTest {
     @Test
     void partialSnapshotIsResumedAfterARestart() {
         fetch.resumeFrom(TEN);
-        fetch.needed(B, 25, 3, 0);
+        fetch.onSnapshotNeeded(B, 25, 3, 0);
         Asked first = takeAsked().get(0);
         assertEquals(B, first.whom());
         assertEquals(TEN, first.request().wanted());
@@ -272,7 +272,7 @@ class SnapshotFetchTest {
     @Test
     void partialSnapshotIsAbandonedWhenNoMemberHasIt() {
         fetch.resumeFrom(TEN);
-        fetch.needed(B, 25, 3, 0);
+        fetch.onSnapshotNeeded(B, 25, 3, 0);
         for (int each = 0; each < 3; each++) {
             Asked asked = takeAsked().get(0);
             assertEquals(TEN, asked.request().wanted());
@@ -287,14 +287,14 @@ class SnapshotFetchTest {
     @Test
     void outdatedPartialSnapshotIsNotResumed() {
         fetch.resumeFrom(new SnapshotId(24, 10_000, 77));
-        fetch.needed(B, 25, 3, 0);
+        fetch.onSnapshotNeeded(B, 25, 3, 0);
         assertTrue(takeAsked().get(0).request().wanted().isNone());
 
         SnapshotFetch rising = fetch(0);
         rising.resumeFrom(TEN);
-        rising.needed(B, 25, 3, 0);
+        rising.onSnapshotNeeded(B, 25, 3, 0);
         Asked asked = takeAsked().get(0);
-        rising.needed(C, 31, 3, 1);
+        rising.onSnapshotNeeded(C, 31, 3, 1);
         rising.onPiece(B, piece(asked, TEN), 2);
         assertEquals(List.of(), ports.take(), "it was enough when it was asked for, and is not any more");
         assertTrue(takeAsked().get(0).request().wanted().isNone());
@@ -302,7 +302,7 @@ class SnapshotFetchTest {
 
     @Test
     void outdatedSnapshotIsSkippedAndTheNextMemberIsAsked() {
-        fetch.needed(B, 25, 3, 0);
+        fetch.onSnapshotNeeded(B, 25, 3, 0);
         fetch.onPiece(B, piece(takeAsked().get(0), new SnapshotId(24, 500, 1)), 1);
         assertEquals(List.of(), ports.take());
         fetch.onTime(PATIENCE);
@@ -311,10 +311,10 @@ class SnapshotFetchTest {
 
     @Test
     void fetchIsSkippedOrCancelledOnceItsSlotIsApplied() {
-        fetch.needed(B, 25, 25, 0);
+        fetch.onSnapshotNeeded(B, 25, 25, 0);
         assertEquals(List.of(), takeAsked());
         begun();
-        fetch.applied(25);
+        fetch.onApplied(25);
         assertEquals(List.of("stop receiving"), ports.take());
         fetch.onTime(10_000);
         assertEquals(List.of(), takeAsked());
@@ -323,7 +323,7 @@ class SnapshotFetchTest {
     @Test
     void theLeaderIsAskedLast() {
         fetch.leader(B);
-        fetch.needed(B, 25, 3, 0);
+        fetch.onSnapshotNeeded(B, 25, 3, 0);
         assertEquals(A, takeAsked().get(0).whom());
         fetch.onTime(PATIENCE);
         assertEquals(C, takeAsked().get(0).whom());
@@ -333,14 +333,14 @@ class SnapshotFetchTest {
         SnapshotFetch two = fetch(0);
         two.members(List.of(B));
         two.leader(B);
-        two.needed(NodeId.NONE, 25, 3, 0);
+        two.onSnapshotNeeded(NodeId.NONE, 25, 3, 0);
         assertEquals(B, takeAsked().get(0).whom());
     }
 
     @Test
     void fetchRestartsWithADelayAfterAStorageFailure() {
         begun();
-        fetch.notStored(TEN, 10);
+        fetch.onStoreFailed(TEN, 10);
         fetch.onTime(11);
         assertEquals(List.of(), takeAsked());
         fetch.onTime(10 + 4 * PATIENCE);
@@ -351,7 +351,7 @@ class SnapshotFetchTest {
     @Test
     void fetchObeysTheRateLimit() {
         SnapshotFetch slow = fetch(10_000); // ten pieces a second
-        slow.needed(B, 25, 3, 0);
+        slow.onSnapshotNeeded(B, 25, 3, 0);
         slow.onPiece(B, piece(takeAsked().get(0), TEN), 0);
         slow.stored(TEN, 0, 0);
         List<Asked> under = new ArrayList<>();
@@ -382,7 +382,7 @@ class SnapshotFetchTest {
     @Test
     void aVeryLowRateStillCompletesFromOneSource() {
         SnapshotFetch slow = fetch(50);
-        slow.needed(B, 25, 3, 0);
+        slow.onSnapshotNeeded(B, 25, 3, 0);
         slow.onPiece(B, piece(takeAsked().get(0), TEN), 0);
         slow.stored(TEN, 0, 0);
         for (long now = 0; now <= 200_000 && !slow.isInstalling(); now += 10) {

@@ -76,13 +76,13 @@ class SnapshotScheduleTest {
     void fetchDelaysTrimmingWithinTimeAndSizeBounds() {
         SnapshotSchedule schedule = every(0, 10, 1);
         assertEquals(40, schedule.floorWithin(40, 0));
-        schedule.serves(of(30), 1_000);
+        schedule.onPieceSent(of(30), 1_000);
         assertEquals(30, schedule.floorWithin(40, 2_000));
         assertEquals(of(30), schedule.held(2_000));
         assertEquals(20, schedule.floorWithin(20, 2_000));
         assertEquals(40, schedule.floorWithin(40, 6_001), "the hold has expired");
         assertEquals(SnapshotId.NONE, schedule.held(6_001));
-        schedule.serves(of(30), 7_000);
+        schedule.onPieceSent(of(30), 7_000);
         schedule.applied(1, 5_001);
         assertEquals(40, schedule.floorWithin(40, 7_000), "too much is kept for it");
         assertEquals(SnapshotId.NONE, schedule.held(7_000));
@@ -95,15 +95,15 @@ class SnapshotScheduleTest {
     void logIsKeptWhileAPeerCatchesUpAfterItsSnapshot() {
         SnapshotSchedule schedule = every(0, 10, 1);
         schedule.taken(60, 1_000);
-        schedule.serves(of(30), 1_000);
-        schedule.catchesUp(31, 5_000);
+        schedule.onPieceSent(of(30), 1_000);
+        schedule.onLogRead(31, 5_000);
         assertEquals(30, schedule.floorWithin(40, 9_000));
-        schedule.catchesUp(60, 9_500);
+        schedule.onLogRead(60, 9_500);
         assertEquals(30, schedule.floorWithin(40, 14_000));
-        schedule.catchesUp(61, 14_400); // past the newest snapshot, so no hold is needed
-        schedule.catchesUp(30, 14_400); // this peer has not installed the held snapshot
+        schedule.onLogRead(61, 14_400); // past the newest snapshot, so no hold is needed
+        schedule.onLogRead(30, 14_400); // this peer has not installed the held snapshot
         assertEquals(40, schedule.floorWithin(40, 14_501));
-        schedule.catchesUp(31, 14_600);
+        schedule.onLogRead(31, 14_600);
         assertEquals(40, schedule.floorWithin(40, 14_601), "nothing is held any more");
     }
 
@@ -112,9 +112,9 @@ class SnapshotScheduleTest {
     void logIsKeptWhileAPeerCatchesUpAfterTheNewestSnapshot() {
         SnapshotSchedule schedule = every(0, 10, 1);
         schedule.taken(30, 1_000);
-        schedule.serves(of(30), 1_000);
-        schedule.catchesUp(31, 5_000);
-        schedule.catchesUp(45, 9_500);
+        schedule.onPieceSent(of(30), 1_000);
+        schedule.onLogRead(31, 5_000);
+        schedule.onLogRead(45, 9_500);
         schedule.taken(60, 10_000);
         assertEquals(30, schedule.floorWithin(40, 14_000));
     }
@@ -122,12 +122,12 @@ class SnapshotScheduleTest {
     @Test
     void olderOfTwoFetchedSnapshotsIsHeld() {
         SnapshotSchedule schedule = every(0, 10, 1);
-        schedule.serves(of(30), 1_000);
-        schedule.serves(of(60), 2_000);
+        schedule.onPieceSent(of(30), 1_000);
+        schedule.onPieceSent(of(60), 2_000);
         assertEquals(of(30), schedule.held(3_000));
-        schedule.serves(of(60), 6_001); // the first hold has expired
+        schedule.onPieceSent(of(60), 6_001); // the first hold has expired
         assertEquals(of(60), schedule.held(6_001));
-        schedule.serves(of(45), 6_002);
+        schedule.onPieceSent(of(45), 6_002);
         assertEquals(of(45), schedule.held(6_002));
     }
 

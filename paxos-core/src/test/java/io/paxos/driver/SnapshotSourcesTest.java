@@ -34,7 +34,7 @@ class SnapshotSourcesTest {
     void theLeaderIsAskedLastButItIsAsked() {
         fetch.members(nodes(1, 2, 3, 4));
         fetch.leader(new NodeId(2));
-        fetch.needed(new NodeId(2), 50, 10, 0);
+        fetch.onSnapshotNeeded(new NodeId(2), 50, 10, 0);
         for (long now = 0; now < 7 * PATIENCE_MILLIS; now += PATIENCE_MILLIS) {
             fetch.onTime(now);
         }
@@ -45,7 +45,7 @@ class SnapshotSourcesTest {
     void memberThatReportedASnapshotIsAskedFirstUnlessItLeads() {
         fetch.members(nodes(1, 2, 3));
         fetch.leader(new NodeId(1));
-        fetch.needed(new NodeId(3), 50, 10, 0);
+        fetch.onSnapshotNeeded(new NodeId(3), 50, 10, 0);
         fetch.onTime(PATIENCE_MILLIS);
         assertEquals(nodes(3, 1), asked);
     }
@@ -54,7 +54,7 @@ class SnapshotSourcesTest {
     @Test
     void memberWithoutASnapshotIsSkippedImmediately() {
         fetch.members(nodes(1, 2, 3));
-        fetch.needed(NodeId.NONE, 50, 10, 0);
+        fetch.onSnapshotNeeded(NodeId.NONE, 50, 10, 0);
         for (int answers = 0; answers < 4; answers++) {
             NodeId last = asked.get(asked.size() - 1);
             fetch.onPiece(last, new SnapshotPiece(nonces.get(nonces.size() - 1), SnapshotId.NONE, 0, NOTHING), 1);

@@ -144,7 +144,7 @@ final class TurnedNode implements DriverPorts {
         }
         while (!unread.isEmpty()) {
             JournalRead read = unread.removeFirst();
-            driver.chosenRead(read, log.readChosen(read.slots(), read.bytesMax()));
+            driver.onChosenRead(read, log.readChosen(read.slots(), read.bytesMax()));
         }
         while (!applyStuck && !unapplied.isEmpty()) {
             applyNext();
@@ -159,9 +159,9 @@ final class TurnedNode implements DriverPorts {
             slots.addAll(next.chosen());
         }
         if (!slots.isEmpty()) {
-            driver.applied(apply.apply(slots));
+            driver.onApplied(apply.apply(slots));
         } else if (unapplied.removeFirst() instanceof ApplyTask.Reads reads) {
-            driver.readsDone(reads.readAll(apply.applied(), () -> nowMillis));
+            driver.onReadsDone(reads.readAll(apply.applied(), () -> nowMillis));
         }
     }
 
@@ -174,7 +174,7 @@ final class TurnedNode implements DriverPorts {
     void forceOne() {
         Write write = unforced.removeFirst();
         log.append(write.records());
-        driver.forced(write.sequence());
+        driver.onForced(write.sequence());
     }
 
     int unforcedWrites() {
@@ -248,12 +248,12 @@ final class TurnedNode implements DriverPorts {
     }
 
     @Override
-    public void notice(Notice notice) {
+    public void onNotice(Notice notice) {
         notices.add(notice);
     }
 
     @Override
-    public void diverged(Divergence divergence) {
+    public void onDiverged(Divergence divergence) {
         divergences.add(divergence);
     }
 
@@ -273,12 +273,12 @@ final class TurnedNode implements DriverPorts {
     }
 
     @Override
-    public void founded(Membership membership) {
-        apply.founded(membership);
+    public void onFounded(Membership membership) {
+        apply.setFoundingMembership(membership);
     }
 
     @Override
-    public void members(List<Peer> latest) {
+    public void setPeers(List<Peer> latest) {
         peers = latest;
     }
 }

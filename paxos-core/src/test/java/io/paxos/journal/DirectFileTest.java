@@ -65,7 +65,7 @@ final class DirectFileTest {
     private static ByteBuffer random(int blocks, int seed) {
         byte[] bytes = new byte[blocks * BLOCK_BYTES];
         new Random(seed).nextBytes(bytes);
-        return StorageIo.blocks(bytes.length).put(bytes).flip();
+        return StorageIo.allocateAligned(bytes.length).put(bytes).flip();
     }
 
     private static byte[] bytes(ByteBuffer buffer) {
@@ -185,7 +185,7 @@ final class DirectFileTest {
     @Test
     void whatIsNoBlockIsRefused() throws IOException {
         try (DirectFile file = open(Files.createFile(directory.resolve("f")))) {
-            ByteBuffer short1 = StorageIo.blocks(BLOCK_BYTES).limit(100);
+            ByteBuffer short1 = StorageIo.allocateAligned(BLOCK_BYTES).limit(100);
             assertThrows(IOException.class, () -> file.write(short1, 0));
             assertThrows(IOException.class, () -> file.write(random(1, 1), 100));
         }

@@ -294,7 +294,7 @@ final class JournalBenchmark {
                 return new BareFile(
                         channel,
                         written.bytesMax,
-                        StorageIo.blocks((int) StorageIo.wholeBlocks(BATCH_BYTES, StorageIo.BLOCK_BYTES)),
+                        StorageIo.allocateAligned((int) StorageIo.roundUpToBlocks(BATCH_BYTES, StorageIo.BLOCK_BYTES)),
                         false);
             }
         }

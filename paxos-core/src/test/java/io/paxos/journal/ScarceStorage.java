@@ -106,6 +106,6 @@ public final class ScarceStorage extends ForwardingStorage {
     }
 
     private static long blocks(long bytes) {
-        return StorageIo.wholeBlocks(bytes, StorageIo.BLOCK_BYTES);
+        return StorageIo.roundUpToBlocks(bytes, StorageIo.BLOCK_BYTES);
     }
 }

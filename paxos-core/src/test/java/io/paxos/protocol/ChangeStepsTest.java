@@ -159,7 +159,7 @@ class ChangeStepsTest {
     void aBallotInheritsABoundedNumberOfSlots() {
         BallotScope scope = new BallotScope(new Memberships(A, OLD));
         scope.begin(11);
-        long last = scope.inherit(10, 1L << 40);
+        long last = scope.limitInheritedSlots(10, 1L << 40);
         assertEquals(10 + BallotScope.INHERITED_SLOTS_MAX, last);
         assertEquals(List.of(false, true), List.of(scope.hasEnded(last - 1), scope.hasEnded(last)));
     }

@@ -298,11 +298,11 @@ class ElectionTest {
     void afterAMillionFailuresTheWaitIsStillWithinItsBounds() {
         ElectionBackoff backoff = new ElectionBackoff(new SplittableRandom(Stepper.SEED));
         for (int i = 0; i < 1_000_000; i++) {
-            backoff.failed();
+            backoff.recordFailure();
             long wait = backoff.drawMillis(300, 150);
             assertTrue(wait >= 300 && wait < 300 + 16 * 150, "wait " + wait);
         }
-        backoff.succeeded();
+        backoff.reset();
         for (int i = 0; i < 1_000; i++) {
             long wait = backoff.drawMillis(300, 150);
             assertTrue(wait >= 300 && wait < 450, "wait " + wait);
@@ -313,7 +313,7 @@ class ElectionTest {
     void theLongestTimeoutsThatCanBeConfiguredDoNotOverflow() {
         ElectionBackoff backoff = new ElectionBackoff(new SplittableRandom(Stepper.SEED));
         for (int i = 0; i < 100; i++) {
-            backoff.failed();
+            backoff.recordFailure();
             assertTrue(backoff.drawMillis(3_600_000, 3_600_000) >= 3_600_000);
         }
     }

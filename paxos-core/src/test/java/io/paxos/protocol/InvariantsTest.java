@@ -157,7 +157,7 @@ class InvariantsTest {
         assertDoesNotThrow(invariants::check);
         roles.acceptor.onPrepare(C, new Prepare(ballot(7, C), 1, 1), new EffectsBuilder(0));
         violates("leads below its own promise", invariants);
-        roles.proposer.preempted();
+        roles.proposer.onPreempted();
         assertDoesNotThrow(invariants::check);
     }
 

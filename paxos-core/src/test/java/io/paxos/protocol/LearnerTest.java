@@ -72,7 +72,7 @@ class LearnerTest {
         Effects mark(long nowMillis, DurableRecord... others) {
             EffectsBuilder out = new EffectsBuilder(nowMillis);
             List.of(others).forEach(out::write);
-            learner.mark(out, IDLE_MILLIS);
+            learner.writeMarkIfDue(out, IDLE_MILLIS);
             return out.toEffects();
         }
     }
@@ -196,11 +196,11 @@ class LearnerTest {
     @Test
     void timestampOfThePrefixNeverDecreases() {
         Bench bench = bench(empty().known(1, 700));
-        assertEquals(700, bench.learner.lastTimeMillis());
+        assertEquals(700, bench.learner.agreedTimeMillis());
         bench.learn(new Proposal(2, NEW, value("x", 900)));
-        assertEquals(900, bench.learner.lastTimeMillis());
+        assertEquals(900, bench.learner.agreedTimeMillis());
         bench.learn(new Proposal(3, NEW, value("x", 800)));
-        assertEquals(900, bench.learner.lastTimeMillis());
+        assertEquals(900, bench.learner.agreedTimeMillis());
     }
 
     // ---- writes ---------------------------------------------------------------------------------------------
@@ -244,7 +244,7 @@ class LearnerTest {
         EffectsBuilder out = new EffectsBuilder(0);
         bench.learner.learn(two, out);
         bench.learner.learn(one, out);
-        bench.learner.mark(out, IDLE_MILLIS);
+        bench.learner.writeMarkIfDue(out, IDLE_MILLIS);
         wanted().write(new DurableRecord.Chosen(two), new DurableRecord.Chosen(one), new DurableRecord.KnownChosen(2))
                 .chosen(one, two)
                 .of(out.toEffects());

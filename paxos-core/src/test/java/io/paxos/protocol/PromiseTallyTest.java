@@ -128,9 +128,9 @@ class PromiseTallyTest {
         PromiseTally tally = tally(members(3), 1);
         tally.add(A, whole(1));
         assertFalse(tally.add(B, page(upFrom(5), 0, List.of())), "the second page first");
-        assertEquals(1, tally.nextPage(B));
+        assertEquals(1, tally.nextPageSlot(B));
         assertTrue(tally.add(B, page(slots(1, 4), 0, List.of(proposal(4, ballot(1, B), "x")))));
-        assertEquals(5, tally.nextPage(B));
+        assertEquals(5, tally.nextPageSlot(B));
         assertFalse(tally.hasQuorum());
         assertFalse(tally.add(B, page(slots(1, 4), 0, List.of())), "the first page again");
         assertTrue(tally.add(B, page(upFrom(5), 0, List.of())));
@@ -341,7 +341,7 @@ class PromiseTallyTest {
             for (int i = random.nextInt(16); i >= 0; i--) {
                 MemberId member =
                         Given.member(1 + random.nextInt(membership.voters().size() + 1));
-                Promise page = randomPage(random, from, tally.nextPage(member));
+                Promise page = randomPage(random, from, tally.nextPageSlot(member));
                 String where = "seed " + seed + ", " + page + " from " + member;
                 assertEquals(slow.add(member, page), tally.add(member, page), where);
                 assertEquals(slow.hasQuorum(), tally.hasQuorum(), where);

@@ -237,7 +237,7 @@ class ApplyWorkerTest {
     void slowStateMachineRunsOnTheApplyThreadUntilItIsFastAgain() throws Exception {
         start();
         machine.onApply = entry -> {
-            long until = System.nanoTime() + 100 * ApplyWorker.FAST_NANOS;
+            long until = System.nanoTime() + 100 * ApplyWorker.FAST_BATCH_NANOS_MAX;
             while (System.nanoTime() < until) {
                 Thread.onSpinWait();
             }

@@ -134,7 +134,7 @@ class JournalWriterTest {
         thread.start();
         Thread lent = lentThatHangs();
         // Block long enough to use up even the highest latency score.
-        assertFalse(stop.requested().await(LatencyTracker.SCORE_MAX, TimeUnit.MILLISECONDS));
+        assertFalse(stop.requestedLatch().await(LatencyTracker.SCORE_MAX, TimeUnit.MILLISECONDS));
         journal.goesOn.countDown();
         lent.join();
         assertSame(thread, turn(1, true));

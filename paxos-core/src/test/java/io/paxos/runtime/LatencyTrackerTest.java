@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class LatencyTrackerTest {
 
-    private final LatencyTracker latency = LatencyTracker.assumedSlow(JournalWriter.FAST_NANOS);
+    private final LatencyTracker latency = LatencyTracker.assumedSlow(JournalWriter.FAST_FORCE_NANOS_MAX);
 
     private void took(int times, long nanos) {
         for (int i = 0; i < times; i++) {
@@ -19,9 +19,9 @@ class LatencyTrackerTest {
 
     @Test
     void diskCountsAsFastOnlyAfterManyFastForces() {
-        took(LatencyTracker.FAST_SCORE - 1, JournalWriter.FAST_NANOS);
+        took(LatencyTracker.FAST_SCORE - 1, JournalWriter.FAST_FORCE_NANOS_MAX);
         assertFalse(latency.isFast());
-        latency.record(JournalWriter.FAST_NANOS);
+        latency.record(JournalWriter.FAST_FORCE_NANOS_MAX);
         assertTrue(latency.isFast());
     }
 
@@ -29,7 +29,7 @@ class LatencyTrackerTest {
     void occasionalSlowForceIsTolerated() {
         took(LatencyTracker.SCORE_MAX, 1);
         for (int i = 0; i < 100; i++) {
-            latency.record(2 * JournalWriter.FAST_NANOS);
+            latency.record(2 * JournalWriter.FAST_FORCE_NANOS_MAX);
             took(9, 1);
             assertTrue(latency.isFast());
         }
@@ -46,7 +46,7 @@ class LatencyTrackerTest {
 
     @Test
     void diskJustAboveTheThresholdNeverCountsAsFast() {
-        took(10_000, JournalWriter.FAST_NANOS + 1);
+        took(10_000, JournalWriter.FAST_FORCE_NANOS_MAX + 1);
         assertFalse(latency.isFast());
     }
 }

@@ -80,7 +80,7 @@ final class MembershipScene {
         // Each read is checked by its slot, so the history of the reads is not needed.
         reads = new SimulatedReads<>(
                 cluster, new KeyValueWorkload(4), History.builder(10_000), new SplittableRandom(seed));
-        scene.clients.setSlotListener(reads::acknowledged);
+        scene.clients.setSlotListener(reads::onAcknowledged);
         reads.start();
         await("the first slots", () -> applied(1) >= 5 && scene.isEqual());
     }
@@ -104,7 +104,7 @@ final class MembershipScene {
     }
 
     long applied(int number) {
-        return node(number).isUp() ? node(number).process().applied() : 0;
+        return node(number).isUp() ? node(number).process().appliedSlot() : 0;
     }
 
     boolean hasRole(SimulatedNode node, ReplicaStatus.Role role) {
@@ -125,7 +125,7 @@ final class MembershipScene {
     /** Sends a request without waiting for its outcome. */
     CompletableFuture<ChangeOutcome> send(SimulatedNode asked, IntendedChange change, long timeoutMillis) {
         CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
-        console.ask(asked, change, timeoutMillis, outcome::complete);
+        console.sendRequest(asked, change, timeoutMillis, outcome::complete);
         return outcome;
     }
 

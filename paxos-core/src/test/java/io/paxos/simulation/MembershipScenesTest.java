@@ -110,8 +110,8 @@ class MembershipScenesTest {
                     .limit(voters / 2)
                     .toList();
             half.forEach(node -> node.crash(true));
-            long applied = leader.process().applied();
-            scene.await("slots without a majority", () -> leader.process().applied() > applied + ALPHA);
+            long applied = leader.process().appliedSlot();
+            scene.await("slots without a majority", () -> leader.process().appliedSlot() > applied + ALPHA);
             half.forEach(SimulatedNode::start);
             scene.complete(leader, scene.change().quorums(new QuorumSystem.Majority()));
             scene.assertWorks();

@@ -22,8 +22,8 @@ class PieceCorruptionTest {
         PieceCorruption corruption = new PieceCorruption(new SplittableRandom(1));
         Set<Value> sent = new HashSet<>();
         for (int i = 0; i < 30; i++) {
-            corruption.of(wholeSnapshot(new byte[] {7, 7, 7, 7}), 0);
-            Frame corrupted = corruption.of(wholeSnapshot(new byte[2]), 1_000);
+            corruption.maybeCorrupt(wholeSnapshot(new byte[] {7, 7, 7, 7}), 0);
+            Frame corrupted = corruption.maybeCorrupt(wholeSnapshot(new byte[2]), 1_000);
             sent.add(((Message.SnapshotPiece) corrupted.message()).piece());
         }
         assertTrue(sent.contains(Value.of(new byte[] {7, 7})), sent::toString);

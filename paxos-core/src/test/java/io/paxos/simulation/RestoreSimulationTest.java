@@ -215,7 +215,7 @@ final class RestoreSimulationTest {
                 }
                 runMillis(scheduler, 2);
             }
-            assertTrue(node.process().applied() > firstNewSlot + 5, "seed " + seed);
+            assertTrue(node.process().appliedSlot() > firstNewSlot + 5, "seed " + seed);
             node.crash(true);
         }
         assertNull(recorder.judges().violation(), "seed " + seed);

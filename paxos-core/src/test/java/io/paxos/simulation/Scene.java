@@ -66,7 +66,7 @@ final class Scene {
         return first != null
                 && cluster.liveMembers().stream().allMatch(each -> {
                     SimulatedProcess process = each.process();
-                    return process != null && process.applied() == first.applied();
+                    return process != null && process.appliedSlot() == first.appliedSlot();
                 });
     }
 

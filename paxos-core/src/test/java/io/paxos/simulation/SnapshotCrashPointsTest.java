@@ -33,7 +33,7 @@ class SnapshotCrashPointsTest {
             assertTrue(seed < 100, "no seed installs");
             CrashPoint write = new CrashPoint(Step.WRITE, STEPS, Integer.MAX_VALUE);
             Scene scene = scene(write);
-            installs = scene.cluster.snapshotCounters().installed > 0 && write.isMet();
+            installs = scene.cluster.snapshotCounters().installed > 0 && write.hasStepOccurred();
         }
     }
 
@@ -59,7 +59,7 @@ class SnapshotCrashPointsTest {
                 CrashPoint point = new CrashPoint(step, nth, call);
                 Scene scene = scene(point);
                 assertEquals("", scene.endedBy(20_000), step + " " + nth + ", call " + call);
-                reached = point.isReached();
+                reached = point.wasCallReached();
                 crashes += reached ? 1 : 0;
             }
             assertTrue(!reached, "a step of more than " + CALLS_MAX + " calls");

@@ -109,7 +109,7 @@ class SnapshotScenesTest {
             scene.runMillis(1_500);
             SimulatedNode node = scene.node(2);
             node.crash(true);
-            node.damage();
+            node.markDamaged();
             boolean gone = node.disk().removeSnapshots();
             node.tryToStart();
             assertTrue(node.isUp(), "seed " + seed);

@@ -14,7 +14,9 @@ public final class TestRuns {
 
     private TestRuns() {}
 
-    /** Returns the options that {@code -Dsimulation.members=fixed} or {@code =changing} selects, or the default ones. */
+    /**
+     * Returns the options that {@code -Dsimulation.members=fixed} or {@code =changing} selects, or the default ones.
+     */
     static SimulationOptions selected() {
         String members = System.getProperty("simulation.members", "");
         return switch (members) {

@@ -20,7 +20,7 @@ final class IncomingSnapshotTest {
     private static final byte[] STATE = SnapshotSamples.bytes(30, 2 * SnapshotSamples.CHUNK + 1000);
     private static final int SECOND_CHUNK = SnapshotLayout.HEADER_BYTES
             + 62
-            + SnapshotLayout.HEAD_BYTES
+            + SnapshotLayout.CHUNK_HEAD_BYTES
             + SnapshotSamples.CHUNK
             + SnapshotLayout.CRC_BYTES;
 
@@ -46,11 +46,11 @@ final class IncomingSnapshotTest {
     private void assertReceived() throws IOException {
         assertEquals(List.of(20L, 30L), SnapshotSamples.slots(store));
         SnapshotSamples.assertReads(store, id, SnapshotSamples.sessions(30), STATE);
-        assertEquals(List.of(SnapshotFileNames.snap(20), SnapshotFileNames.snap(30)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.complete(20), SnapshotFileNames.complete(30)), storage.list());
     }
 
     private void assertNothingHappened() throws IOException {
-        assertEquals(List.of(SnapshotFileNames.snap(20)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.complete(20)), storage.list());
         assertEquals(20, SnapshotSamples.newestSlot(storage));
     }
 
@@ -182,7 +182,7 @@ final class IncomingSnapshotTest {
         SnapshotId other = new SnapshotId(30, id.bytes(), id.checksum() + 1);
         IncomingSnapshot again = store.receive(other);
         assertEquals(0, again.offset());
-        assertEquals(List.of(SnapshotFileNames.snap(20), SnapshotFileNames.part(other)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.complete(20), SnapshotFileNames.part(other)), storage.list());
     }
 
     @Test
@@ -230,6 +230,6 @@ final class IncomingSnapshotTest {
         SnapshotSamples.send(incoming, file, 50_000);
         SnapshotSamples.write(store, 40);
         assertRefused(SnapshotException.Kind.STALE, incoming::finish);
-        assertEquals(List.of(SnapshotFileNames.snap(20), SnapshotFileNames.snap(40)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.complete(20), SnapshotFileNames.complete(40)), storage.list());
     }
 }

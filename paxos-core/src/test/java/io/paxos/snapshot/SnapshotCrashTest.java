@@ -90,7 +90,8 @@ final class SnapshotCrashTest {
                 refused++;
                 assertTrue(failure.getMessage() != null && failure.getMessage().contains("memory"), what);
                 assertEquals(List.of(10L, 20L), SnapshotSamples.slots(store), what);
-                assertEquals(List.of(SnapshotFileNames.snap(10), SnapshotFileNames.snap(20)), storage.list(), what);
+                assertEquals(
+                        List.of(SnapshotFileNames.complete(10), SnapshotFileNames.complete(20)), storage.list(), what);
             }
             assertEquals(failure == null ? 30 : 20, SnapshotSamples.newestSlot(storage.afterKill()), what);
             assertEquals(
@@ -108,11 +109,11 @@ final class SnapshotCrashTest {
     @Test
     void aFileThatReadsBackOtherwiseThanItWasWrittenIsNoSnapshot() throws IOException {
         MemoryStorage storage = two();
-        storage.remove(SnapshotFileNames.snap(10));
+        storage.remove(SnapshotFileNames.complete(10));
         boolean[] flipped = {false};
         ObservedStorage observed = new ObservedStorage(storage, () -> {
-            if (!flipped[0] && storage.list().contains(SnapshotFileNames.snap(30))) {
-                storage.flip(SnapshotFileNames.snap(30), 4500);
+            if (!flipped[0] && storage.list().contains(SnapshotFileNames.complete(30))) {
+                storage.flip(SnapshotFileNames.complete(30), 4500);
                 flipped[0] = true;
             }
         });
@@ -170,6 +171,8 @@ final class SnapshotCrashTest {
         assertEquals(List.of(20L, 30L), SnapshotSamples.slots(store));
         assertEquals(20, store.floor());
         assertEquals(
-                List.of(SnapshotFileNames.snap(20), SnapshotFileNames.snap(30)), crashed.list(), "nothing left over");
+                List.of(SnapshotFileNames.complete(20), SnapshotFileNames.complete(30)),
+                crashed.list(),
+                "nothing left over");
     }
 }

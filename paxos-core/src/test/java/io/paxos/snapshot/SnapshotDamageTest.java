@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /** Hazard R5: the store detects any damage to a snapshot file and falls back to the previous snapshot. */
 final class SnapshotDamageTest {
 
-    private static final String FIRST = SnapshotFileNames.snap(10);
-    private static final String SECOND = SnapshotFileNames.snap(20);
+    private static final String FIRST = SnapshotFileNames.complete(10);
+    private static final String SECOND = SnapshotFileNames.complete(20);
 
     @BeforeAll
     static void hushTheThousandsOfDamagedFiles() {
@@ -85,16 +85,20 @@ final class SnapshotDamageTest {
         byte[] whole = two().bytes(SECOND);
         DamagedSnapshot damaged = assertFallsBack(Arrays.copyOf(whole, whole.length + 1), "one zero more");
         assertEquals(whole.length, damaged.offset());
-        byte[] endTwice = Arrays.copyOf(whole, whole.length + SnapshotLayout.END_BYTES);
+        byte[] endTwice = Arrays.copyOf(whole, whole.length + SnapshotLayout.END_CHUNK_BYTES);
         System.arraycopy(
-                whole, whole.length - SnapshotLayout.END_BYTES, endTwice, whole.length, SnapshotLayout.END_BYTES);
+                whole,
+                whole.length - SnapshotLayout.END_CHUNK_BYTES,
+                endTwice,
+                whole.length,
+                SnapshotLayout.END_CHUNK_BYTES);
         assertFallsBack(endTwice, "the end twice");
     }
 
     @Test
     void damageSaysWhere() throws IOException {
         byte[] whole = two().bytes(SECOND);
-        int stateChunk = SnapshotLayout.HEADER_BYTES + SnapshotLayout.HEAD_BYTES + 50 + SnapshotLayout.CRC_BYTES;
+        int stateChunk = SnapshotLayout.HEADER_BYTES + SnapshotLayout.CHUNK_HEAD_BYTES + 50 + SnapshotLayout.CRC_BYTES;
         DamagedSnapshot damaged = assertFallsBack(SnapshotSamples.flipped(whole, stateChunk + 100, 1), "the state");
         assertEquals(stateChunk, damaged.offset());
         assertEquals(
@@ -115,7 +119,7 @@ final class SnapshotDamageTest {
         byte[] state = SnapshotSamples.bytes(1, 4 * SnapshotSamples.CHUNK);
         SnapshotSamples.write(SnapshotStore.open(storage), 20, new byte[0], state);
         byte[] whole = storage.bytes(SECOND);
-        int chunk = SnapshotLayout.HEAD_BYTES + SnapshotSamples.CHUNK + SnapshotLayout.CRC_BYTES;
+        int chunk = SnapshotLayout.CHUNK_HEAD_BYTES + SnapshotSamples.CHUNK + SnapshotLayout.CRC_BYTES;
         int second = SnapshotLayout.HEADER_BYTES + chunk;
         byte[] swapped = whole.clone();
         System.arraycopy(whole, second, swapped, second + chunk, chunk);

@@ -43,7 +43,7 @@ final class SnapshotGoldenTest {
         SnapshotSamples.write(SnapshotStore.open(storage), slot, sessions, state);
         assertEquals(
                 GoldenFile.print(GoldenFile.read("snapshot", golden)),
-                GoldenFile.print(storage.bytes(SnapshotFileNames.snap(slot))),
+                GoldenFile.print(storage.bytes(SnapshotFileNames.complete(slot))),
                 golden);
     }
 
@@ -55,7 +55,7 @@ final class SnapshotGoldenTest {
 
     private static void assertRead(String golden, long slot, byte[] sessions, byte[] state) throws IOException {
         MemoryStorage storage = new MemoryStorage();
-        storage.replace(SnapshotFileNames.snap(slot), GoldenFile.read("snapshot", golden));
+        storage.replace(SnapshotFileNames.complete(slot), GoldenFile.read("snapshot", golden));
         SnapshotStore store = SnapshotStore.open(storage);
         SnapshotId id = store.newest().id();
         assertEquals(store.kept().get(0), id);
@@ -65,7 +65,7 @@ final class SnapshotGoldenTest {
     @Test
     void theNamesOfTheFilesAreWhatTheyAre() {
         SnapshotId id = new SnapshotId(0x42, 0x1234, 0x89abcdef);
-        assertEquals("snapshot-0000000000000042.snap", SnapshotFileNames.snap(0x42));
+        assertEquals("snapshot-0000000000000042.snap", SnapshotFileNames.complete(0x42));
         assertEquals("snapshot-0000000000000042.snap.new", SnapshotFileNames.temporary(0x42));
         assertEquals("snapshot-0000000000000042.snap.damaged", SnapshotFileNames.damaged(0x42));
         assertEquals("snapshot-0000000000000042-0000000000001234-89abcdef.part", SnapshotFileNames.part(id));
@@ -73,9 +73,9 @@ final class SnapshotGoldenTest {
         assertEquals(-1, SnapshotFileNames.slotOf("snapshot-0000000000000042.snap.new"));
         assertEquals(-1, SnapshotFileNames.slotOf("snapshot-00000000000000XY.snap"));
         assertEquals(-1, SnapshotFileNames.slotOf("segment-0000000000000001.log"));
-        assertEquals(id, SnapshotFileNames.partOf(SnapshotFileNames.part(id)));
-        assertEquals(null, SnapshotFileNames.partOf("snapshot-0000000000000042-0000000000000001-89abcdef.part"));
-        assertEquals(null, SnapshotFileNames.partOf("snapshot-.part"));
+        assertEquals(id, SnapshotFileNames.idOfPart(SnapshotFileNames.part(id)));
+        assertEquals(null, SnapshotFileNames.idOfPart("snapshot-0000000000000042-0000000000000001-89abcdef.part"));
+        assertEquals(null, SnapshotFileNames.idOfPart("snapshot-.part"));
     }
 
     @Test
@@ -97,7 +97,7 @@ final class SnapshotGoldenTest {
         SnapshotId id = copy.finish();
         assertArrayEquals(GoldenFile.read("snapshot", "snapshot-restored-v1.hex"), out.toByteArray());
 
-        storage.replace(SnapshotFileNames.snap(900), out.toByteArray());
+        storage.replace(SnapshotFileNames.complete(900), out.toByteArray());
         try (SnapshotReader reader = SnapshotStore.open(storage).read(id)) {
             assertEquals(meta, reader.meta());
             assertArrayEquals(SESSIONS, reader.sessions());

@@ -46,6 +46,6 @@ final class SnapshotResourcesTest {
         assertTrue(failed.getMessage().endsWith(reason), failed.getMessage());
         storage.replenish();
         SnapshotSamples.write(store, 3);
-        assertEquals(List.of(SnapshotFileNames.snap(1), SnapshotFileNames.snap(3)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.complete(1), SnapshotFileNames.complete(3)), storage.list());
     }
 }

@@ -57,7 +57,7 @@ final class SnapshotStoreTest {
         SnapshotId third = SnapshotSamples.write(store, 30);
         assertEquals(List.of(second, third), store.kept());
         assertEquals(20, store.floor());
-        assertEquals(List.of(SnapshotFileNames.snap(20), SnapshotFileNames.snap(30)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.complete(20), SnapshotFileNames.complete(30)), storage.list());
         assertEquals(SnapshotException.Kind.GONE, kindOf(() -> store.read(first)));
         assertEquals(SnapshotException.Kind.GONE, kindOf(() -> store.bytes(first, 0, 1)));
         assertFalse(store.hold(first));
@@ -87,7 +87,7 @@ final class SnapshotStoreTest {
         assertEquals(List.of(10L, 50L, 60L), SnapshotSamples.slots(store));
         store.release(first);
         assertEquals(List.of(50L, 60L), SnapshotSamples.slots(store));
-        assertEquals(List.of(SnapshotFileNames.snap(50), SnapshotFileNames.snap(60)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.complete(50), SnapshotFileNames.complete(60)), storage.list());
         store.release(first);
         store.release(second);
         assertEquals(List.of(50L, 60L), SnapshotSamples.slots(store));
@@ -99,8 +99,8 @@ final class SnapshotStoreTest {
         SnapshotSamples.write(SnapshotStore.open(storage), 10);
         SnapshotSamples.write(SnapshotStore.open(storage), 20);
         storage.replace(
-                SnapshotFileNames.snap(30),
-                SnapshotSamples.source(30, SnapshotSamples.state(30)).bytes(SnapshotFileNames.snap(30)));
+                SnapshotFileNames.complete(30),
+                SnapshotSamples.source(30, SnapshotSamples.state(30)).bytes(SnapshotFileNames.complete(30)));
         SnapshotStore store = SnapshotStore.open(storage);
         SnapshotId first = store.kept().get(0);
         assertTrue(store.hold(first));
@@ -192,7 +192,7 @@ final class SnapshotStoreTest {
         storage.shortenTransfers(1000);
         SnapshotStore store = SnapshotStore.open(storage);
         SnapshotId id = SnapshotSamples.write(store, 10);
-        byte[] file = storage.bytes(SnapshotFileNames.snap(10));
+        byte[] file = storage.bytes(SnapshotFileNames.complete(10));
         assertArrayEquals(Arrays.copyOfRange(file, 100, 4100), store.bytes(id, 100, 4000));
         assertArrayEquals(
                 Arrays.copyOfRange(file, file.length - 5, file.length), store.bytes(id, file.length - 5, 4000));
@@ -236,7 +236,8 @@ final class SnapshotStoreTest {
         SnapshotSamples.send(incoming, SnapshotSamples.file(store, id), step);
         assertEquals(id, incoming.finish());
         SnapshotSamples.assertReads(other, id, sessions, state);
-        assertArrayEquals(storage.bytes(SnapshotFileNames.snap(7)), otherStorage.bytes(SnapshotFileNames.snap(7)));
+        assertArrayEquals(
+                storage.bytes(SnapshotFileNames.complete(7)), otherStorage.bytes(SnapshotFileNames.complete(7)));
     }
 
     /** On a real file system, 48 MiB of additional state must allocate less than 2 MiB of additional memory. */

@@ -109,7 +109,7 @@ public final class ClientSession {
 
     private long pausedUntilMillis = Long.MIN_VALUE;
     private long lastSentMillis;
-    private int timeouts;
+    private int consecutiveTimeouts;
     private int refusals;
 
     /** The latest refusal by the home or the session table. Null if the session has made progress afterwards. */
@@ -185,13 +185,13 @@ public final class ClientSession {
             if (next.bytes() > limits.commandBytesMax()) {
                 next.complete(ClientRefusals.tooLarge(next.bytes(), limits.commandBytesMax()));
             } else {
-                send(commands.number(next, id()), nowMillis);
+                send(commands.assignSequence(next, id()), nowMillis);
             }
             next = commands.peekQueued();
         }
         if (closing && next == null && !closeSent) {
             closeSent = true;
-            send(commands.number(PendingCommand.sessionClose(), id()), nowMillis);
+            send(commands.assignSequence(PendingCommand.sessionClose(), id()), nowMillis);
         }
         cursor.moveToEnd();
     }
@@ -221,7 +221,7 @@ public final class ClientSession {
         exclusiveFrom = commands.window().next();
         observedFrom = commands.window().next();
         fenced = false;
-        timeouts = 0;
+        consecutiveTimeouts = 0;
         refusals = 0;
         awaitingSinceMillis = nowMillis;
         port.attach(id(), BOOT);
@@ -380,7 +380,7 @@ public final class ClientSession {
         } else if (neverForwarded && sequence >= exclusiveFrom) {
             // The sequence numbers from here on would be given to other commands. But a caller that timed out may still
             // query its outcome by one of these numbers. In that case, continue in a new session instead.
-            retiring |= commands.hasReportedSequenceFrom(sequence);
+            retiring |= commands.hasReportedUnknownFrom(sequence);
             commands.refuse(sequence, new Refused(Reason.INVALID, detail));
             windowSizeMax = 1;
             closeSent = false;
@@ -421,23 +421,23 @@ public final class ClientSession {
 
     /** Checks deadlines and timeouts. Call it regularly, and every few milliseconds while {@link #isBusy}. */
     public void tick(long nowMillis) {
-        commands.completeOverdue(this::whyQueued, nowMillis);
+        commands.completeOverdue(this::refusalForQueued, nowMillis);
         if (awaitingSinceMillis == NEVER) {
             if (state == State.ATTACHED && nowMillis - lastSentMillis >= settings.keepAliveMillis()) {
                 opener.keepAlive();
             }
         } else if (nowMillis - awaitingSinceMillis >= settings.answerMillis()) {
-            timeouts++;
+            consecutiveTimeouts++;
             awaitingSinceMillis = nowMillis;
-            if (state == State.ATTACHING || timeouts >= TIMEOUTS_MAX) {
-                leave("no answer for " + (long) timeouts * settings.answerMillis() + " ms");
+            if (state == State.ATTACHING || consecutiveTimeouts >= TIMEOUTS_MAX) {
+                leave("no answer for " + (long) consecutiveTimeouts * settings.answerMillis() + " ms");
             } else {
                 resendAll();
             }
         }
     }
 
-    private Refused whyQueued() {
+    private Refused refusalForQueued() {
         if (state == State.DISCONNECTED) {
             return new Refused(Reason.NO_LEADER, port.describeMissingHome());
         }
@@ -451,7 +451,7 @@ public final class ClientSession {
         boolean awaiting = state == State.ATTACHING
                 || (state == State.ATTACHED && (opener.isInFlight() || cursor.isAwaitingResult()));
         awaitingSinceMillis = awaiting ? nowMillis : NEVER;
-        timeouts = 0;
+        consecutiveTimeouts = 0;
     }
 
     // ---- closing -------------------------------------------------------------------------------------------------

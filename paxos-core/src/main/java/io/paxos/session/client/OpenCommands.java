@@ -19,7 +19,7 @@ final class OpenCommands {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final LateOutcomes late = new LateOutcomes();
+    private final LateOutcomes lateOutcomes = new LateOutcomes();
     private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
     private SequenceWindow window = new SequenceWindow(FIRST_SEQUENCE);
     private long nearestDeadlineMillis = NEVER;
@@ -47,10 +47,10 @@ final class OpenCommands {
     }
 
     /** Gives the command the next sequence of the session. */
-    Command number(PendingCommand command, SessionId session) {
-        command.setNumbered(session, window.next(), window);
+    Command assignSequence(PendingCommand command, SessionId session) {
+        command.assignSequence(session, window.next(), window);
         window.add(command);
-        return command.numbered();
+        return command.numberedCommand();
     }
 
     /** Completes the command with this sequence. Returns false if it is not in flight. */
@@ -64,18 +64,18 @@ final class OpenCommands {
 
     private void complete(PendingCommand command, CommandOutcome outcome) {
         if (command.isCompleted()) {
-            late.add(command.numbered(), outcome);
+            lateOutcomes.add(command.numberedCommand(), outcome);
         } else {
             command.complete(outcome);
         }
     }
 
     void query(OutcomeQuery query, SessionId session) {
-        late.query(query, query.session().equals(session) && window.get(query.sequence()) != null);
+        lateOutcomes.query(query, query.session().equals(session) && window.get(query.sequence()) != null);
     }
 
     /** Returns whether a command from this sequence number on was already reported to its caller as unknown. */
-    boolean hasReportedSequenceFrom(long first) {
+    boolean hasReportedUnknownFrom(long first) {
         for (long sequence = first; sequence < window.next(); sequence++) {
             PendingCommand command = window.get(sequence);
             if (command != null && command.isCompleted()) {
@@ -97,7 +97,7 @@ final class OpenCommands {
     /** Reports a command in flight as unknown, and gives its sequence to a command that closes the session. */
     void replaceBySessionClose(long sequence, SessionId session, String detail) {
         PendingCommand close = PendingCommand.sessionClose();
-        close.setNumbered(session, sequence, window);
+        close.assignSequence(session, sequence, window);
         Objects.requireNonNull(window.replace(sequence, close)).completeAsUnknown(detail);
     }
 
@@ -124,7 +124,7 @@ final class OpenCommands {
                 continue;
             }
             if (command.isCompleted()) {
-                late.add(command.numbered(), ClientRefusals.SESSION_ENDED);
+                lateOutcomes.add(command.numberedCommand(), ClientRefusals.SESSION_ENDED);
             } else {
                 queue.addFirst(command);
             }
@@ -132,7 +132,7 @@ final class OpenCommands {
     }
 
     private void discardWindow(String detail) {
-        late.completeAllQueries();
+        lateOutcomes.completeAllQueries();
         for (long sequence = window.first(); sequence < window.next(); sequence++) {
             PendingCommand command = window.get(sequence);
             if (command != null) {
@@ -144,7 +144,7 @@ final class OpenCommands {
 
     /** Completes all commands and queries whose deadline has passed. */
     void completeOverdue(Supplier<CommandOutcome.Refused> refusalForQueued, long nowMillis) {
-        late.completeOverdueQueries(nowMillis);
+        lateOutcomes.completeOverdueQueries(nowMillis);
         if (nowMillis < nearestDeadlineMillis) {
             return;
         }

@@ -19,7 +19,7 @@ public final class PendingCommand {
     private @Nullable Consumer<CommandOutcome> callback;
 
     /** The command as it is sent. Null until it has a sequence number. */
-    private @Nullable Command numbered;
+    private @Nullable Command numberedCommand;
 
     /**
      * Creates a command for the state machine.
@@ -69,17 +69,17 @@ public final class PendingCommand {
         return deadlineMillis;
     }
 
-    void setNumbered(SessionId session, long sequence, SequenceWindow window) {
-        numbered = new Command(kind, session, ClientSession.BOOT, sequence, window.first(), payload);
+    void assignSequence(SessionId session, long sequence, SequenceWindow window) {
+        numberedCommand = new Command(kind, session, ClientSession.BOOT, sequence, window.first(), payload);
     }
 
-    Command numbered() {
-        return Objects.requireNonNull(numbered, "the command has no sequence number");
+    Command numberedCommand() {
+        return Objects.requireNonNull(numberedCommand, "the command has no sequence number");
     }
 
     /** Reports to the caller that the outcome is unknown. The command must have a sequence number. */
     void completeAsUnknown(String detail) {
-        Command sent = numbered();
+        Command sent = numberedCommand();
         complete(new CommandOutcome.Unknown(sent.session(), sent.boot(), sent.sequence(), detail));
     }
 }

@@ -11,7 +11,7 @@ public final class RetryBudget {
     private final double perAnswer;
     private final double perMilli;
     private double tokens;
-    private long filledMillis;
+    private long lastRefillMillis;
 
     /**
      * Creates a full bucket.
@@ -25,12 +25,12 @@ public final class RetryBudget {
         this.perAnswer = perAnswer;
         this.perMilli = perSecond / 1_000;
         this.tokens = capacity;
-        this.filledMillis = nowMillis;
+        this.lastRefillMillis = nowMillis;
     }
 
     /** Takes one token, if there is one. */
     public boolean take(long nowMillis) {
-        fill(nowMillis);
+        refill(nowMillis);
         if (tokens < 1) {
             return false;
         }
@@ -43,11 +43,11 @@ public final class RetryBudget {
         tokens = Math.min(capacity, tokens + perAnswer);
     }
 
-    private void fill(long nowMillis) {
-        long elapsedMillis = nowMillis - filledMillis;
+    private void refill(long nowMillis) {
+        long elapsedMillis = nowMillis - lastRefillMillis;
         if (elapsedMillis > 0) {
             tokens = Math.min(capacity, tokens + elapsedMillis * perMilli);
-            filledMillis = nowMillis;
+            lastRefillMillis = nowMillis;
         }
     }
 }

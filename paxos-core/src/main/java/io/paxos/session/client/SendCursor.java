@@ -11,7 +11,7 @@ final class SendCursor {
      * Maximum number of commands that are resent before a result arrives. Without this limit, an outage would use up
      * the retry budget, which the client needs when the cluster answers again.
      */
-    static final int PROBES = 16;
+    static final int UNANSWERED_RESENDS_MAX = 16;
 
     /**
      * Minimum time between two resends of a command that the node reports as missing. The node repeats its report for
@@ -22,8 +22,8 @@ final class SendCursor {
     private final OpenCommands commands;
     private final RetryBudget budget;
     private long next = OpenCommands.FIRST_SEQUENCE;
-    private int probesLeft = PROBES;
-    private long lastGap;
+    private int resendsLeft = UNANSWERED_RESENDS_MAX;
+    private long lastMissingSequence;
     private long gapQuietUntilMillis;
 
     SendCursor(OpenCommands commands, RetryBudget budget) {
@@ -37,12 +37,12 @@ final class SendCursor {
         for (; !isAtEnd(); next++) {
             PendingCommand command = commands.window().get(next);
             if (command != null) {
-                if (probesLeft == 0 || !budget.take(nowMillis)) {
+                if (resendsLeft == 0 || !budget.take(nowMillis)) {
                     return null;
                 }
-                probesLeft--;
+                resendsLeft--;
                 next++;
-                return command.numbered();
+                return command.numberedCommand();
             }
         }
         return null;
@@ -65,20 +65,20 @@ final class SendCursor {
     /** Resends the whole window. */
     void rewind() {
         next = commands.window().first();
-        probesLeft = PROBES;
-        lastGap = 0;
+        resendsLeft = UNANSWERED_RESENDS_MAX;
+        lastMissingSequence = 0;
     }
 
     /** Resends from this sequence on, unless the cursor is already before it. */
     void rewindTo(long sequence) {
         next = Math.min(next, Math.max(sequence, commands.window().first()));
-        probesLeft = PROBES;
+        resendsLeft = UNANSWERED_RESENDS_MAX;
     }
 
     void onGap(long missingSequence, long nowMillis) {
         boolean wasSent = missingSequence >= commands.window().first() && missingSequence < next;
-        if (wasSent && (missingSequence != lastGap || nowMillis >= gapQuietUntilMillis)) {
-            lastGap = missingSequence;
+        if (wasSent && (missingSequence != lastMissingSequence || nowMillis >= gapQuietUntilMillis)) {
+            lastMissingSequence = missingSequence;
             gapQuietUntilMillis = nowMillis + GAP_QUIET_MILLIS;
             rewindTo(missingSequence);
         }
@@ -86,7 +86,7 @@ final class SendCursor {
 
     void onResult() {
         next = Math.max(next, commands.window().first());
-        probesLeft = Integer.MAX_VALUE;
+        resendsLeft = Integer.MAX_VALUE;
         budget.onAnswer();
     }
 }

@@ -96,7 +96,7 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
             return new Contents<>(this, element, length + 1, 31 * hash + element.hashCode());
         }
 
-        private boolean holds(List<E> elements) {
+        private boolean hasExactly(List<E> elements) {
             if (elements.size() != length) {
                 return false;
             }
@@ -162,7 +162,7 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
         if (output instanceof Length<E>) {
             throw mismatch(input, output, "a read answers the elements");
         }
-        return output instanceof Elements<E> elements && !state.holds(elements.elements()) ? null : state;
+        return output instanceof Elements<E> elements && !state.hasExactly(elements.elements()) ? null : state;
     }
 
     @Override

@@ -6,11 +6,11 @@ final class BitSets {
     private BitSets() {}
 
     /** Returns an empty set for numbers below {@code width}. */
-    static long[] none(int width) {
+    static long[] empty(int width) {
         return new long[(width + Long.SIZE - 1) / Long.SIZE];
     }
 
-    static boolean has(long[] set, int number) {
+    static boolean contains(long[] set, int number) {
         return (set[number / Long.SIZE] & 1L << number) != 0;
     }
 

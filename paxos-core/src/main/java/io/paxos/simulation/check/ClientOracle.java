@@ -20,10 +20,10 @@ import java.util.Set;
  */
 public final class ClientOracle {
     private final List<ClientRule> rules;
-    private final Map<Observation.Identity, Object> writes = new HashMap<>();
-    private final Set<Observation.Identity> answered = new HashSet<>();
-    private final Set<Observation.Identity> refused = new HashSet<>();
-    private final Map<ReadId, Object> reads = new HashMap<>();
+    private final Map<Observation.Identity, Object> keyByWrite = new HashMap<>();
+    private final Set<Observation.Identity> answeredWrites = new HashSet<>();
+    private final Set<Observation.Identity> refusedWrites = new HashSet<>();
+    private final Map<ReadId, Object> keyByPendingRead = new HashMap<>();
 
     /** Creates an oracle with all five rules. */
     public ClientOracle() {
@@ -48,7 +48,7 @@ public final class ClientOracle {
      *     reports a write as both answered and refused
      */
     public Optional<Violation> observe(Observation observation) {
-        Object key = keyOf(observation);
+        Object key = trackAndFindKey(observation);
         Optional<Violation> first = Optional.empty();
         for (ClientRule rule : rules) {
             Optional<String> violation = rule.observe(observation, key);
@@ -59,33 +59,33 @@ public final class ClientOracle {
         return first;
     }
 
-    private Object keyOf(Observation observation) {
+    private Object trackAndFindKey(Observation observation) {
         if (observation instanceof Observation.WriteInvoked invoked) {
-            refuseUnless(writes.putIfAbsent(invoked.write(), invoked.key()) == null, observation, "was invoked before");
+            require(keyByWrite.putIfAbsent(invoked.write(), invoked.key()) == null, observation, "was invoked before");
             return invoked.key();
         }
         if (observation instanceof Observation.WriteAnswered answer) {
             Object key = keyOfWrite(answer.write(), observation);
-            refuseUnless(!refused.contains(answer.write()), observation, "was refused before");
-            answered.add(answer.write());
+            require(!refusedWrites.contains(answer.write()), observation, "was refused before");
+            answeredWrites.add(answer.write());
             return key;
         }
         if (observation instanceof Observation.WriteRefused refusal) {
             Object key = keyOfWrite(refusal.write(), observation);
-            refuseUnless(!answered.contains(refusal.write()), observation, "was answered before");
-            refused.add(refusal.write());
+            require(!answeredWrites.contains(refusal.write()), observation, "was answered before");
+            refusedWrites.add(refusal.write());
             return key;
         }
         if (observation instanceof Observation.ReadInvoked invoked) {
             ReadId readId = new ReadId(invoked.client(), invoked.number());
-            refuseUnless(reads.putIfAbsent(readId, invoked.key()) == null, observation, "is in flight");
+            require(keyByPendingRead.putIfAbsent(readId, invoked.key()) == null, observation, "is in flight");
             return invoked.key();
         }
         // The two remaining kinds both end a read.
         long number = observation instanceof Observation.ReadAnswered answer
                 ? answer.number()
                 : ((Observation.ReadAbandoned) observation).number();
-        Object key = reads.remove(new ReadId(observation.client(), number));
+        Object key = keyByPendingRead.remove(new ReadId(observation.client(), number));
         if (key == null) {
             throw impossible(observation, "is not in flight");
         }
@@ -93,14 +93,14 @@ public final class ClientOracle {
     }
 
     private Object keyOfWrite(Observation.Identity write, Observation observation) {
-        Object key = writes.get(write);
+        Object key = keyByWrite.get(write);
         if (key == null) {
             throw impossible(observation, "was not invoked");
         }
         return key;
     }
 
-    private static void refuseUnless(boolean condition, Observation observation, String reason) {
+    private static void require(boolean condition, Observation observation, String reason) {
         if (!condition) {
             throw impossible(observation, reason);
         }

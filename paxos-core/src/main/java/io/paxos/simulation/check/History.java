@@ -145,8 +145,8 @@ public final class History<I, O> {
     public static final class Builder<I, O> {
         private final int inFlightPerClientMax;
         private final List<Entry<I, O>> entries = new ArrayList<>();
-        private final Map<Long, Integer> inFlight = new HashMap<>();
-        private int events;
+        private final Map<Long, Integer> inFlightByClient = new HashMap<>();
+        private int nextEventIndex;
 
         private Builder(int inFlightPerClientMax) {
             if (inFlightPerClientMax < 1) {
@@ -163,14 +163,14 @@ public final class History<I, O> {
          */
         public synchronized int invoke(long client, I input, long at) {
             Objects.requireNonNull(input, "operation input");
-            int inFlightCount = inFlight.getOrDefault(client, 0);
+            int inFlightCount = inFlightByClient.getOrDefault(client, 0);
             if (inFlightCount >= inFlightPerClientMax) {
                 throw new IllegalStateException("client " + client + " invokes " + input + " at " + at + " with "
                         + inFlightCount + " operations in flight, of " + inFlightPerClientMax
                         + " allowed; respond to one or leave it open first");
             }
-            Entry<I, O> entry = new Entry<>(client, input, at, events++);
-            inFlight.put(client, inFlightCount + 1);
+            Entry<I, O> entry = new Entry<>(client, input, at, nextEventIndex++);
+            inFlightByClient.put(client, inFlightCount + 1);
             entries.add(entry);
             return entries.size() - 1;
         }
@@ -183,7 +183,7 @@ public final class History<I, O> {
          */
         public synchronized void respond(int operation, O output, long at) {
             Objects.requireNonNull(output, "operation output");
-            end(operation, at, "is answered with " + output).output = output;
+            finishWithResponse(operation, at, "is answered with " + output).output = output;
         }
 
         /**
@@ -193,7 +193,7 @@ public final class History<I, O> {
          * @throws IllegalArgumentException if the operation does not exist, or the response precedes the invocation
          */
         public synchronized void acknowledge(int operation, long at) {
-            end(operation, at, "is acknowledged");
+            finishWithResponse(operation, at, "is acknowledged");
         }
 
         /**
@@ -235,7 +235,7 @@ public final class History<I, O> {
             return new History<>(operations, Arrays.copyOf(invocations, count), Arrays.copyOf(responses, count));
         }
 
-        private Entry<I, O> end(int operation, long at, String outcomeText) {
+        private Entry<I, O> finishWithResponse(int operation, long at, String outcomeText) {
             Entry<I, O> entry = entry(operation, outcomeText);
             if (at < entry.invokedAt || at == Operation.OPEN) {
                 throw new IllegalArgumentException(
@@ -245,18 +245,18 @@ public final class History<I, O> {
             }
             finish(operation, outcomeText);
             entry.respondedAt = at;
-            entry.response = events++;
+            entry.response = nextEventIndex++;
             return entry;
         }
 
         private Entry<I, O> finish(int operation, String outcomeText) {
             Entry<I, O> entry = entry(operation, outcomeText);
-            if (entry.ended != null) {
+            if (entry.outcome != null) {
                 throw new IllegalStateException("operation " + operation + " (" + entry.input + " of client "
-                        + entry.client + ") " + outcomeText + ", but it already " + entry.ended);
+                        + entry.client + ") " + outcomeText + ", but it already " + entry.outcome);
             }
-            entry.ended = outcomeText;
-            inFlight.merge(entry.client, -1, Integer::sum);
+            entry.outcome = outcomeText;
+            inFlightByClient.merge(entry.client, -1, Integer::sum);
             return entry;
         }
 
@@ -277,7 +277,7 @@ public final class History<I, O> {
         private @Nullable O output;
         private long respondedAt = Operation.OPEN;
         private int response = NEVER;
-        private @Nullable String ended;
+        private @Nullable String outcome;
         private boolean dropped;
 
         private Entry(long client, I input, long invokedAt, int invocation) {

@@ -60,7 +60,7 @@ final class LinearizationSearch<S, I, O> {
 
     private final Map<Configuration<S>, List<long[]>> visited = new HashMap<>();
     private int storedCount;
-    private long configurations;
+    private long visitCount;
     private long steps;
     private @Nullable String stopReason;
 
@@ -97,8 +97,8 @@ final class LinearizationSearch<S, I, O> {
                 null,
                 NONE,
                 0,
-                BitSets.none(timeline.bitCount()),
-                BitSets.none(timeline.openCount()),
+                BitSets.empty(timeline.bitCount()),
+                BitSets.empty(timeline.openCount()),
                 pruner.representativeOf(model.initial()));
         Frame<S> top = settle(start);
         Frame<S> deepest = top;
@@ -122,17 +122,17 @@ final class LinearizationSearch<S, I, O> {
         return new Verdict.Undecided<>(
                 key,
                 stopReason + "; at most " + deepest.explained + " of " + timeline.answeredCount()
-                        + " responses were explained, after " + configurations + " configurations and " + steps
+                        + " responses were explained, after " + visitCount + " configurations and " + steps
                         + " steps");
     }
 
     /** Returns the next unvisited successor of a configuration, or null. */
     private @Nullable Frame<S> nextChild(Frame<S> frame) {
         int[] inFlight = timeline.inFlight(frame.explained);
-        int openCount = timeline.openBefore(frame.explained);
+        int openCount = timeline.openCountBefore(frame.explained);
         int candidateCount = inFlight.length + openOrder.length;
-        while (frame.tried < candidateCount && stopReason == null) {
-            int candidate = frame.tried++;
+        while (frame.nextCandidate < candidateCount && stopReason == null) {
+            int candidate = frame.nextCandidate++;
             Frame<S> child = candidate < inFlight.length
                     ? placeAnswered(frame, inFlight[candidate])
                     : placeOpen(frame, openOrder[candidate - inFlight.length], openCount);
@@ -146,7 +146,7 @@ final class LinearizationSearch<S, I, O> {
     private @Nullable Frame<S> placeAnswered(Frame<S> frame, int j) {
         int bitIndex = timeline.bitIndex(j);
         // settle() has already placed the read-only operations that fit.
-        if (readOnly[j] || BitSets.has(frame.placed, bitIndex)) {
+        if (readOnly[j] || BitSets.contains(frame.placed, bitIndex)) {
             return null;
         }
         S next = step(frame.state, timeline.answered(j));
@@ -157,12 +157,14 @@ final class LinearizationSearch<S, I, O> {
         long[] placed = BitSets.with(frame.placed, bitIndex);
         return pruner.isDeadEnd(frame.state, representative, frame.explained, placed)
                 ? null
-                : settle(new Frame<>(frame, new int[] {j}, frame.explained, placed, frame.used, representative));
+                : settle(new Frame<>(frame, new int[] {j}, frame.explained, placed, frame.usedOpen, representative));
     }
 
     private @Nullable Frame<S> placeOpen(Frame<S> frame, int k, int openCount) {
         int equivalent = earlierEquivalents[k];
-        if (k >= openCount || BitSets.has(frame.used, k) || (equivalent >= 0 && !BitSets.has(frame.used, equivalent))) {
+        if (k >= openCount
+                || BitSets.contains(frame.usedOpen, k)
+                || (equivalent >= 0 && !BitSets.contains(frame.usedOpen, equivalent))) {
             return null;
         }
         S next = step(frame.state, timeline.open(k));
@@ -178,7 +180,7 @@ final class LinearizationSearch<S, I, O> {
                         new int[] {~k},
                         frame.explained,
                         frame.placed,
-                        BitSets.with(frame.used, k),
+                        BitSets.with(frame.usedOpen, k),
                         representative));
     }
 
@@ -194,13 +196,13 @@ final class LinearizationSearch<S, I, O> {
         while (explained < timeline.answeredCount() && stopReason == null) {
             for (int j : timeline.inFlight(explained)) {
                 int bitIndex = timeline.bitIndex(j);
-                if (readOnly[j] && !BitSets.has(placed, bitIndex) && fits(frame.state, timeline.answered(j))) {
+                if (readOnly[j] && !BitSets.contains(placed, bitIndex) && fits(frame.state, timeline.answered(j))) {
                     placed = BitSets.with(placed, bitIndex);
                     order = append(order, length++, j);
                 }
             }
             int bitIndex = timeline.bitIndex(explained);
-            if (!BitSets.has(placed, bitIndex)) {
+            if (!BitSets.contains(placed, bitIndex)) {
                 break;
             }
             placed = BitSets.without(placed, bitIndex);
@@ -209,7 +211,7 @@ final class LinearizationSearch<S, I, O> {
         if (explained == frame.explained && length == frame.order.length) {
             return frame;
         }
-        return new Frame<>(frame.parent, Arrays.copyOf(order, length), explained, placed, frame.used, frame.state);
+        return new Frame<>(frame.parent, Arrays.copyOf(order, length), explained, placed, frame.usedOpen, frame.state);
     }
 
     private static int[] append(int[] numbers, int length, int number) {
@@ -246,15 +248,15 @@ final class LinearizationSearch<S, I, O> {
         Configuration<S> configuration = new Configuration<>(frame.explained, frame.placed, frame.state);
         List<long[]> usedOpenSets = visited.computeIfAbsent(configuration, none -> new ArrayList<>(1));
         for (long[] used : usedOpenSets) {
-            if (BitSets.isSubset(used, frame.used)) {
+            if (BitSets.isSubset(used, frame.usedOpen)) {
                 return false;
             }
         }
         int sizeBefore = usedOpenSets.size();
-        usedOpenSets.removeIf(used -> BitSets.isSubset(frame.used, used));
-        usedOpenSets.add(frame.used);
+        usedOpenSets.removeIf(used -> BitSets.isSubset(frame.usedOpen, used));
+        usedOpenSets.add(frame.usedOpen);
         storedCount += usedOpenSets.size() - sizeBefore;
-        configurations++;
+        visitCount++;
         if (storedCount > configurationsMax) {
             stopReason = "would have to remember more than " + configurationsMax
                     + " configurations, the most allowed (configurationsMax)";
@@ -279,12 +281,12 @@ final class LinearizationSearch<S, I, O> {
     private Verdict<I, O> notLinearizable(Frame<S> deepest) {
         List<Operation<I, O>> overlapping = new ArrayList<>();
         for (int j : timeline.inFlight(deepest.explained)) {
-            if (j != deepest.explained && !BitSets.has(deepest.placed, timeline.bitIndex(j))) {
+            if (j != deepest.explained && !BitSets.contains(deepest.placed, timeline.bitIndex(j))) {
                 overlapping.add(timeline.answered(j));
             }
         }
-        for (int k = 0; k < timeline.openBefore(deepest.explained); k++) {
-            if (!BitSets.has(deepest.used, k)) {
+        for (int k = 0; k < timeline.openCountBefore(deepest.explained); k++) {
+            if (!BitSets.contains(deepest.usedOpen, k)) {
                 overlapping.add(timeline.open(k));
             }
         }
@@ -294,7 +296,7 @@ final class LinearizationSearch<S, I, O> {
                 String.valueOf(stateAfter(order)),
                 timeline.answered(deepest.explained),
                 overlapping,
-                configurations);
+                visitCount);
     }
 
     /**
@@ -319,16 +321,16 @@ final class LinearizationSearch<S, I, O> {
         private final int[] order;
         private final int explained;
         private final long[] placed;
-        private final long[] used;
+        private final long[] usedOpen;
         private final S state;
-        private int tried;
+        private int nextCandidate;
 
-        private Frame(@Nullable Frame<S> parent, int[] order, int explained, long[] placed, long[] used, S state) {
+        private Frame(@Nullable Frame<S> parent, int[] order, int explained, long[] placed, long[] usedOpen, S state) {
             this.parent = parent;
             this.order = order;
             this.explained = explained;
             this.placed = placed;
-            this.used = used;
+            this.usedOpen = usedOpen;
             this.state = state;
         }
     }

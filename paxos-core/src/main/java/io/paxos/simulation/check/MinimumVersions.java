@@ -6,16 +6,17 @@ import java.util.Map;
 
 /** Tracks the lowest version that each read may return: the highest that its client knew when the read began. */
 final class MinimumVersions {
-    private final Map<ClientKey, Long> known = new HashMap<>();
+    private final Map<ClientKey, Long> highestVersions = new HashMap<>();
     private final Map<ReadId, Long> minimumByRead = new HashMap<>();
 
     /** Records that the client has seen this version. */
     void learn(long client, Object key, long version) {
-        known.merge(new ClientKey(client, key), version, Math::max);
+        highestVersions.merge(new ClientKey(client, key), version, Math::max);
     }
 
     void begin(Observation.ReadInvoked read) {
-        long versionMin = known.getOrDefault(new ClientKey(read.client(), read.key()), Observation.NO_VERSION);
+        long versionMin =
+                highestVersions.getOrDefault(new ClientKey(read.client(), read.key()), Observation.NO_VERSION);
         if (versionMin > Observation.NO_VERSION) {
             minimumByRead.put(new ReadId(read.client(), read.number()), versionMin);
         }

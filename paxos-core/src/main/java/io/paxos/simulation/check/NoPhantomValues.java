@@ -14,9 +14,9 @@ import java.util.Set;
  * consistency</i>, 1999, section 4.2.2).
  */
 public final class NoPhantomValues implements ClientRule {
-    private final Map<Observation.Identity, Object> written = new HashMap<>();
-    private final Set<Observation.Identity> refused = new HashSet<>();
-    private final Set<Observation.Identity> seen = new HashSet<>();
+    private final Map<Observation.Identity, Object> keyByWrite = new HashMap<>();
+    private final Set<Observation.Identity> refusedWrites = new HashSet<>();
+    private final Set<Observation.Identity> writesSeenByReads = new HashSet<>();
 
     /** Creates the rule for one {@link ClientOracle}. */
     public NoPhantomValues() {}
@@ -29,10 +29,10 @@ public final class NoPhantomValues implements ClientRule {
     @Override
     public Optional<String> observe(Observation observation, Object key) {
         if (observation instanceof Observation.WriteInvoked invoked) {
-            written.put(invoked.write(), key);
+            keyByWrite.put(invoked.write(), key);
         } else if (observation instanceof Observation.WriteRefused refusal) {
-            refused.add(refusal.write());
-            if (seen.contains(refusal.write())) {
+            refusedWrites.add(refusal.write());
+            if (writesSeenByReads.contains(refusal.write())) {
                 return Optional.of("write " + refusal.write() + " to key " + key + " is refused, but was read before");
             }
         } else if (observation instanceof Observation.ReadAnswered answer
@@ -44,17 +44,17 @@ public final class NoPhantomValues implements ClientRule {
 
     private Optional<String> check(Observation.ReadAnswered answer, Observation.Identity write, Object key) {
         String description = "client " + answer.client() + " read write " + write + " from key " + key;
-        Object target = written.get(write);
+        Object target = keyByWrite.get(write);
         if (target == null) {
             return Optional.of(description + ", but no client had sent it");
         }
         if (!target.equals(key)) {
             return Optional.of(description + ", but it was sent to key " + target);
         }
-        if (refused.contains(write)) {
+        if (refusedWrites.contains(write)) {
             return Optional.of(description + ", but it had been refused");
         }
-        seen.add(write);
+        writesSeenByReads.add(write);
         return Optional.empty();
     }
 }

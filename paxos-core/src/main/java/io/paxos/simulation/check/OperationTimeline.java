@@ -19,8 +19,8 @@ final class OperationTimeline<I, O> {
     private final List<Operation<I, O>> open = new ArrayList<>();
     private final int[] bitIndexes;
     private final int[][] inFlight;
-    private final int[] openBefore;
-    private final int[] inFlightFrom;
+    private final int[] openCountBefore;
+    private final int[] firstResponseAfterInvocation;
     private int bitCount;
 
     /** @param numbers the indexes of the key's operations in the history, ascending */
@@ -36,8 +36,8 @@ final class OperationTimeline<I, O> {
         int count = answered.size();
         bitIndexes = new int[count];
         inFlight = new int[count][];
-        openBefore = new int[count];
-        inFlightFrom = new int[count];
+        openCountBefore = new int[count];
+        firstResponseAfterInvocation = new int[count];
 
         List<Integer> byInvocation = new ArrayList<>();
         for (int j = 0; j < count; j++) {
@@ -56,7 +56,7 @@ final class OperationTimeline<I, O> {
                 int operation = byInvocation.get(invokedCount++);
                 Integer freeBit = freeBits.poll();
                 bitIndexes[operation] = freeBit != null ? freeBit : bitCount++;
-                inFlightFrom[operation] = j;
+                firstResponseAfterInvocation[operation] = j;
                 insert(active, operation);
             }
             while (openInvokedCount < openNumbers.size()
@@ -64,7 +64,7 @@ final class OperationTimeline<I, O> {
                 openInvokedCount++;
             }
             inFlight[j] = active.stream().mapToInt(Integer::intValue).toArray();
-            openBefore[j] = openInvokedCount;
+            openCountBefore[j] = openInvokedCount;
             active.remove(Integer.valueOf(j));
             freeBits.add(bitIndexes[j]);
         }
@@ -109,12 +109,12 @@ final class OperationTimeline<I, O> {
     }
 
     /** Returns the number of open operations that were invoked before response j. */
-    int openBefore(int j) {
-        return openBefore[j];
+    int openCountBefore(int j) {
+        return openCountBefore[j];
     }
 
     /** Returns whether answered operation j was invoked before the given response. */
-    boolean isInFlight(int j, int response) {
-        return inFlightFrom[j] <= response;
+    boolean isInvokedBefore(int j, int response) {
+        return firstResponseAfterInvocation[j] <= response;
     }
 }

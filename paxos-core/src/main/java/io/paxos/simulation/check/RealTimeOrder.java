@@ -17,7 +17,7 @@ import java.util.Optional;
 public final class RealTimeOrder implements ClientRule {
     private record ReadId(long client, long number) {}
 
-    private final Map<Object, Long> reported = new HashMap<>();
+    private final Map<Object, Long> reportedVersions = new HashMap<>();
     private final Map<ReadId, Long> versionsBeforeRead = new HashMap<>();
     private final Map<Observation.Identity, Long> versionsBeforeWrite = new HashMap<>();
 
@@ -48,12 +48,12 @@ public final class RealTimeOrder implements ClientRule {
     }
 
     private long reportedVersion(Object key) {
-        return reported.getOrDefault(key, Observation.NO_VERSION);
+        return reportedVersions.getOrDefault(key, Observation.NO_VERSION);
     }
 
     private Optional<String> check(Observation.ReadAnswered read, Object key) {
         Long versionBefore = versionsBeforeRead.remove(new ReadId(read.client(), read.number()));
-        reported.merge(key, read.version(), Math::max);
+        reportedVersions.merge(key, read.version(), Math::max);
         return versionBefore == null || read.version() >= versionBefore
                 ? Optional.empty()
                 : Optional.of("client " + read.client() + " read version " + read.version() + " of key " + key
@@ -63,7 +63,7 @@ public final class RealTimeOrder implements ClientRule {
     private Optional<String> check(Observation.WriteAnswered write, Object key) {
         // The first answer removes the entry. OneEffectPerIdentity checks the answers to retries.
         Long versionBefore = versionsBeforeWrite.remove(write.write());
-        reported.merge(key, write.version(), Math::max);
+        reportedVersions.merge(key, write.version(), Math::max);
         return versionBefore == null || write.version() > versionBefore
                 ? Optional.empty()
                 : Optional.of("write " + write.write() + " made version " + write.version() + " of key " + key

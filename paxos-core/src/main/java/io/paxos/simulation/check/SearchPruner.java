@@ -31,10 +31,10 @@ final class SearchPruner<S, I, O> {
 
     private final Model<S, I, O> model;
     private final OperationTimeline<I, O> timeline;
-    private final Map<S, Integer> producers = new HashMap<>();
+    private final Map<S, Integer> producerCounts = new HashMap<>();
     private final Map<S, int[]> dependents = new HashMap<>();
-    private final Set<S> askedFor = new HashSet<>();
-    private final @Nullable NavigableMap<S, List<Need<S>>> rising;
+    private final Set<S> expectedStates = new HashSet<>();
+    private final @Nullable NavigableMap<S, List<Need<S>>> sortedNeeds;
     private final boolean knowsProducers;
     private final @Nullable S representative;
 
@@ -57,7 +57,7 @@ final class SearchPruner<S, I, O> {
             indexDependents();
         }
         this.representative = knowsProducers ? anyUnobservedState() : null;
-        this.rising = prunes ? rising(model.rises(inputs())) : null;
+        this.sortedNeeds = prunes ? sortedNeeds(model.rises(inputs())) : null;
     }
 
     /** Uses all hints of the model. */
@@ -86,12 +86,12 @@ final class SearchPruner<S, I, O> {
             S needed = model.needs(
                     timeline.answered(j).input(), timeline.answered(j).output());
             if (needed != null) {
-                dependents.merge(needed, new int[] {j}, SearchPruner::joined);
+                dependents.merge(needed, new int[] {j}, SearchPruner::concatenate);
             }
         }
     }
 
-    private static int[] joined(int[] first, int[] second) {
+    private static int[] concatenate(int[] first, int[] second) {
         int[] result = Arrays.copyOf(first, first.length + second.length);
         System.arraycopy(second, 0, result, first.length, second.length);
         return result;
@@ -99,7 +99,7 @@ final class SearchPruner<S, I, O> {
 
     /** Counts the operations that produce each state. Returns false if the model gives no hint for one of them. */
     private boolean countProducers() {
-        producers.put(model.initial(), 1);
+        producerCounts.put(model.initial(), 1);
         for (int j = 0; j < timeline.answeredCount(); j++) {
             if (!countProducer(timeline.answered(j))) {
                 return false;
@@ -116,20 +116,20 @@ final class SearchPruner<S, I, O> {
     private boolean countProducer(Operation<I, O> operation) {
         S expectedState = model.asksFor(operation.input());
         if (expectedState != null) {
-            askedFor.add(expectedState);
+            expectedStates.add(expectedState);
         }
         if (model.changesNothing(operation.input(), operation.output())) {
             return true;
         }
         S newState = model.makes(operation.input());
         if (newState != null) {
-            producers.merge(newState, 1, Integer::sum);
+            producerCounts.merge(newState, 1, Integer::sum);
         }
         return newState != null;
     }
 
     private @Nullable S anyUnobservedState() {
-        for (S newState : producers.keySet()) {
+        for (S newState : producerCounts.keySet()) {
             if (isUnobserved(newState)) {
                 return newState;
             }
@@ -138,10 +138,10 @@ final class SearchPruner<S, I, O> {
     }
 
     private boolean isUnobserved(S state) {
-        return !dependents.containsKey(state) && !askedFor.contains(state);
+        return !dependents.containsKey(state) && !expectedStates.contains(state);
     }
 
-    private @Nullable NavigableMap<S, List<Need<S>>> rising(@Nullable Comparator<? super S> order) {
+    private @Nullable NavigableMap<S, List<Need<S>>> sortedNeeds(@Nullable Comparator<? super S> order) {
         if (order == null) {
             return null;
         }
@@ -161,7 +161,8 @@ final class SearchPruner<S, I, O> {
         int[] earlierEquivalents = new int[timeline.openCount()];
         Map<Object, Integer> lastByEffect = new HashMap<>();
         for (int k = 0; k < earlierEquivalents.length; k++) {
-            Integer previous = lastByEffect.put(effect(timeline.open(k).input()), k);
+            Integer previous =
+                    lastByEffect.put(equivalenceKeyOf(timeline.open(k).input()), k);
             earlierEquivalents[k] = previous == null ? -1 : previous;
         }
         return earlierEquivalents;
@@ -177,20 +178,20 @@ final class SearchPruner<S, I, O> {
         for (int k = 0; k < timeline.openCount(); k++) {
             order.add(k);
         }
-        Comparator<? super S> stateOrder = rising == null ? null : rising.comparator();
+        Comparator<? super S> stateOrder = sortedNeeds == null ? null : sortedNeeds.comparator();
         if (stateOrder != null) {
-            order.sort((a, b) -> stateOrder.compare(reachedBy(b), reachedBy(a)));
+            order.sort((a, b) -> stateOrder.compare(stateAfterOpen(b), stateAfterOpen(a)));
         }
         return order.stream().mapToInt(Integer::intValue).toArray();
     }
 
-    private S reachedBy(int k) {
+    private S stateAfterOpen(int k) {
         S next = model.step(model.initial(), timeline.open(k).input(), null);
         return next == null ? model.initial() : next;
     }
 
     /** Returns equal keys for equivalent inputs. All inputs with an unobserved effect share the key {@code this}. */
-    private Object effect(I input) {
+    private Object equivalenceKeyOf(I input) {
         S newState = model.makes(input);
         boolean hasUnobservedEffect =
                 representative != null && newState != null && model.asksFor(input) == null && isUnobserved(newState);
@@ -207,11 +208,11 @@ final class SearchPruner<S, I, O> {
         if (from.equals(to)) {
             return false;
         }
-        if (rising != null) {
-            return isDeadEnd(rising, from, to, explained, placed);
+        if (sortedNeeds != null) {
+            return isDeadEnd(sortedNeeds, from, to, explained, placed);
         }
         return knowsProducers
-                && producers.getOrDefault(from, 0) <= 1
+                && producerCounts.getOrDefault(from, 0) <= 1
                 && isAnyUnplaced(dependents.getOrDefault(from, NONE), explained, placed);
     }
 
@@ -246,7 +247,8 @@ final class SearchPruner<S, I, O> {
         // The last operation is the most likely to be unplaced.
         for (int i = answers.length - 1; i >= 0; i--) {
             int j = answers[i];
-            if (j >= explained && !(timeline.isInFlight(j, explained) && BitSets.has(placed, timeline.bitIndex(j)))) {
+            if (j >= explained
+                    && !(timeline.isInvokedBefore(j, explained) && BitSets.contains(placed, timeline.bitIndex(j)))) {
                 return true;
             }
         }

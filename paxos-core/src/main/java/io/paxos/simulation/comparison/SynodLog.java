@@ -31,7 +31,7 @@ public final class SynodLog {
 
     private static final int OWN_SLOTS_MAX = ProtocolLimits.DEFAULT.inFlightSlotsMax();
     private static final int PAGE_SLOTS_MAX = 1_024;
-    private static final int DOUBLINGS_MAX = 2;
+    private static final int BACKOFF_DOUBLINGS_MAX = 2;
     private static final Value NO_COMMANDS = batchOf(List.of());
 
     private final MemberId self;
@@ -40,13 +40,13 @@ public final class SynodLog {
     private final long timeoutMicros;
     private final SynodPorts ports;
     private final SplittableRandom random;
-    private final TreeMap<Integer, SlotInstance> open = new TreeMap<>();
+    private final TreeMap<Integer, SlotInstance> undecidedSlots = new TreeMap<>();
     private final TreeMap<Integer, Value> chosen = new TreeMap<>();
     private final TreeMap<Integer, Value> ownBatches = new TreeMap<>();
-    private final List<Long> waiting = new ArrayList<>();
-    private int applied;
+    private final List<Long> waitingOperations = new ArrayList<>();
+    private int nextSlotToApply;
     private int nextSlot;
-    private long fetchMicros;
+    private long nextFetchMicros;
 
     /**
      * An undecided slot. Both variants use a {@link FastMember}, which runs Basic Paxos if no node proposes at the fast
@@ -100,13 +100,13 @@ public final class SynodLog {
 
     /** Restores the durable prefix of the log. Call it before any other method. */
     public void restore(List<Value> prefix) {
-        prefix.forEach(value -> chosen.put(applied++, value));
-        nextSlot = applied;
+        prefix.forEach(value -> chosen.put(nextSlotToApply++, value));
+        nextSlot = nextSlotToApply;
     }
 
     /** Proposes an operation until it is chosen. */
     public void submit(long operation) {
-        waiting.add(operation);
+        waitingOperations.add(operation);
         proposeWaiting();
     }
 
@@ -121,7 +121,7 @@ public final class SynodLog {
                 learn(page.firstSlot() + i, page.values().get(i));
             }
             if (page.values().size() == PAGE_SLOTS_MAX) {
-                ports.send(from, new SlotMessage.FetchSlots(applied));
+                ports.send(from, new SlotMessage.FetchSlots(nextSlotToApply));
             }
         }
         proposeWaiting();
@@ -129,30 +129,32 @@ public final class SynodLog {
 
     /** Retries stalled slots. If the log has not grown recently, also asks a random member for chosen values. */
     public void tick() {
-        for (int slot = applied;
+        for (int slot = nextSlotToApply;
                 slot
                         < Math.min(
                                 nextSlot,
-                                applied + OWN_SLOTS_MAX * group.voters().size());
+                                nextSlotToApply + OWN_SLOTS_MAX * group.voters().size());
                 slot++) {
             if (!chosen.containsKey(slot) && ports.nowMicros() >= instance(slot).deadlineMicros) {
                 instance(slot).timeouts++;
                 beginClassicBallot(slot);
             }
         }
-        if (ports.nowMicros() >= fetchMicros) {
-            fetchMicros = ports.nowMicros() + timeoutMicros / 2;
-            ports.send(group.voters().get(random.nextInt(group.voters().size())), new SlotMessage.FetchSlots(applied));
+        if (ports.nowMicros() >= nextFetchMicros) {
+            nextFetchMicros = ports.nowMicros() + timeoutMicros / 2;
+            ports.send(
+                    group.voters().get(random.nextInt(group.voters().size())),
+                    new SlotMessage.FetchSlots(nextSlotToApply));
         }
     }
 
     private void proposeWaiting() {
-        if (waiting.isEmpty() || ownBatches.size() >= OWN_SLOTS_MAX) {
+        if (waitingOperations.isEmpty() || ownBatches.size() >= OWN_SLOTS_MAX) {
             return;
         }
         int slot = nextSlot;
-        Value batch = batchOf(waiting);
-        waiting.clear();
+        Value batch = batchOf(waitingOperations);
+        waitingOperations.clear();
         ownBatches.put(slot, batch);
         if (fast) {
             execute(slot, instance(slot).member.propose(batch));
@@ -205,19 +207,19 @@ public final class SynodLog {
     }
 
     private SlotInstance instance(int slot) {
-        SlotInstance instance = open.get(slot);
+        SlotInstance instance = undecidedSlots.get(slot);
         if (instance == null) {
             instance = new SlotInstance(FastMember.start(self, group, ports.read(slot)));
-            open.put(slot, instance);
+            undecidedSlots.put(slot, instance);
             nextSlot = Math.max(nextSlot, slot + 1);
-            postpone(slot, instance);
+            resetDeadline(slot, instance);
         }
         return instance;
     }
 
     /** A node without a batch in the slot waits twice as long, so that the proposer retries first. */
-    private void postpone(int slot, SlotInstance instance) {
-        long jitterMicrosMax = (timeoutMicros / 2) << Math.min(instance.timeouts, DOUBLINGS_MAX);
+    private void resetDeadline(int slot, SlotInstance instance) {
+        long jitterMicrosMax = (timeoutMicros / 2) << Math.min(instance.timeouts, BACKOFF_DOUBLINGS_MAX);
         instance.deadlineMicros = ports.nowMicros()
                 + (ownBatches.containsKey(slot) ? 1 : 2) * timeoutMicros
                 + random.nextLong(jitterMicrosMax);
@@ -228,7 +230,7 @@ public final class SynodLog {
         instance.member = step.next();
         Effects effects = step.effects();
         if (!effects.writes().isEmpty()) {
-            postpone(slot, instance);
+            resetDeadline(slot, instance);
         }
         effects.writes().forEach(memory -> ports.write(slot, memory));
         for (Envelope envelope : effects.sendNow()) {
@@ -247,15 +249,15 @@ public final class SynodLog {
         if (chosen.putIfAbsent(slot, value) != null) {
             return;
         }
-        open.remove(slot);
+        undecidedSlots.remove(slot);
         nextSlot = Math.max(nextSlot, slot + 1);
         Value ownBatch = ownBatches.remove(slot);
         if (ownBatch != null && !ownBatch.equals(value)) {
-            waiting.addAll(operationsOf(ownBatch));
+            waitingOperations.addAll(operationsOf(ownBatch));
         }
-        for (Value next = chosen.get(applied); next != null; next = chosen.get(applied)) {
-            ports.apply(applied++, next);
-            fetchMicros = ports.nowMicros() + timeoutMicros / 2;
+        for (Value next = chosen.get(nextSlotToApply); next != null; next = chosen.get(nextSlotToApply)) {
+            ports.apply(nextSlotToApply++, next);
+            nextFetchMicros = ports.nowMicros() + timeoutMicros / 2;
         }
     }
 }

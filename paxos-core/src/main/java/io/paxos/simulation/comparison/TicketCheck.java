@@ -13,7 +13,7 @@ public final class TicketCheck {
 
     private final Consumer<String> violations;
     private final BitSet tickets = new BitSet();
-    private long submitted;
+    private long submittedCount;
 
     /** @param violations receives a description of each violation */
     public TicketCheck(Consumer<String> violations) {
@@ -22,12 +22,12 @@ public final class TicketCheck {
 
     /** Records the start of a command, and returns the receiver of its ticket. */
     public LongConsumer begin() {
-        submitted++;
+        submittedCount++;
         long ticketMin = Math.max(1, tickets.length());
         return ticket -> {
-            if (ticket < ticketMin || ticket > submitted) {
+            if (ticket < ticketMin || ticket > submittedCount) {
                 violations.accept(
-                        "ticket " + ticket + " is outside the possible range " + ticketMin + ".." + submitted);
+                        "ticket " + ticket + " is outside the possible range " + ticketMin + ".." + submittedCount);
             } else if (tickets.get((int) ticket)) {
                 violations.accept("two commands received ticket " + ticket);
             } else {

@@ -14,7 +14,7 @@ final class AppliedOperations {
 
     private final TreeMap<Long, BitSet> bySlot = new TreeMap<>();
 
-    void executed(TraceEvent.Executed event) {
+    void onExecuted(TraceEvent.Executed event) {
         bySlot.computeIfAbsent(event.position().slot(), slot -> new BitSet()).set(Math.toIntExact(event.operation()));
     }
 

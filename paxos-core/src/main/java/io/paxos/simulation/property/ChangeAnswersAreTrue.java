@@ -21,14 +21,14 @@ public final class ChangeAnswersAreTrue implements Property {
 
     private final ObservedMemberships memberships = new ObservedMemberships();
     private final Map<Long, TraceEvent.ChangeRequested> requests = new TreeMap<>();
-    private final List<TraceEvent.ChangeRequested> refused = new ArrayList<>();
+    private final List<TraceEvent.ChangeRequested> refusedRequests = new ArrayList<>();
 
     /** Creates the property for one run. */
     public ChangeAnswersAreTrue() {}
 
     @Override
     public Set<TraceEvent.Kind> watches() {
-        return ObservedMemberships.kindsAnd(TraceEvent.Kind.CHANGE_REQUESTED, TraceEvent.Kind.CHANGE_ANSWERED);
+        return ObservedMemberships.requiredKindsPlus(TraceEvent.Kind.CHANGE_REQUESTED, TraceEvent.Kind.CHANGE_ANSWERED);
     }
 
     @Override
@@ -44,7 +44,7 @@ public final class ChangeAnswersAreTrue implements Property {
             if (answered.answer() == TraceEvent.Answer.DONE) {
                 return checkDone(request);
             } else if (answered.answer() == TraceEvent.Answer.REFUSED) {
-                refused.add(request);
+                refusedRequests.add(request);
                 return checkRefusals();
             }
         }
@@ -52,7 +52,7 @@ public final class ChangeAnswersAreTrue implements Property {
     }
 
     private boolean tookEffect(TraceEvent.ChangeRequested request) {
-        Membership result = memberships.version(request.wanted().version());
+        Membership result = memberships.forVersion(request.wanted().version());
         return result != null && request.isMetBy(result);
     }
 
@@ -67,7 +67,7 @@ public final class ChangeAnswersAreTrue implements Property {
     }
 
     private @Nullable String checkRefusals() {
-        for (TraceEvent.ChangeRequested request : refused) {
+        for (TraceEvent.ChangeRequested request : refusedRequests) {
             if (tookEffect(request) && !hasOtherCause(request)) {
                 return "change " + request.change() + " was refused, but created version "
                         + request.wanted().version();

@@ -19,7 +19,7 @@ public final class ChosenOnlyByQuorum implements Property {
     private final DenseLongMap<Value> chosen = new DenseLongMap<>();
 
     /** Every slot up to here is chosen. */
-    private long prefix;
+    private long chosenUpTo;
 
     /** Creates the property for one run. */
     public ChosenOnlyByQuorum() {}
@@ -33,8 +33,8 @@ public final class ChosenOnlyByQuorum implements Property {
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Chosen choice) {
             chosen.putIfAbsent(choice.proposal().slot(), choice.proposal().value());
-            while (chosen.get(prefix + 1) != null) {
-                prefix++;
+            while (chosen.get(chosenUpTo + 1) != null) {
+                chosenUpTo++;
             }
         } else if (event instanceof TraceEvent.Applied applied) {
             return check(applied.node(), "applies", applied.proposal());
@@ -53,8 +53,8 @@ public final class ChosenOnlyByQuorum implements Property {
         if (record instanceof DurableRecord.Chosen fetched) {
             return check(node, "records as chosen", fetched.proposal());
         }
-        if (record instanceof DurableRecord.KnownChosen mark && mark.slot() > prefix) {
-            return node + " marks all slots up to " + mark.slot() + " as known chosen, but slot " + (prefix + 1)
+        if (record instanceof DurableRecord.KnownChosen mark && mark.slot() > chosenUpTo) {
+            return node + " marks all slots up to " + mark.slot() + " as known chosen, but slot " + (chosenUpTo + 1)
                     + " is not chosen";
         }
         return null;

@@ -26,7 +26,7 @@ public final class CompletionIsTrue implements Property {
 
     @Override
     public Set<TraceEvent.Kind> watches() {
-        return ObservedMemberships.kindsAnd(
+        return ObservedMemberships.requiredKindsPlus(
                 TraceEvent.Kind.FORCED, TraceEvent.Kind.STARTED, TraceEvent.Kind.MESSAGE_SENT);
     }
 

@@ -14,10 +14,10 @@ public final class Durability implements Property {
 
     private final BitSet acknowledged = new BitSet();
 
-    private final AppliedOperations effects = new AppliedOperations();
+    private final AppliedOperations appliedOperations = new AppliedOperations();
 
     /** For each node, the operations in the state of its current process. */
-    private final TreeMap<NodeId, BitSet> executed = new TreeMap<>();
+    private final TreeMap<NodeId, BitSet> executedByNode = new TreeMap<>();
 
     /** Creates the property for one run. */
     public Durability() {}
@@ -35,21 +35,22 @@ public final class Durability implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Executed execution) {
-            executed.computeIfAbsent(execution.node(), node -> new BitSet())
+            executedByNode
+                    .computeIfAbsent(execution.node(), node -> new BitSet())
                     .set(Math.toIntExact(execution.operation()));
-            effects.executed(execution);
+            appliedOperations.onExecuted(execution);
         } else if (event instanceof TraceEvent.Restored restored) {
-            executed.put(restored.node(), effects.upTo(restored.slot()));
+            executedByNode.put(restored.node(), appliedOperations.upTo(restored.slot()));
         } else if (event instanceof TraceEvent.ClientAnswered answered) {
             if (answered.answer() == TraceEvent.Answer.DONE) {
                 acknowledged.set(Math.toIntExact(answered.operation()));
             }
         } else if (event instanceof TraceEvent.Started started) {
-            executed.put(started.member().node(), new BitSet());
+            executedByNode.put(started.member().node(), new BitSet());
         } else if (event instanceof TraceEvent.RunEnded ended) {
             for (NodeId node : ended.live()) {
                 BitSet missing = (BitSet) acknowledged.clone();
-                missing.andNot(executed.getOrDefault(node, new BitSet()));
+                missing.andNot(executedByNode.getOrDefault(node, new BitSet()));
                 if (!missing.isEmpty()) {
                     return "operation " + missing.nextSetBit(0) + " was acknowledged and is not in the state of "
                             + node;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class ExactlyOnce implements Property {
 
     private final DenseLongMap<Position> positions = new DenseLongMap<>();
-    private final AppliedOperations inSnapshots = new AppliedOperations();
-    private final TreeMap<NodeId, BitSet> executed = new TreeMap<>();
+    private final AppliedOperations appliedOperations = new AppliedOperations();
+    private final TreeMap<NodeId, BitSet> executedByNode = new TreeMap<>();
 
     /** Creates the property for one run. */
     public ExactlyOnce() {}
@@ -31,17 +31,17 @@ public final class ExactlyOnce implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Started started) {
-            executed.put(started.member().node(), new BitSet());
+            executedByNode.put(started.member().node(), new BitSet());
         } else if (event instanceof TraceEvent.Restored restored) {
-            executed.put(restored.node(), inSnapshots.upTo(restored.slot()));
+            executedByNode.put(restored.node(), appliedOperations.upTo(restored.slot()));
         } else if (event instanceof TraceEvent.Executed execution) {
-            inSnapshots.executed(execution);
+            appliedOperations.onExecuted(execution);
             Position before = positions.putIfAbsent(execution.operation(), execution.position());
             if (before != null && !before.equals(execution.position())) {
                 return execution.node() + " executes operation " + execution.operation() + " at " + execution.position()
                         + ", which took effect at " + before;
             }
-            BitSet executedOnNode = executed.computeIfAbsent(execution.node(), node -> new BitSet());
+            BitSet executedOnNode = executedByNode.computeIfAbsent(execution.node(), node -> new BitSet());
             int operation = Math.toIntExact(execution.operation());
             if (executedOnNode.get(operation)) {
                 return execution.node() + " executes operation " + execution.operation() + " twice, at "

@@ -26,7 +26,7 @@ public final class Judges {
 
     private final List<Property> properties;
     private final Property[][] byKind = new Property[TraceEvent.Kind.values().length][];
-    private @Nullable Violation first;
+    private @Nullable Violation firstViolation;
 
     /** Creates the dispatcher for one run. The properties receive each event in list order. */
     public Judges(List<Property> properties) {
@@ -46,8 +46,8 @@ public final class Judges {
     public void observe(TraceEvent event) {
         for (Property property : byKind[event.kind().ordinal()]) {
             String explanation = property.observe(event);
-            if (explanation != null && first == null) {
-                first = new Violation(property.name(), explanation, event.atMicros());
+            if (explanation != null && firstViolation == null) {
+                firstViolation = new Violation(property.name(), explanation, event.atMicros());
             }
         }
     }
@@ -59,14 +59,14 @@ public final class Judges {
 
     /** Records a violation from another source, such as the final linearizability check. */
     public void report(Violation violation) {
-        if (first == null) {
-            first = violation;
+        if (firstViolation == null) {
+            firstViolation = violation;
         }
     }
 
     /** Returns the first violation, or null. */
     public @Nullable Violation violation() {
-        return first;
+        return firstViolation;
     }
 
     public List<Property> properties() {

@@ -32,7 +32,7 @@ public final class NewVotersWereCaughtUp implements Property {
     private final ObservedMemberships memberships = new ObservedMemberships();
     private final StoredPrefixes prefixes = new StoredPrefixes();
     private final List<TraceEvent.ChangeRequested> forcedChanges = new ArrayList<>();
-    private final Set<Membership> proposed = new HashSet<>();
+    private final Set<Membership> proposedMemberships = new HashSet<>();
     private final DenseLongMap<Long> firstProposalMicros = new DenseLongMap<>();
     private final Map<NodeId, Long> pausedUntilMicros = new TreeMap<>();
     private final Map<MemberId, TreeMap<Long, Long>> prefixesByTime = new TreeMap<>();
@@ -43,7 +43,7 @@ public final class NewVotersWereCaughtUp implements Property {
 
     @Override
     public Set<TraceEvent.Kind> watches() {
-        return ObservedMemberships.kindsAnd(
+        return ObservedMemberships.requiredKindsPlus(
                 TraceEvent.Kind.CHANGE_REQUESTED,
                 TraceEvent.Kind.FORCED,
                 TraceEvent.Kind.STARTED,
@@ -82,10 +82,12 @@ public final class NewVotersWereCaughtUp implements Property {
             return null;
         }
         Membership next = MembershipCommands.membershipOf(command);
-        Membership before = memberships.version(next.version() - 1);
+        Membership before = memberships.forVersion(next.version() - 1);
         // Check only the first proposal of a membership. A later leader has no choice: it must propose again any value
         // that it finds during its election (phase 1).
-        if (!proposed.add(next) || before == null || forcedChanges.stream().anyMatch(change -> change.isMetBy(next))) {
+        if (!proposedMemberships.add(next)
+                || before == null
+                || forcedChanges.stream().anyMatch(change -> change.isMetBy(next))) {
             return null;
         }
         long prefixMin = requiredPrefix(proposal);

@@ -33,7 +33,7 @@ public final class NothingGoesBack implements Property {
     }
 
     /** Nodes whose forced data was corrupted. */
-    private final TreeSet<NodeId> damaged = new TreeSet<>();
+    private final TreeSet<NodeId> damagedNodes = new TreeSet<>();
 
     private final TreeMap<MemberId, ExpectedState> expectedStates = new TreeMap<>();
 
@@ -57,14 +57,14 @@ public final class NothingGoesBack implements Property {
             }
         } else if (event instanceof TraceEvent.DiskFault fault) {
             if (fault.harm() == TraceEvent.Harm.BIT_FLIPPED || fault.harm() == TraceEvent.Harm.SECTOR_LOST) {
-                damaged.add(fault.node());
+                damagedNodes.add(fault.node());
             } else if (fault.harm() == TraceEvent.Harm.ROLLED_BACK) {
                 expectedStates.keySet().removeIf(member -> member.node().equals(fault.node()));
             }
         } else if (event instanceof TraceEvent.Started started) {
             ExpectedState expected = expectedStates.computeIfAbsent(started.member(), member -> new ExpectedState());
             String violation = checkRecovery(
-                    expected, started, damaged.contains(started.member().node()));
+                    expected, started, damagedNodes.contains(started.member().node()));
             return violation == null ? null : started.member() + " " + violation;
         }
         return null;
@@ -103,7 +103,7 @@ public final class NothingGoesBack implements Property {
         if (expected.promised.isAbove(recovered.promised())) {
             return "starts with promise " + recovered.promised() + " and had promised " + expected.promised;
         }
-        if (!knowsUpTo(Math.max(expected.knownChosen, expected.floor), recovered, damaged)
+        if (!accountsForSlotsUpTo(Math.max(expected.knownChosen, expected.floor), recovered, damaged)
                 || (recovered.floor() < expected.floor && !damaged)
                 || recovered.boot() <= expected.boot) {
             return "starts boot " + recovered.boot() + " with slots up to " + recovered.knownChosen()
@@ -151,7 +151,7 @@ public final class NothingGoesBack implements Property {
      * <p>Losing the record of the floor is harmless if the recovered commit index is at least the lost floor. The
      * trimmed slots then count as committed, and the node never reports a committed slot as empty.
      */
-    private static boolean knowsUpTo(long lastSlot, DurableState recovered, boolean damaged) {
+    private static boolean accountsForSlotsUpTo(long lastSlot, DurableState recovered, boolean damaged) {
         TreeSet<Long> intactSlots = new TreeSet<>();
         if (damaged) {
             recovered.votes().forEach(vote -> intactSlots.add(vote.slot()));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NoticesAreTrue implements Property {
 
-    private final TreeMap<Long, TreeSet<Ballot>> chosen = new TreeMap<>();
+    private final TreeMap<Long, TreeSet<Ballot>> chosenBallots = new TreeMap<>();
 
     /** Creates the property for one run. */
     public NoticesAreTrue() {}
@@ -33,12 +33,13 @@ public final class NoticesAreTrue implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Chosen choice) {
-            chosen.computeIfAbsent(choice.proposal().slot(), slot -> new TreeSet<>())
+            chosenBallots
+                    .computeIfAbsent(choice.proposal().slot(), slot -> new TreeSet<>())
                     .add(choice.proposal().ballot());
         } else if (event instanceof TraceEvent.MessageSent sent
                 && sent.message() instanceof Message.ChosenNotice notice) {
             for (long slot = notice.slots().first(); slot <= notice.slots().last(); slot++) {
-                TreeSet<Ballot> ballots = chosen.get(slot);
+                TreeSet<Ballot> ballots = chosenBallots.get(slot);
                 if (ballots == null || !ballots.contains(notice.ballot())) {
                     return sent.from() + " announces slot " + slot + " as chosen at " + notice.ballot()
                             + ", where no quorum has voted for it";
@@ -47,7 +48,7 @@ public final class NoticesAreTrue implements Property {
         } else if (event instanceof TraceEvent.MessageSent sent
                 && sent.message() instanceof Message.ChosenValues values) {
             for (Proposal value : values.chosen()) {
-                TreeSet<Ballot> ballots = chosen.get(value.slot());
+                TreeSet<Ballot> ballots = chosenBallots.get(value.slot());
                 if (ballots == null || !ballots.contains(value.ballot())) {
                     return sent.from() + " sends a value for slot " + value.slot() + " as chosen at " + value.ballot()
                             + ", where no quorum has voted for it";

@@ -22,7 +22,7 @@ final class ObservedMemberships {
     private final TreeMap<Long, Membership> byFirstSlot = new TreeMap<>();
 
     /** Returns the given event kinds, plus those that {@link #observe} needs. */
-    static Set<TraceEvent.Kind> kindsAnd(TraceEvent.Kind... others) {
+    static Set<TraceEvent.Kind> requiredKindsPlus(TraceEvent.Kind... others) {
         Set<TraceEvent.Kind> kinds = EnumSet.of(TraceEvent.Kind.RUN_BEGAN, others);
         kinds.add(TraceEvent.Kind.MEMBERSHIP_CHANGED);
         return kinds;
@@ -64,7 +64,7 @@ final class ObservedMemberships {
     }
 
     @Nullable
-    Membership version(long version) {
+    Membership forVersion(long version) {
         return byFirstSlot.values().stream()
                 .filter(membership -> membership.version() == version)
                 .findFirst()
@@ -72,7 +72,7 @@ final class ObservedMemberships {
     }
 
     /** Returns whether the member is a voter for any slot after {@code slot}. */
-    boolean votesAbove(long slot, MemberId member) {
+    boolean isVoterAfter(long slot, MemberId member) {
         return forSlot(slot + 1).isVoter(member)
                 || byFirstSlot.tailMap(slot + 1).values().stream().anyMatch(membership -> membership.isVoter(member));
     }

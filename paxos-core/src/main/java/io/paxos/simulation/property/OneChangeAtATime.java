@@ -22,7 +22,7 @@ public final class OneChangeAtATime implements Property {
 
     @Override
     public Set<TraceEvent.Kind> watches() {
-        return ObservedMemberships.kindsAnd(TraceEvent.Kind.FORCED);
+        return ObservedMemberships.requiredKindsPlus(TraceEvent.Kind.FORCED);
     }
 
     @Override

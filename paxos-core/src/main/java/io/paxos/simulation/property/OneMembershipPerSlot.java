@@ -44,7 +44,7 @@ public final class OneMembershipPerSlot implements Property {
 
     @Override
     public Set<TraceEvent.Kind> watches() {
-        return ObservedMemberships.kindsAnd(
+        return ObservedMemberships.requiredKindsPlus(
                 TraceEvent.Kind.CHANGE_REQUESTED,
                 TraceEvent.Kind.CHOSEN,
                 TraceEvent.Kind.FORCED,

@@ -30,7 +30,7 @@ public final class OnlyMembersVote implements Property {
 
     @Override
     public Set<TraceEvent.Kind> watches() {
-        return ObservedMemberships.kindsAnd(
+        return ObservedMemberships.requiredKindsPlus(
                 TraceEvent.Kind.STARTED, TraceEvent.Kind.FORCED, TraceEvent.Kind.MESSAGE_SENT);
     }
 

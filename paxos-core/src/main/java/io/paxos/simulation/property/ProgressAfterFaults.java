@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProgressAfterFaults implements Property {
 
-    private static final int TIMEOUTS = 10;
+    private static final int ELECTION_TIMEOUTS_MAX = 10;
     private static final long NEVER = Long.MAX_VALUE;
 
     /** Unanswered operations that began after the faults ended. */
     private final TreeSet<Long> pending = new TreeSet<>();
 
-    private long timeoutMicros;
+    private long electionTimeoutMicros;
     private long faultsEndedMicros = NEVER;
     private boolean progressed;
 
@@ -42,7 +42,7 @@ public final class ProgressAfterFaults implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.RunBegan began) {
-            timeoutMicros = 1_000 * began.electionTimeoutMaxMillis();
+            electionTimeoutMicros = 1_000 * began.electionTimeoutMaxMillis();
         } else if (event instanceof TraceEvent.FaultsEnded) {
             faultsEndedMicros = event.atMicros();
         } else if (event instanceof TraceEvent.ClientInvoked invoked) {
@@ -59,7 +59,7 @@ public final class ProgressAfterFaults implements Property {
     }
 
     private @Nullable String check(TraceEvent.ClientAnswered answered) {
-        long limitMicros = TIMEOUTS * timeoutMicros;
+        long limitMicros = ELECTION_TIMEOUTS_MAX * electionTimeoutMicros;
         long startMicros = progressed ? waitingSinceMicros : faultsEndedMicros;
         if (answered.answer() != TraceEvent.Answer.DONE) {
             return null;

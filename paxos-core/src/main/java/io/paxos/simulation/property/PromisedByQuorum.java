@@ -28,7 +28,7 @@ public final class PromisedByQuorum implements Property {
     private final TreeMap<Ballot, Set<MemberId>> promises = new TreeMap<>();
 
     /** For each ballot, the version of the membership that was checked last. */
-    private final TreeMap<Ballot, Long> checked = new TreeMap<>();
+    private final TreeMap<Ballot, Long> checkedVersions = new TreeMap<>();
 
     private final ObservedMemberships memberships = new ObservedMemberships();
 
@@ -37,7 +37,7 @@ public final class PromisedByQuorum implements Property {
 
     @Override
     public Set<TraceEvent.Kind> watches() {
-        return ObservedMemberships.kindsAnd(
+        return ObservedMemberships.requiredKindsPlus(
                 TraceEvent.Kind.FORCED, TraceEvent.Kind.STARTED, TraceEvent.Kind.MESSAGE_SENT);
     }
 
@@ -49,13 +49,13 @@ public final class PromisedByQuorum implements Property {
         if (event instanceof TraceEvent.Forced forced) {
             for (DurableRecord record : forced.records()) {
                 if (record instanceof DurableRecord.Promised promise) {
-                    promised(forced.member(), promise.ballot());
+                    recordPromise(forced.member(), promise.ballot());
                 }
             }
         } else if (event instanceof TraceEvent.Started started) {
             DurableState recovered = started.remembered();
             if (recovered.attempt() != 0) {
-                promised(started.member(), recovered.promised());
+                recordPromise(started.member(), recovered.promised());
             }
         } else {
             memberships.observe(event);
@@ -63,14 +63,15 @@ public final class PromisedByQuorum implements Property {
         return null;
     }
 
-    private void promised(MemberId member, Ballot ballot) {
+    private void recordPromise(MemberId member, Ballot ballot) {
         promises.computeIfAbsent(ballot, each -> new TreeSet<>()).add(member);
     }
 
     private @Nullable String check(TraceEvent.MessageSent sent, Proposal proposal) {
         Ballot ballot = proposal.ballot();
         Membership membership = memberships.hasBegun() ? memberships.forSlot(proposal.slot()) : null;
-        if (membership == null || Objects.equals(checked.put(ballot, membership.version()), membership.version())) {
+        if (membership == null
+                || Objects.equals(checkedVersions.put(ballot, membership.version()), membership.version())) {
             return null;
         }
         return membership.isPhase1Quorum(

@@ -31,7 +31,7 @@ public final class RemovedMembersAreSilent implements Property {
 
     @Override
     public Set<TraceEvent.Kind> watches() {
-        return ObservedMemberships.kindsAnd(
+        return ObservedMemberships.requiredKindsPlus(
                 TraceEvent.Kind.FORCED, TraceEvent.Kind.STARTED, TraceEvent.Kind.MESSAGE_SENT);
     }
 
@@ -45,7 +45,7 @@ public final class RemovedMembersAreSilent implements Property {
         if (event instanceof TraceEvent.MessageSent sent && sent.message() instanceof Message.Canvass) {
             MemberId member = prefixes.directoryOf(sent.from());
             long prefix = prefixes.current(member);
-            return memberships.votesAbove(prefix, member)
+            return memberships.isVoterAfter(prefix, member)
                     ? null
                     : member + " canvasses without a vote above slot " + prefix;
         } else if (event instanceof TraceEvent.Started started) {
@@ -82,7 +82,7 @@ public final class RemovedMembersAreSilent implements Property {
         // voter again.
         long slot = history.previous() == null ? history.effectiveFrom() - 1 : history.lastChangeSlot() - 1;
         for (MemberId participant : List.of(member, ballot.owner())) {
-            if (!memberships.votesAbove(slot, participant)) {
+            if (!memberships.isVoterAfter(slot, participant)) {
                 return member + " supports ballot " + ballot + ", although it knows that " + participant
                         + " has no vote in version " + history.current().version();
             }

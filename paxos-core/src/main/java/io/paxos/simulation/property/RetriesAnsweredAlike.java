@@ -20,7 +20,7 @@ public final class RetriesAnsweredAlike implements Property {
 
     private static final class ReportedAnswer {
         private @Nullable Position position;
-        private @Nullable Integer result;
+        private @Nullable Integer resultChecksum;
     }
 
     private final Map<CommandKey, ReportedAnswer> answers = new HashMap<>();
@@ -45,11 +45,11 @@ public final class RetriesAnsweredAlike implements Property {
                 return description + " at " + position + ", and " + reported.position + " was reported before";
             }
             Integer result = answer.resultChecksum();
-            if (result != null && reported.result != null && !result.equals(reported.result)) {
+            if (result != null && reported.resultChecksum != null && !result.equals(reported.resultChecksum)) {
                 return description + " with a result that differs from an earlier answer";
             }
             reported.position = position == null ? reported.position : position;
-            reported.result = result == null ? reported.result : result;
+            reported.resultChecksum = result == null ? reported.resultChecksum : result;
         }
         return null;
     }

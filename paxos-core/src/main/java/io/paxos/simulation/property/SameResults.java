@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SameResults implements Property {
 
-    private final DenseLongMap<Integer> results = new DenseLongMap<>();
+    private final DenseLongMap<Integer> resultChecksums = new DenseLongMap<>();
 
     /** Creates the property for one run. */
     public SameResults() {}
@@ -25,7 +25,7 @@ public final class SameResults implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Executed executed) {
-            Integer before = results.putIfAbsent(executed.operation(), executed.resultChecksum());
+            Integer before = resultChecksums.putIfAbsent(executed.operation(), executed.resultChecksum());
             if (before != null && before != executed.resultChecksum()) {
                 return executed.node() + " answers operation " + executed.operation() + " at " + executed.position()
                         + " differently from another node or an earlier replay";

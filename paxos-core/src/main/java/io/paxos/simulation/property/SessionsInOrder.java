@@ -22,7 +22,7 @@ public final class SessionsInOrder implements Property {
     private static final long FIRST_SEQUENCE_AFTER_OPENING = 2;
 
     private final DenseLongMap<SessionSequence> commandsByOperation = new DenseLongMap<>();
-    private final Map<SessionId, TreeMap<Long, Position>> effects = new HashMap<>();
+    private final Map<SessionId, TreeMap<Long, Position>> positionsBySession = new HashMap<>();
 
     /** Creates the property for one run. */
     public SessionsInOrder() {}
@@ -45,7 +45,8 @@ public final class SessionsInOrder implements Property {
     }
 
     private @Nullable String check(SessionSequence command, TraceEvent.Executed executed) {
-        TreeMap<Long, Position> positions = effects.computeIfAbsent(command.session(), session -> new TreeMap<>());
+        TreeMap<Long, Position> positions =
+                positionsBySession.computeIfAbsent(command.session(), session -> new TreeMap<>());
         Position before = positions.get(command.sequence() - 1);
         Position after = positions.get(command.sequence() + 1);
         positions.putIfAbsent(command.sequence(), executed.position());

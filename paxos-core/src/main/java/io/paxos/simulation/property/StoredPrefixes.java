@@ -18,32 +18,33 @@ import java.util.TreeMap;
 final class StoredPrefixes {
 
     private static final class StoredLog {
-        private final BitSet damaged = new BitSet();
-        private long mark;
+        private final BitSet damagedSlots = new BitSet();
+        private long knownChosen;
         private long highestPrefix;
 
         long prefix() {
-            return damaged.isEmpty() ? mark : damaged.nextSetBit(0) - 1;
+            return damagedSlots.isEmpty() ? knownChosen : damagedSlots.nextSetBit(0) - 1;
         }
 
         void add(DurableRecord record) {
             if (record instanceof DurableRecord.KnownChosen known) {
-                mark = Math.max(mark, known.slot());
+                knownChosen = Math.max(knownChosen, known.slot());
             } else if (record instanceof DurableRecord.Chosen repaired) {
-                damaged.clear(Math.toIntExact(repaired.proposal().slot()));
+                damagedSlots.clear(Math.toIntExact(repaired.proposal().slot()));
             } else if (record instanceof DurableRecord.Trimmed trimmed) {
-                mark = Math.max(mark, trimmed.floor());
-                damaged.clear(0, Math.toIntExact(trimmed.floor() + 1));
+                knownChosen = Math.max(knownChosen, trimmed.floor());
+                damagedSlots.clear(0, Math.toIntExact(trimmed.floor() + 1));
             }
             highestPrefix = Math.max(highestPrefix, prefix());
         }
 
         void recover(DurableState recovered) {
-            mark = recovered.knownChosen();
-            damaged.clear();
+            knownChosen = recovered.knownChosen();
+            damagedSlots.clear();
             for (SlotRange range : recovered.unknown()) {
-                if (range.first() <= mark) {
-                    damaged.set(Math.toIntExact(range.first()), Math.toIntExact(Math.min(range.last(), mark) + 1));
+                if (range.first() <= knownChosen) {
+                    damagedSlots.set(
+                            Math.toIntExact(range.first()), Math.toIntExact(Math.min(range.last(), knownChosen) + 1));
                 }
             }
             highestPrefix = Math.max(highestPrefix, prefix());
@@ -51,14 +52,14 @@ final class StoredPrefixes {
     }
 
     private final Map<MemberId, StoredLog> logs = new TreeMap<>();
-    private final Map<NodeId, MemberId> running = new TreeMap<>();
+    private final Map<NodeId, MemberId> directoryByNode = new TreeMap<>();
 
     /** Updates the prefixes. The caller must pass every {@link TraceEvent.Forced} and {@link TraceEvent.Started}. */
     void observe(TraceEvent event) {
         if (event instanceof TraceEvent.Forced forced) {
             forced.records().forEach(logOf(forced.member())::add);
         } else if (event instanceof TraceEvent.Started started) {
-            running.put(started.member().node(), started.member());
+            directoryByNode.put(started.member().node(), started.member());
             logOf(started.member()).recover(started.remembered());
         }
     }
@@ -69,7 +70,7 @@ final class StoredPrefixes {
 
     /** Returns the directory on which the node started last. */
     MemberId directoryOf(NodeId node) {
-        return running.getOrDefault(node, MemberId.NONE);
+        return directoryByNode.getOrDefault(node, MemberId.NONE);
     }
 
     long current(MemberId member) {

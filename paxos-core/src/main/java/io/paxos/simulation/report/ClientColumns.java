@@ -18,10 +18,10 @@ final class ClientColumns {
     /** An operation with its column; -1 if it does not fit. */
     private record Placed(EventTimeline.Request request, int column) {}
 
-    private final List<Placed> placed = new ArrayList<>();
+    private final List<Placed> placements = new ArrayList<>();
     private final Map<Integer, Integer> firstColumns = new TreeMap<>();
     private final int count;
-    private int leftOut;
+    private int omittedCount;
 
     ClientColumns(List<EventTimeline.Request> requests, long lastMicros) {
         Map<Integer, List<EventTimeline.Request>> byClient = new TreeMap<>();
@@ -56,8 +56,8 @@ final class ClientColumns {
                 busyUntil.set(column, endMicros);
             }
             boolean fits = firstColumn + column < COLUMNS_MAX;
-            leftOut += fits ? 0 : 1;
-            placed.add(new Placed(request, fits ? firstColumn + column : -1));
+            omittedCount += fits ? 0 : 1;
+            placements.add(new Placed(request, fits ? firstColumn + column : -1));
         }
         return busyUntil.size();
     }
@@ -66,14 +66,14 @@ final class ClientColumns {
         return count;
     }
 
-    void header(PageLayout page, Markup head) {
+    void drawHeader(PageLayout page, Markup head) {
         firstColumns.forEach((client, column) -> head.element(
                 "text",
                 "c" + client,
                 "class",
                 "col",
                 "x",
-                px(page.column(column) + 5.5),
+                px(page.columnX(column) + 5.5),
                 "y",
                 "17",
                 "text-anchor",
@@ -81,18 +81,18 @@ final class ClientColumns {
     }
 
     void draw(PageLayout page, TimeScale scale, Markup out) {
-        for (Placed each : placed) {
+        for (Placed each : placements) {
             if (each.column >= 0) {
-                bar(each.request, page.column(each.column), scale, out);
+                drawBar(each.request, page.columnX(each.column), scale, out);
             }
         }
-        if (leftOut > 0) {
-            String notice = leftOut + " operations do not fit";
-            out.element("text", notice, "class", "notice", "x", px(page.column(0)), "y", "10");
+        if (omittedCount > 0) {
+            String notice = omittedCount + " operations do not fit";
+            out.element("text", notice, "class", "notice", "x", px(page.columnX(0)), "y", "10");
         }
     }
 
-    private static void bar(EventTimeline.Request request, double x, TimeScale scale, Markup out) {
+    private static void drawBar(EventTimeline.Request request, double x, TimeScale scale, Markup out) {
         TraceEvent.ClientAnswered answered = request.answered();
         TraceEvent.Executed execution = request.execution();
         double top = scale.y(request.invoked().atMicros());

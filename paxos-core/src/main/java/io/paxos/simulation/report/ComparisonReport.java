@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 public final class ComparisonReport {
 
     private record FigureColumn(
-            String title, ToDoubleFunction<Figures> value, int digits, boolean isCost, String meaning) {
+            String title, ToDoubleFunction<Figures> value, int decimals, boolean isLowerBetter, String meaning) {
         String text(Figures figures) {
-            return Figures.text(value.applyAsDouble(figures), digits);
+            return Figures.format(value.applyAsDouble(figures), decimals);
         }
     }
 
@@ -198,7 +198,7 @@ public final class ComparisonReport {
                         .orElse(1);
                 String width = "width:" + Markup.number(100 * column.value.applyAsDouble(figures) / largest) + "px";
                 out.open("td").text(column.text(figures));
-                out.element("div", "", "class", column.isCost ? "bar cost" : "bar", "style", width)
+                out.element("div", "", "class", column.isLowerBetter ? "bar cost" : "bar", "style", width)
                         .close();
             }
             out.close().newLine();

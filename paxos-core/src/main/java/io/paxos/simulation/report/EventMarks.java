@@ -34,13 +34,13 @@ final class EventMarks {
 
     void draw(TraceEvent event) {
         if (event instanceof TraceEvent.Chosen chosen) {
-            chosen(chosen);
+            drawChosen(chosen);
         } else if (event instanceof TraceEvent.Applied applied) {
-            tick(event, applied.node(), "applied", 1);
+            drawTick(event, applied.node(), "applied", 1);
         } else if (event instanceof TraceEvent.Forced forced) {
-            tick(event, forced.member().node(), "forced", -1);
+            drawTick(event, forced.member().node(), "forced", -1);
         } else if (event instanceof TraceEvent.Paused paused) {
-            paused(paused);
+            drawPause(paused);
         } else if (event instanceof TraceEvent.RunBegan) {
             drawHorizontalLine(event, "run began");
         } else if (event instanceof TraceEvent.FaultsEnded) {
@@ -58,12 +58,12 @@ final class EventMarks {
             String outcome = answered.answer().name().toLowerCase(Locale.ROOT);
             drawSymbol(event, answered.node(), "±", "change " + answered.change() + " " + outcome, "well");
         } else {
-            process(event);
+            drawProcessEvent(event);
         }
         out.newLine();
     }
 
-    private void process(TraceEvent event) {
+    private void drawProcessEvent(TraceEvent event) {
         if (event instanceof TraceEvent.Started started) {
             drawSymbol(
                     event,
@@ -89,20 +89,20 @@ final class EventMarks {
         }
     }
 
-    private void chosen(TraceEvent.Chosen chosen) {
+    private void drawChosen(TraceEvent.Chosen chosen) {
         double y = scale.y(chosen.atMicros());
-        String tooltip = Tooltips.at(chosen) + "\nslot " + chosen.proposal().slot()
+        String tooltip = Tooltips.timeOf(chosen) + "\nslot " + chosen.proposal().slot()
                 + " is chosen: durable votes of a quorum at ballot "
                 + chosen.proposal().ballot() + "\n  " + chosen.proposal().value();
-        begin(chosen, "chosen", "slots chosen", tooltip);
-        out.leaf("path", "d", "M" + px(page.chosen() - 10) + " " + px(y) + " h20");
+        openGroup(chosen, "chosen", "slots chosen", tooltip);
+        out.leaf("path", "d", "M" + px(page.chosenX() - 10) + " " + px(y) + " h20");
         double width = LabelLayout.widthOf(Long.toString(chosen.proposal().slot()), FONT_SIZE);
-        if (labels.tryPlace(page.chosen() - 13 - width, width, y + 3)) {
+        if (labels.tryPlace(page.chosenX() - 13 - width, width, y + 3)) {
             out.element(
                     "text",
                     Long.toString(chosen.proposal().slot()),
                     "x",
-                    px(page.chosen() - 13),
+                    px(page.chosenX() - 13),
                     "y",
                     px(y + 3),
                     "text-anchor",
@@ -112,29 +112,29 @@ final class EventMarks {
     }
 
     /** Draws a short line next to the lane: on the right for an applied slot, on the left for a force (fsync). */
-    private void tick(TraceEvent event, NodeId node, String cssClass, int side) {
+    private void drawTick(TraceEvent event, NodeId node, String cssClass, int side) {
         String y = px(scale.y(event.atMicros()));
         String filterKey = cssClass.equals("applied") ? "slots applied" : "forced to disk";
-        begin(event, cssClass, filterKey, Tooltips.of(event));
-        out.leaf("path", "d", "M" + px(page.lane(node) + side * 6) + " " + y + " h" + side * 7);
+        openGroup(event, cssClass, filterKey, Tooltips.of(event));
+        out.leaf("path", "d", "M" + px(page.laneX(node) + side * 6) + " " + y + " h" + side * 7);
         out.close();
     }
 
-    private void paused(TraceEvent.Paused paused) {
+    private void drawPause(TraceEvent.Paused paused) {
         double top = scale.y(paused.atMicros());
         double bottom = scale.y(paused.untilMicros());
-        begin(paused, "paused", "processes", Tooltips.of(paused));
+        openGroup(paused, "paused", "processes", Tooltips.of(paused));
         out.leaf(
                 "rect",
                 "x",
-                px(page.lane(paused.node()) - 8),
+                px(page.laneX(paused.node()) - 8),
                 "y",
                 px(top),
                 "width",
                 "16",
                 "height",
                 px(Math.max(3, bottom - top)));
-        double right = page.lane(paused.node()) - 11;
+        double right = page.laneX(paused.node()) - 11;
         double width = LabelLayout.widthOf("paused", FONT_SIZE);
         double baseline = labels.place(right - width, width, top + 8);
         out.element("text", "paused", "x", px(right), "y", px(baseline), "text-anchor", "end");
@@ -143,9 +143,9 @@ final class EventMarks {
 
     /** Draws a symbol on the lane, with its label to the right. */
     private void drawSymbol(TraceEvent event, NodeId node, String symbol, String text, String severity) {
-        double x = page.lane(node);
+        double x = page.laneX(node);
         double y = labels.place(x - 7, 16 + LabelLayout.widthOf(text, FONT_SIZE), scale.y(event.atMicros()) + 4);
-        begin(event, "sign " + severity, "processes", Tooltips.of(event));
+        openGroup(event, "sign " + severity, "processes", Tooltips.of(event));
         out.element("text", symbol, "class", "glyph", "x", px(x), "y", px(y), "text-anchor", "middle");
         out.element("text", text, "x", px(x + 9), "y", px(y));
         out.close();
@@ -153,14 +153,14 @@ final class EventMarks {
 
     private void drawHorizontalLine(TraceEvent event, String text) {
         double y = scale.y(event.atMicros());
-        begin(event, "across", "the run", Tooltips.of(event));
-        out.leaf("path", "d", "M" + px(PageLayout.AXIS) + " " + px(y) + " H" + px(page.width()));
-        double baseline = labels.place(PageLayout.AXIS + 4, LabelLayout.widthOf(text, FONT_SIZE), y - 3);
-        out.element("text", text, "x", px(PageLayout.AXIS + 4), "y", px(baseline));
+        openGroup(event, "across", "the run", Tooltips.of(event));
+        out.leaf("path", "d", "M" + px(PageLayout.AXIS_X) + " " + px(y) + " H" + px(page.width()));
+        double baseline = labels.place(PageLayout.AXIS_X + 4, LabelLayout.widthOf(text, FONT_SIZE), y - 3);
+        out.element("text", text, "x", px(PageLayout.AXIS_X + 4), "y", px(baseline));
         out.close();
     }
 
-    private void begin(TraceEvent event, String cssClass, String filterKey, String tooltip) {
+    private void openGroup(TraceEvent event, String cssClass, String filterKey, String tooltip) {
         out.open("g", "class", cssClass + " e-" + event.kind(), "data-k", filterKey, "data-h", tooltip);
     }
 

@@ -28,13 +28,13 @@ final class EventTimeline {
     /**
      * The interval in which a process ran.
      *
-     * @param stopped the event that ended it, or null if it still runs
+     * @param endEvent the event that ended it, or null if it still runs
      */
     record ProcessSpan(
             NodeId node,
             long fromMicros,
             long untilMicros,
-            @Nullable TraceEvent stopped) {}
+            @Nullable TraceEvent endEvent) {}
 
     /** The interval in which a node led or followed at one ballot. */
     record LeadershipSpan(NodeId node, Ballot ballot, boolean leadsHere, long fromMicros, long untilMicros) {}
@@ -76,9 +76,9 @@ final class EventTimeline {
     private final Map<NodeId, Long> upSince = new TreeMap<>();
     private final Map<NodeId, TraceEvent.LeaderChanged> leaders = new TreeMap<>();
     private final Map<Long, TraceEvent.PartitionBegan> openPartitions = new TreeMap<>();
-    private final Map<Long, TraceEvent.MessageSent> sent = new LinkedHashMap<>();
+    private final Map<Long, TraceEvent.MessageSent> sentMessages = new LinkedHashMap<>();
     private final Set<Long> endedMessages = new TreeSet<>();
-    private final Map<Long, TraceEvent.ClientInvoked> open = new TreeMap<>();
+    private final Map<Long, TraceEvent.ClientInvoked> openOperations = new TreeMap<>();
     private final Map<Long, TraceEvent.Executed> firstExecutions = new TreeMap<>();
     private final long firstMicros;
     private final long lastMicros;
@@ -94,7 +94,7 @@ final class EventTimeline {
             addEvent(event, true);
             times.add(event.atMicros());
         }
-        close();
+        closeOpenIntervals();
     }
 
     static boolean isDrawn(TraceEvent.Kind kind) {
@@ -133,25 +133,25 @@ final class EventTimeline {
     private void addMessageEvent(TraceEvent event) {
         if (event instanceof TraceEvent.MessageSent departure) {
             addNodes(departure.from(), departure.to());
-            sent.put(departure.id(), departure);
+            sentMessages.put(departure.id(), departure);
         } else if (event instanceof TraceEvent.MessageDelivered arrival) {
             addNodes(arrival.from(), arrival.to());
-            flights.add(new Flight(sent.get(arrival.id()), arrival, !endedMessages.add(arrival.id())));
+            flights.add(new Flight(sentMessages.get(arrival.id()), arrival, !endedMessages.add(arrival.id())));
         } else if (event instanceof TraceEvent.MessageDropped loss) {
             addNodes(loss.from(), loss.to());
-            flights.add(new Flight(sent.get(loss.id()), loss, !endedMessages.add(loss.id())));
+            flights.add(new Flight(sentMessages.get(loss.id()), loss, !endedMessages.add(loss.id())));
         }
     }
 
     private void addOperationEvent(TraceEvent event) {
         if (event instanceof TraceEvent.ClientInvoked invoked) {
             addNodes(invoked.node());
-            open.put(invoked.operation(), invoked);
+            openOperations.put(invoked.operation(), invoked);
         } else if (event instanceof TraceEvent.Executed executed) {
             addNodes(executed.node());
             firstExecutions.putIfAbsent(executed.operation(), executed);
         } else if (event instanceof TraceEvent.ClientAnswered answered) {
-            TraceEvent.ClientInvoked invoked = open.remove(answered.operation());
+            TraceEvent.ClientInvoked invoked = openOperations.remove(answered.operation());
             if (invoked != null) {
                 requests.add(new Request(invoked, answered, firstExecutions.get(answered.operation())));
             }
@@ -196,18 +196,19 @@ final class EventTimeline {
         }
     }
 
-    private void close() {
+    private void closeOpenIntervals() {
         for (NodeId node : nodes) {
             endLeadership(node, lastMicros);
         }
         upSince.forEach((node, since) -> processes.add(new ProcessSpan(node, since, lastMicros, null)));
         openPartitions.values().forEach(began -> partitions.add(new PartitionSpan(began, lastMicros)));
-        sent.forEach((id, departure) -> {
+        sentMessages.forEach((id, departure) -> {
             if (!endedMessages.contains(id)) {
                 flights.add(new Flight(departure, null, false));
             }
         });
-        open.forEach((operation, invoked) -> requests.add(new Request(invoked, null, firstExecutions.get(operation))));
+        openOperations.forEach(
+                (operation, invoked) -> requests.add(new Request(invoked, null, firstExecutions.get(operation))));
         requests.sort(
                 (a, b) -> Long.compare(a.invoked().operation(), b.invoked().operation()));
     }

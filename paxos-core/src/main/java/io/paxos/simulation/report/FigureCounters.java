@@ -22,22 +22,22 @@ final class FigureCounters {
         long atMicros = event.atMicros();
         windows.advanceTo(atMicros);
         if (event instanceof TraceEvent.MessageDelivered delivered && FigureWindows.isProposal(delivered.message())) {
-            windows.proposed(atMicros, 1);
+            windows.recordProposals(atMicros, 1);
         } else if (event instanceof TraceEvent.MessageSent sent && FigureWindows.isRejection(sent.message())) {
-            windows.rejected(atMicros, 1);
+            windows.recordRejections(atMicros, 1);
         } else if (event instanceof TraceEvent.ClientInvoked invoked) {
             if (invokedMicros.put(invoked.operation(), atMicros) == null) {
-                windows.began(atMicros, 1);
+                windows.recordStarts(atMicros, 1);
             }
         } else if (event instanceof TraceEvent.ClientAnswered answered) {
             Long startMicros = invokedMicros.remove(answered.operation());
             if (startMicros == null) {
-                windows.began(atMicros, 1);
+                windows.recordStarts(atMicros, 1);
             }
             if (answered.answer() == Answer.DONE) {
-                windows.succeeded(atMicros, startMicros == null ? 0 : atMicros - startMicros, 1);
+                windows.recordSuccesses(atMicros, startMicros == null ? 0 : atMicros - startMicros, 1);
             } else {
-                windows.failed(atMicros, 1);
+                windows.recordFailures(atMicros, 1);
             }
         }
     }
@@ -48,8 +48,8 @@ final class FigureCounters {
     }
 
     /** Returns the figures for all events so far. */
-    Figures whole() {
-        return toFigures(windows.whole());
+    Figures overall() {
+        return toFigures(windows.overallFigures());
     }
 
     /**
@@ -62,7 +62,8 @@ final class FigureCounters {
         List<Point> curve = new ArrayList<>();
         for (long from = 0; from < count; from += windowsPerPoint) {
             long until = Math.min(count, from + windowsPerPoint);
-            curve.add(new Point(from * WINDOW_MICROS, until * WINDOW_MICROS, toFigures(windows.between(from, until))));
+            curve.add(new Point(
+                    from * WINDOW_MICROS, until * WINDOW_MICROS, toFigures(windows.figuresBetween(from, until))));
         }
         return curve;
     }

@@ -36,21 +36,25 @@ public record Figures(
     public List<Row> rows() {
         List<Row> rows = new ArrayList<>();
         rows.add(new Row(
-                "consensus_latency_ms p50", text(consensusLatencyMillisP50, 3), "median time from request to answer"));
+                "consensus_latency_ms p50",
+                format(consensusLatencyMillisP50, 3),
+                "median time from request to answer"));
         rows.add(new Row(
-                "consensus_latency_ms p99", text(consensusLatencyMillisP99, 3), "99th percentile of that time"));
+                "consensus_latency_ms p99", format(consensusLatencyMillisP99, 3), "99th percentile of that time"));
         rows.add(new Row(
-                "proposal_rejection_rate", text(proposalRejectionRate, 4), "refusals per prepare or accept received"));
-        rows.add(new Row("throughput_rps", text(throughputPerSecond, 1), "operations done per virtual second"));
+                "proposal_rejection_rate",
+                format(proposalRejectionRate, 4),
+                "refusals per prepare or accept received"));
+        rows.add(new Row("throughput_rps", format(throughputPerSecond, 1), "operations done per virtual second"));
         rows.add(new Row(
                 "availability_pct",
-                text(availabilityPercent, 2),
+                format(availabilityPercent, 2),
                 "share of 100 ms windows in which clients were served"));
         return rows;
     }
 
     /** Formats a value with the given number of decimals, independently of the locale. */
-    static String text(double value, int decimals) {
+    static String format(double value, int decimals) {
         if (Double.isNaN(value)) {
             return "-";
         }

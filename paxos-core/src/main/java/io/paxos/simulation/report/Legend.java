@@ -20,7 +20,7 @@ final class Legend {
     }
 
     /** Returns the CSS rules for all message types. */
-    static String colours() {
+    static String colourRules() {
         StringBuilder style = new StringBuilder();
         for (MessageStyle kind : MessageStyle.values()) {
             String selector = ".k-" + kind.title();
@@ -42,27 +42,27 @@ final class Legend {
     }
 
     /** Draws a checkbox that shows or hides one kind of symbol. */
-    static void box(Markup out, String kind, String text, String colour) {
+    static void drawCheckbox(Markup out, String kind, String text, String colour) {
         out.open("label").leaf("input", "type", "checkbox", "checked", "checked", "data-f", kind);
         out.open("i", "style", "background:" + colour).close().text(text).close();
     }
 
-    static void others(Markup out) {
+    static void drawFixedEntries(Markup out) {
         out.raw("<span class=\"family\"><b>nodes</b>");
-        box(out, "leadership", "leads (wide) or follows (narrow), one colour per ballot", "#3d7edb");
-        box(out, "processes", "start, stop, crash (gap), pause, clock, disk", "#c01818");
-        box(out, "cut links", "cut links", "#f6c6c6");
-        box(out, "slots chosen", "slot chosen", "#0a7d32");
-        box(out, "slots applied", "applied (right of the lane)", "#39c06a");
-        box(out, "forced to disk", "forced to disk (left)", "#777777");
+        drawCheckbox(out, "leadership", "leads (wide) or follows (narrow), one colour per ballot", "#3d7edb");
+        drawCheckbox(out, "processes", "start, stop, crash (gap), pause, clock, disk", "#c01818");
+        drawCheckbox(out, "cut links", "cut links", "#f6c6c6");
+        drawCheckbox(out, "slots chosen", "slot chosen", "#0a7d32");
+        drawCheckbox(out, "slots applied", "applied (right of the lane)", "#39c06a");
+        drawCheckbox(out, "forced to disk", "forced to disk (left)", "#777777");
         out.raw("</span><span class=\"family\"><b>clients</b>");
-        box(out, "operations done", "done", "#6db6ff");
-        box(out, "operations failed", "refused: no effect", "#ff8fb0");
-        box(out, "operations unknown", "unknown", "#ffb347");
-        box(out, "operations open", "open at the end", "#d8d8d8");
+        drawCheckbox(out, "operations done", "done", "#6db6ff");
+        drawCheckbox(out, "operations failed", "refused: no effect", "#ff8fb0");
+        drawCheckbox(out, "operations unknown", "unknown", "#ffb347");
+        drawCheckbox(out, "operations open", "open at the end", "#d8d8d8");
         out.raw("<span class=\"key\">● took effect</span>");
         out.raw("</span>");
-        keys(
+        drawSymbolMeanings(
                 out,
                 "arrows",
                 "slope: delay",
@@ -71,7 +71,7 @@ final class Legend {
                 "thin: duplicate",
                 "short: sent much earlier",
                 "dotted: in flight at the end");
-        keys(
+        drawSymbolMeanings(
                 out,
                 "lanes",
                 "solid: running",
@@ -86,10 +86,11 @@ final class Legend {
                 "↷ clock jump",
                 "▲ disk fault",
                 "± membership change");
-        keys(out, "horizontal lines", "red: the violation", "dashed: a new phase of the run, or a new membership");
+        drawSymbolMeanings(
+                out, "horizontal lines", "red: the violation", "dashed: a new phase of the run, or a new membership");
     }
 
-    private static void keys(Markup out, String family, String... meanings) {
+    private static void drawSymbolMeanings(Markup out, String family, String... meanings) {
         out.open("span", "class", "family").element("b", family);
         out.element("span", String.join(" · ", meanings), "class", "key").close();
     }

@@ -77,12 +77,12 @@ final class Markup {
                 case '\'' -> out.append("&#39;");
                 case '\n' -> out.append("&#10;");
                 case '\t' -> out.append("&#9;");
-                default -> plain(codePoint);
+                default -> appendOrReplace(codePoint);
             }
         }
     }
 
-    private void plain(int codePoint) {
+    private void appendOrReplace(int codePoint) {
         boolean isControl = codePoint < 0x20 || (codePoint >= 0x7F && codePoint < 0xA0);
         boolean isLoneSurrogate = codePoint >= 0xD800 && codePoint <= 0xDFFF;
         if (isControl || isLoneSurrogate || codePoint == 0xFFFE || codePoint == 0xFFFF) {

@@ -34,22 +34,22 @@ final class MessageArrows {
         TraceEvent.MessageSent sent = flight.sent();
         TraceEvent end = flight.end();
         if (end instanceof TraceEvent.MessageDelivered arrival) {
-            delivered(flight, arrival);
+            drawDelivered(flight, arrival);
         } else if (end instanceof TraceEvent.MessageDropped loss) {
-            dropped(flight, loss);
+            drawDropped(flight, loss);
         } else if (sent != null) {
-            begin(flight, sent.message(), "in-flight", sent.from(), sent.to());
-            double from = edge(sent.from(), sent.to());
+            openGroup(flight, sent.message(), "in-flight", sent.from(), sent.to());
+            double from = laneEdgeX(sent.from(), sent.to());
             double y = scale.y(sent.atMicros());
-            line(from, y, from + direction(sent.from(), sent.to()) * 40, y + 8, false);
+            drawLine(from, y, from + direction(sent.from(), sent.to()) * 40, y + 8, false);
             out.close();
         }
     }
 
-    private void delivered(EventTimeline.Flight flight, TraceEvent.MessageDelivered arrival) {
+    private void drawDelivered(EventTimeline.Flight flight, TraceEvent.MessageDelivered arrival) {
         String kind = flight.isCopy() ? "delivered copy" : "delivered";
-        begin(flight, arrival.message(), kind, arrival.from(), arrival.to());
-        double toX = edge(arrival.to(), arrival.from());
+        openGroup(flight, arrival.message(), kind, arrival.from(), arrival.to());
+        double toX = laneEdgeX(arrival.to(), arrival.from());
         double toY = scale.y(arrival.atMicros());
         double sentY = sentY(flight.sent(), arrival.atMicros());
         if (arrival.from().equals(arrival.to())) {
@@ -58,32 +58,32 @@ final class MessageArrows {
                     "d",
                     "M" + px(toX) + " " + px(sentY) + " q 22 " + px((toY - sentY) / 2) + " 0 " + px(toY - sentY));
         } else if (flight.sent() == null || toY - sentY > ARROW_HEIGHT_MAX) {
-            line(toX - direction(arrival.from(), arrival.to()) * 40, toY - 8, toX, toY, true);
+            drawLine(toX - direction(arrival.from(), arrival.to()) * 40, toY - 8, toX, toY, true);
         } else {
-            line(edge(arrival.from(), arrival.to()), sentY, toX, toY, true);
+            drawLine(laneEdgeX(arrival.from(), arrival.to()), sentY, toX, toY, true);
             if (!flight.isCopy()) {
-                label(arrival.message(), arrival.from(), arrival.to(), sentY, toY);
+                drawLabel(arrival.message(), arrival.from(), arrival.to(), sentY, toY);
             }
         }
         out.close();
     }
 
     /** Draws a dashed line with a cross: halfway for a loss in the network, or at the receiver that dropped it. */
-    private void dropped(EventTimeline.Flight flight, TraceEvent.MessageDropped loss) {
-        begin(flight, loss.message(), "dropped", loss.from(), loss.to());
+    private void drawDropped(EventTimeline.Flight flight, TraceEvent.MessageDropped loss) {
+        openGroup(flight, loss.message(), "dropped", loss.from(), loss.to());
         double y = scale.y(loss.atMicros());
         double sentY = sentY(flight.sent(), loss.atMicros());
         boolean reachedReceiver = loss.loss() == Loss.RECEIVER_DOWN || loss.loss() == Loss.INBOX_FULL;
-        double fromX = edge(loss.from(), loss.to());
+        double fromX = laneEdgeX(loss.from(), loss.to());
         double toX = reachedReceiver
-                ? edge(loss.to(), loss.from())
+                ? laneEdgeX(loss.to(), loss.from())
                 : fromX + direction(loss.from(), loss.to()) * 0.4 * page.laneDistance();
         double toY = reachedReceiver ? y : y + 5;
         if (flight.sent() == null || toY - sentY > ARROW_HEIGHT_MAX) {
             fromX = toX - direction(loss.from(), loss.to()) * 40;
             sentY = toY - 8;
         }
-        line(fromX, sentY, toX, toY, false);
+        drawLine(fromX, sentY, toX, toY, false);
         out.leaf(
                 "path",
                 "class",
@@ -94,7 +94,7 @@ final class MessageArrows {
         out.close();
     }
 
-    private void begin(EventTimeline.Flight flight, Message message, String state, NodeId from, NodeId to) {
+    private void openGroup(EventTimeline.Flight flight, Message message, String state, NodeId from, NodeId to) {
         String kind = MessageStyle.of(message).title();
         out.open(
                 "g",
@@ -108,7 +108,7 @@ final class MessageArrows {
                 Tooltips.of(flight));
     }
 
-    private void line(double x1, double y1, double x2, double y2, boolean hasHead) {
+    private void drawLine(double x1, double y1, double x2, double y2, boolean hasHead) {
         out.leaf(
                 "path",
                 "class",
@@ -117,14 +117,14 @@ final class MessageArrows {
                 "M" + px(x1) + " " + px(y1) + " L" + px(x2) + " " + px(y2));
     }
 
-    private void label(Message message, NodeId from, NodeId to, double fromY, double toY) {
+    private void drawLabel(Message message, NodeId from, NodeId to, double fromY, double toY) {
         String text = MessageStyle.label(message);
         if (text.isEmpty()) {
             return;
         }
         double direction = direction(from, to);
-        double x = edge(from, to) + direction * 5;
-        double share = 5 / Math.max(1, Math.abs(page.lane(to) - page.lane(from)) - 2 * LANE_HALF_WIDTH);
+        double x = laneEdgeX(from, to) + direction * 5;
+        double share = 5 / Math.max(1, Math.abs(page.laneX(to) - page.laneX(from)) - 2 * LANE_HALF_WIDTH);
         double y = fromY + share * (toY - fromY) - 1.5;
         double width = LabelLayout.widthOf(text, FONT_SIZE);
         if (!labels.tryPlace(direction > 0 ? x : x - width, width, y)) {
@@ -137,12 +137,12 @@ final class MessageArrows {
         return scale.y(sent == null ? fallbackMicros : sent.atMicros());
     }
 
-    private double edge(NodeId at, NodeId towards) {
-        return page.lane(at) + direction(at, towards) * LANE_HALF_WIDTH;
+    private double laneEdgeX(NodeId at, NodeId towards) {
+        return page.laneX(at) + direction(at, towards) * LANE_HALF_WIDTH;
     }
 
     private double direction(NodeId from, NodeId to) {
-        return page.lane(to) >= page.lane(from) ? 1 : -1;
+        return page.laneX(to) >= page.laneX(from) ? 1 : -1;
     }
 
     private static String px(double value) {

@@ -50,7 +50,7 @@ enum MessageStyle {
     CHANGE_REQUEST(Message.ChangeRequest.class, "membership", "#c2187b"),
     CHANGE_ANSWER(Message.ChangeAnswer.class, "membership", "#f062b2");
 
-    private static final int DETAILS_MAX = 600;
+    private static final int TEXT_LENGTH_MAX = 600;
 
     private final Class<? extends Message> type;
     private final String family;
@@ -129,11 +129,11 @@ enum MessageStyle {
 
     /** Returns the fields of a message, one per line, shortened if necessary. */
     static String fields(Message message) {
-        return clipped(lines(message.toString()));
+        return truncate(splitFields(message.toString()));
     }
 
     /** Splits a text such as {@code Name[a=1, b=x[c=2]]} into one line per outer field. */
-    static String lines(String record) {
+    static String splitFields(String record) {
         StringBuilder lines = new StringBuilder();
         int depth = 0;
         for (int i = 0; i < record.length(); i++) {
@@ -151,12 +151,12 @@ enum MessageStyle {
         return lines.toString();
     }
 
-    static String clipped(String text) {
-        return text.length() <= DETAILS_MAX ? text : text.substring(0, DETAILS_MAX) + " …";
+    static String truncate(String text) {
+        return text.length() <= TEXT_LENGTH_MAX ? text : text.substring(0, TEXT_LENGTH_MAX) + " …";
     }
 
     /** Returns the slot and ballot of each proposal. */
-    static List<String> brief(List<Proposal> proposals) {
+    static List<String> summarize(List<Proposal> proposals) {
         List<String> summaries = new ArrayList<>();
         for (Proposal proposal : proposals) {
             summaries.add(proposal.slot() + "@" + proposal.ballot());

@@ -24,35 +24,35 @@ final class MetricCharts {
 
     private final List<FigureCounters.Point> points;
     private final long lastMicros;
-    private final EventTimeline drawn;
+    private final EventTimeline timeline;
 
-    MetricCharts(FigureCounters counters, EventTimeline drawn) {
+    MetricCharts(FigureCounters counters, EventTimeline timeline) {
         this.points = counters.curve(POINTS_MAX);
         this.lastMicros = Math.max(1, counters.lastMicros());
-        this.drawn = drawn;
+        this.timeline = timeline;
     }
 
     void draw(Markup out) {
         out.open("div", "class", "curves");
-        chart(
+        drawChart(
                 out,
                 "consensus_latency_ms",
                 Double.NaN,
                 List.of(
                         new Line("p99", "#d45f00", Figures::consensusLatencyMillisP99),
                         new Line("p50", "#1452c8", Figures::consensusLatencyMillisP50)));
-        chart(
+        drawChart(
                 out,
                 "proposal_rejection_rate",
                 Double.NaN,
                 List.of(new Line("", "#d01030", Figures::proposalRejectionRate)));
-        chart(out, "throughput_rps", Double.NaN, List.of(new Line("", "#1e8e3e", Figures::throughputPerSecond)));
-        chart(out, "availability_pct", 100, List.of(new Line("", "#8e24aa", Figures::availabilityPercent)));
+        drawChart(out, "throughput_rps", Double.NaN, List.of(new Line("", "#1e8e3e", Figures::throughputPerSecond)));
+        drawChart(out, "availability_pct", 100, List.of(new Line("", "#8e24aa", Figures::availabilityPercent)));
         out.close().newLine();
     }
 
     /** @param fixedMax the top of the vertical axis, or NaN to derive it from the values */
-    private void chart(Markup out, String title, double fixedMax, List<Line> lines) {
+    private void drawChart(Markup out, String title, double fixedMax, List<Line> lines) {
         double axisMax = fixedMax;
         if (Double.isNaN(axisMax)) {
             axisMax = 0;
@@ -62,7 +62,7 @@ final class MetricCharts {
                     axisMax = Double.isNaN(value) ? axisMax : Math.max(axisMax, value);
                 }
             }
-            axisMax = roundedUp(axisMax);
+            axisMax = roundUp(axisMax);
         }
         String box = "0 0 " + px(WIDTH) + " " + px(HEIGHT);
         out.open(
@@ -78,7 +78,7 @@ final class MetricCharts {
                 "viewBox",
                 box);
         out.element("text", title, "class", "title", "x", px(LEFT), "y", "13");
-        frame(out, axisMax);
+        drawBackground(out, axisMax);
         double legendX = RIGHT;
         for (Line line : lines) {
             out.open("g", "stroke", line.colour, "fill", line.colour);
@@ -92,9 +92,9 @@ final class MetricCharts {
         out.close().newLine();
     }
 
-    private void frame(Markup out, double axisMax) {
-        double from = x(drawn.firstMicros());
-        double until = x(drawn.lastMicros());
+    private void drawBackground(Markup out, double axisMax) {
+        double from = x(timeline.firstMicros());
+        double until = x(timeline.lastMicros());
         out.leaf(
                 "rect",
                 "class",
@@ -112,7 +112,7 @@ final class MetricCharts {
             out.leaf("path", "class", "grid", "d", "M" + px(LEFT) + " " + px(y) + " H" + px(RIGHT));
             out.element("text", label(axisMax * i / 2), "class", "axis", "x", px(LEFT - 5), "y", px(y + 3.5));
         }
-        long step = Math.max(1, Math.round(roundedUp(lastMicros / 6.5e6) * 1e6));
+        long step = Math.max(1, Math.round(roundUp(lastMicros / 6.5e6) * 1e6));
         for (long micros = 0; micros <= lastMicros; micros += step) {
             String text = label(micros / 1e6) + " s";
             out.element("text", text, "x", px(x(micros)), "y", px(HEIGHT - 6), "text-anchor", "middle");
@@ -126,7 +126,7 @@ final class MetricCharts {
         for (FigureCounters.Point point : points) {
             double value = line.value.applyAsDouble(point.figures());
             if (Double.isNaN(value)) {
-                add(paths, path);
+                addUnlessEmpty(paths, path);
                 path = new StringBuilder();
                 continue;
             }
@@ -138,11 +138,11 @@ final class MetricCharts {
                     .append(y);
             path.append(" H").append(px(x(until)));
         }
-        add(paths, path);
+        addUnlessEmpty(paths, path);
         return paths;
     }
 
-    private static void add(List<String> paths, StringBuilder path) {
+    private static void addUnlessEmpty(List<String> paths, StringBuilder path) {
         if (!path.isEmpty()) {
             paths.add(path.toString());
         }
@@ -153,7 +153,7 @@ final class MetricCharts {
     }
 
     /** Rounds up to 1, 2 or 5 times a power of ten. */
-    private static double roundedUp(double value) {
+    private static double roundUp(double value) {
         double step = 0.001;
         while (true) {
             for (double factor : new double[] {1, 2, 5}) {
@@ -166,7 +166,7 @@ final class MetricCharts {
     }
 
     private static String label(double value) {
-        String text = Figures.text(value, 4);
+        String text = Figures.format(value, 4);
         while (text.endsWith("0")) {
             text = text.substring(0, text.length() - 1);
         }

@@ -11,10 +11,10 @@ import java.util.List;
 final class PageLayout {
 
     static final double TOP = 14;
-    static final double AXIS = 84;
-    private static final double CHOSEN = 150;
-    private static final double FIRST_LANE = 215;
-    private static final double COLUMN = 21; // fits a heading such as "c12"
+    static final double AXIS_X = 84;
+    private static final double CHOSEN_X = 150;
+    private static final double FIRST_LANE_X = 215;
+    private static final double COLUMN_WIDTH = 21; // fits a heading such as "c12"
 
     private final List<NodeId> nodes;
     private final double laneDistance;
@@ -27,8 +27,8 @@ final class PageLayout {
     }
 
     /** Returns the x coordinate of the node's vertical line. */
-    double lane(NodeId node) {
-        return FIRST_LANE + laneDistance * nodes.indexOf(node);
+    double laneX(NodeId node) {
+        return FIRST_LANE_X + laneDistance * nodes.indexOf(node);
     }
 
     double laneDistance() {
@@ -36,19 +36,19 @@ final class PageLayout {
     }
 
     /** Returns the x coordinate of the column that shows chosen (committed) slots. */
-    double chosen() {
-        return CHOSEN;
+    double chosenX() {
+        return CHOSEN_X;
     }
 
     double lanesEnd() {
-        return FIRST_LANE + laneDistance * Math.max(0, nodes.size() - 1) + 100;
+        return FIRST_LANE_X + laneDistance * Math.max(0, nodes.size() - 1) + 100;
     }
 
-    double column(int index) {
-        return lanesEnd() + 30 + COLUMN * index;
+    double columnX(int index) {
+        return lanesEnd() + 30 + COLUMN_WIDTH * index;
     }
 
     double width() {
-        return Math.max(column(columns) + 10, lanesEnd() + 120);
+        return Math.max(columnX(columns) + 10, lanesEnd() + 120);
     }
 }

@@ -31,11 +31,11 @@ public final class Recording implements Property {
     private static final int IN_FLIGHT_MAX = 4_096;
 
     private final int eventsMax;
-    private final List<TraceEvent> first = new ArrayList<>();
-    private final ArrayDeque<TraceEvent> last = new ArrayDeque<>();
+    private final List<TraceEvent> firstEvents = new ArrayList<>();
+    private final ArrayDeque<TraceEvent> lastEvents = new ArrayDeque<>();
     private final CarriedOverEvents carriedOver = new CarriedOverEvents();
     private final FigureCounters figures = new FigureCounters();
-    private long total;
+    private long drawableEventCount;
 
     /**
      * Creates a recording for one run.
@@ -62,20 +62,20 @@ public final class Recording implements Property {
         if (!EventTimeline.isDrawn(event.kind())) {
             return null;
         }
-        total++;
-        if (first.size() < eventsMax) {
-            first.add(event);
+        drawableEventCount++;
+        if (firstEvents.size() < eventsMax) {
+            firstEvents.add(event);
         }
-        last.add(event);
-        if (last.size() > eventsMax) {
-            carriedOver.absorb(last.remove());
+        lastEvents.add(event);
+        if (lastEvents.size() > eventsMax) {
+            carriedOver.absorb(lastEvents.remove());
         }
         return null;
     }
 
     /** Returns the performance figures of the whole run. */
     public Figures figures() {
-        return figures.whole();
+        return figures.overall();
     }
 
     FigureCounters counters() {
@@ -83,11 +83,11 @@ public final class Recording implements Property {
     }
 
     Window beginning() {
-        return new Window(List.of(), List.copyOf(first), 0, total - first.size());
+        return new Window(List.of(), List.copyOf(firstEvents), 0, drawableEventCount - firstEvents.size());
     }
 
     Window ending() {
-        return new Window(carriedOver.events(), List.copyOf(last), total - last.size(), 0);
+        return new Window(carriedOver.events(), List.copyOf(lastEvents), drawableEventCount - lastEvents.size(), 0);
     }
 
     /**
@@ -115,13 +115,13 @@ public final class Recording implements Property {
             if (event instanceof TraceEvent.RunBegan || event instanceof TraceEvent.FaultsEnded) {
                 phaseEvents.put(event.kind().name(), event);
             } else if (event instanceof TraceEvent.Started started) {
-                process(started.member().node(), started);
+                absorbProcessEvent(started.member().node(), started);
             } else if (event instanceof TraceEvent.Crashed crashed) {
-                process(crashed.node(), crashed);
+                absorbProcessEvent(crashed.node(), crashed);
             } else if (event instanceof TraceEvent.Stopped stopped) {
-                process(stopped.node(), stopped);
+                absorbProcessEvent(stopped.node(), stopped);
             } else if (event instanceof TraceEvent.LostForGood lost) {
-                process(lost.node(), lost);
+                absorbProcessEvent(lost.node(), lost);
             } else if (event instanceof TraceEvent.Paused paused) {
                 pauses.put(paused.node(), paused);
             } else if (event instanceof TraceEvent.LeaderChanged changed) {
@@ -139,7 +139,7 @@ public final class Recording implements Property {
             }
         }
 
-        private void process(NodeId node, TraceEvent event) {
+        private void absorbProcessEvent(NodeId node, TraceEvent event) {
             processes.put(node, event);
             leaders.remove(node);
             pauses.remove(node);

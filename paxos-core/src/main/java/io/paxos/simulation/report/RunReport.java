@@ -42,7 +42,7 @@ public final class RunReport {
     /** The run that failed first. The reported run is a smaller one with the same violation. */
     private record OriginalFailure(long seed, String replay) {}
 
-    private static final double SHOWN_ABOVE_VIOLATION = 400;
+    private static final double VIOLATION_MARGIN_PIXELS = 400;
 
     private final SimulationResult result;
     private final Recording recording;
@@ -134,19 +134,19 @@ public final class RunReport {
                                 ? ""
                                 : result.isUndecided()
                                         ? ": undecided"
-                                        : ": " + violated().property()));
-        out.open("style").raw(resource("report.css")).raw(Legend.colours()).close();
+                                        : ": " + requireViolation().property()));
+        out.open("style").raw(resource("report.css")).raw(Legend.colourRules()).close();
         out.close().newLine();
         out.open("body");
-        head(out, window);
-        figures(out);
+        writeSummary(out, window);
+        writeFigures(out);
         new MetricCharts(recording.counters(), timeline).draw(out);
-        legend(out, timeline);
-        notice(out, window, timeline);
+        writeLegend(out, timeline);
+        writeNotices(out, window, timeline);
         out.open("div", "id", "lanes").raw(diagram.header()).close().newLine();
         out.open("div", "id", "picture").raw(diagram.svg());
         // The link points above the violation, so that the events before it are visible.
-        String anchorY = Markup.number(Math.max(0, diagram.violationHeight() - SHOWN_ABOVE_VIOLATION));
+        String anchorY = Markup.number(Math.max(0, diagram.violationY() - VIOLATION_MARGIN_PIXELS));
         out.element("div", "", "id", "violation", "style", "top:" + anchorY + "px")
                 .close()
                 .newLine();
@@ -157,7 +157,7 @@ public final class RunReport {
         return out.close().close().newLine().toString();
     }
 
-    private Judges.Violation violated() {
+    private Judges.Violation requireViolation() {
         Judges.Violation violation = result.violation();
         if (violation == null) {
             throw new IllegalStateException("seed " + result.seed() + " is good");
@@ -165,11 +165,13 @@ public final class RunReport {
         return violation;
     }
 
-    private void head(Markup out, Recording.Window window) {
+    private void writeSummary(Markup out, Recording.Window window) {
         out.open("h1").text("Seed " + result.seed() + " ");
         String verdict = result.isGood()
                 ? "every property held"
-                : result.isUndecided() ? "undecided" : "violates " + violated().property();
+                : result.isUndecided()
+                        ? "undecided"
+                        : "violates " + requireViolation().property();
         out.element("span", verdict, "class", result.isGood() ? "good" : "bad")
                 .close()
                 .newLine();
@@ -177,13 +179,14 @@ public final class RunReport {
             out.element("pre", result.undecided(), "class", "explanation").newLine();
         }
         if (result.violation() != null) {
-            String when = "at " + Markup.millis(violated().atMicros()) + " ms of virtual time";
+            String when = "at " + Markup.millis(requireViolation().atMicros()) + " ms of virtual time";
             out.open("p")
                     .text(when + ", ")
                     .element("a", "in the picture", "href", "#violation")
                     .text(":")
                     .close();
-            out.element("pre", violated().explanation(), "class", "explanation").newLine();
+            out.element("pre", requireViolation().explanation(), "class", "explanation")
+                    .newLine();
         }
         if (original != null) {
             out.element(
@@ -197,14 +200,14 @@ public final class RunReport {
                     "reduced");
         }
         out.open("dl");
-        entry(out, "replay", replay, true);
+        writeEntry(out, "replay", replay, true);
         if (original != null) {
-            entry(out, "replay the first failure", original.replay, true);
+            writeEntry(out, "replay the first failure", original.replay, true);
         }
-        entry(out, "drawn by the seed", result.cluster(), false);
-        entry(out, "options", options.toString(), false);
-        entry(out, "run", result.metrics().toString(), false);
-        entry(
+        writeEntry(out, "drawn by the seed", result.cluster(), false);
+        writeEntry(out, "options", options.toString(), false);
+        writeEntry(out, "run", result.metrics().toString(), false);
+        writeEntry(
                 out,
                 "trace",
                 window.events().size() + " events drawn, fingerprint of the whole trace "
@@ -213,7 +216,7 @@ public final class RunReport {
         out.close().newLine();
     }
 
-    private static void entry(Markup out, String name, String value, boolean isCode) {
+    private static void writeEntry(Markup out, String name, String value, boolean isCode) {
         out.element("dt", name).open("dd");
         if (isCode) {
             out.element("code", value);
@@ -223,7 +226,7 @@ public final class RunReport {
         out.close().newLine();
     }
 
-    private void figures(Markup out) {
+    private void writeFigures(Markup out) {
         out.open("table", "class", "figures").open("tbody");
         for (Figures.Row row : recording.figures().rows()) {
             out.open("tr").element("th", row.name()).element("td", row.value());
@@ -233,7 +236,7 @@ public final class RunReport {
     }
 
     /** Writes the legend, with the number of messages of each type. */
-    private static void legend(Markup out, EventTimeline timeline) {
+    private static void writeLegend(Markup out, EventTimeline timeline) {
         Map<MessageStyle, Integer> counts = new TreeMap<>();
         for (EventTimeline.Flight flight : timeline.flights()) {
             counts.merge(Legend.styleOf(flight), 1, Integer::sum);
@@ -249,14 +252,14 @@ public final class RunReport {
                 family = style.family();
                 out.element("b", family);
             }
-            Legend.box(out, style.title(), style.title() + " " + counts.get(style), style.colour());
+            Legend.drawCheckbox(out, style.title(), style.title() + " " + counts.get(style), style.colour());
         }
         out.raw(family.isEmpty() ? "" : "</span>");
-        Legend.others(out);
+        Legend.drawFixedEntries(out);
         out.close().newLine();
     }
 
-    private static void notice(Markup out, Recording.Window window, EventTimeline timeline) {
+    private static void writeNotices(Markup out, Recording.Window window, EventTimeline timeline) {
         String period = Markup.millis(timeline.firstMicros()) + " to " + Markup.millis(timeline.lastMicros()) + " ms";
         long total = window.events().size() + window.leftOutBefore() + window.leftOutAfter();
         if (window.leftOutBefore() > 0) {

@@ -53,8 +53,8 @@ final class SpaceTimeDiagram {
         Markup head = new Markup();
         head.open("svg", "xmlns", "http://www.w3.org/2000/svg", "width", px(page.width()), "height", "26");
         head.element(
-                "text", "virtual ms", "class", "col", "x", px(PageLayout.AXIS - 8), "y", "17", "text-anchor", "end");
-        head.element("text", "chosen", "class", "col", "x", px(page.chosen()), "y", "17", "text-anchor", "middle");
+                "text", "virtual ms", "class", "col", "x", px(PageLayout.AXIS_X - 8), "y", "17", "text-anchor", "end");
+        head.element("text", "chosen", "class", "col", "x", px(page.chosenX()), "y", "17", "text-anchor", "middle");
         for (NodeId node : timeline.nodes()) {
             head.element(
                     "text",
@@ -62,13 +62,13 @@ final class SpaceTimeDiagram {
                     "class",
                     "node",
                     "x",
-                    px(page.lane(node)),
+                    px(page.laneX(node)),
                     "y",
                     "18",
                     "text-anchor",
                     "middle");
         }
-        clients.header(page, head);
+        clients.drawHeader(page, head);
         return head.close().toString();
     }
 
@@ -155,14 +155,14 @@ final class SpaceTimeDiagram {
     private void axis() {
         for (long tick : scale.ticks(46)) {
             String y = px(scale.y(tick));
-            out.leaf("path", "class", "grid", "d", "M" + px(PageLayout.AXIS) + " " + y + " H" + px(page.width()));
+            out.leaf("path", "class", "grid", "d", "M" + px(PageLayout.AXIS_X) + " " + y + " H" + px(page.width()));
             out.element(
                     "text",
                     Markup.millis(tick),
                     "class",
                     "axis",
                     "x",
-                    px(PageLayout.AXIS - 6),
+                    px(PageLayout.AXIS_X - 6),
                     "y",
                     px(scale.y(tick) + 3.5));
         }
@@ -174,17 +174,17 @@ final class SpaceTimeDiagram {
         double left = Double.MAX_VALUE;
         double right = 0;
         for (TraceEvent.Link link : partition.began().cut()) {
-            left = Math.min(left, Math.min(page.lane(link.from()), page.lane(link.to())));
-            right = Math.max(right, Math.max(page.lane(link.from()), page.lane(link.to())));
+            left = Math.min(left, Math.min(page.laneX(link.from()), page.laneX(link.to())));
+            right = Math.max(right, Math.max(page.laneX(link.from()), page.laneX(link.to())));
         }
         if (left > right) {
             return;
         }
         double top = scale.y(partition.began().atMicros());
         double bottom = scale.y(partition.untilMicros());
-        String hover = partition.began().shape() + ", links cut " + Tooltips.at(partition.began()) + " to "
+        String hover = partition.began().shape() + ", links cut " + Tooltips.timeOf(partition.began()) + " to "
                 + Markup.millis(partition.untilMicros()) + " ms\n"
-                + MessageStyle.clipped(partition.began().cut().toString());
+                + MessageStyle.truncate(partition.began().cut().toString());
         out.open("g", "class", "band e-PARTITION_BEGAN e-PARTITION_ENDED", "data-k", "cut links", "data-h", hover);
         out.leaf(
                 "rect",
@@ -206,7 +206,7 @@ final class SpaceTimeDiagram {
 
     /** Draws a node's lane as a solid line for the time that its process runs. */
     private void solidLane(EventTimeline.ProcessSpan process) {
-        double x = page.lane(process.node());
+        double x = page.laneX(process.node());
         double top = scale.y(process.fromMicros());
         double bottom = scale.y(process.untilMicros());
         out.leaf("path", "class", "lane", "d", "M" + px(x) + " " + px(top) + " V" + px(bottom));
@@ -215,7 +215,7 @@ final class SpaceTimeDiagram {
     /** Draws dotted lanes, which remain visible while a node is down. */
     private void dottedLanes() {
         for (NodeId node : timeline.nodes()) {
-            String x = px(page.lane(node));
+            String x = px(page.laneX(node));
             out.leaf("path", "class", "gap", "d", "M" + x + " " + px(PageLayout.TOP) + " V" + px(scale.bottom()));
         }
         out.newLine();
@@ -225,7 +225,7 @@ final class SpaceTimeDiagram {
         double top = scale.y(leadership.fromMicros());
         double bottom = scale.y(leadership.untilMicros());
         double half = leadership.leadsHere() ? 6 : 2;
-        double x = page.lane(leadership.node());
+        double x = page.laneX(leadership.node());
         String colour = colours.getOrDefault(leadership.ballot(), "#999");
         String hover = leadership.node() + (leadership.leadsHere() ? " leads at ballot " : " follows ballot ")
                 + leadership.ballot() + "\n" + Markup.millis(leadership.fromMicros()) + " to "
@@ -250,12 +250,12 @@ final class SpaceTimeDiagram {
     /** Labels the start of a leadership. */
     private void leaderLabel(EventTimeline.LeadershipSpan leadership, Markup foreground) {
         if (leadership.leadsHere()) {
-            String x = px(page.lane(leadership.node()));
+            String x = px(page.laneX(leadership.node()));
             String text = "leads " + leadership.ballot();
             String colour = colours.getOrDefault(leadership.ballot(), "#999");
             double width = LabelLayout.widthOf(text, 10);
-            double baseline =
-                    labels.place(page.lane(leadership.node()) - width / 2, width, scale.y(leadership.fromMicros()) - 3);
+            double baseline = labels.place(
+                    page.laneX(leadership.node()) - width / 2, width, scale.y(leadership.fromMicros()) - 3);
             foreground.open("g", "class", "leads", "data-k", "leadership", "fill", colour);
             foreground.element("text", text, "x", x, "y", px(baseline), "text-anchor", "middle");
             foreground.close();
@@ -263,7 +263,7 @@ final class SpaceTimeDiagram {
     }
 
     /** Returns the vertical position of the violation, or 0 without one. */
-    double violationHeight() {
+    double violationY() {
         return violation == null ? 0 : scale.y(violation.atMicros());
     }
 
@@ -273,10 +273,11 @@ final class SpaceTimeDiagram {
         }
         double y = scale.y(violation.atMicros());
         String text = "✖ " + violation.property();
-        double baseline = labels.place(PageLayout.AXIS + 4, LabelLayout.widthOf(text, 12), y + LabelLayout.LINE_HEIGHT);
+        double baseline =
+                labels.place(PageLayout.AXIS_X + 4, LabelLayout.widthOf(text, 12), y + LabelLayout.LINE_HEIGHT);
         foreground.open("g", "class", "violation", "data-h", violation.toString());
-        foreground.leaf("path", "d", "M" + px(PageLayout.AXIS) + " " + px(y) + " H" + px(page.width()));
-        foreground.element("text", text, "x", px(PageLayout.AXIS + 4), "y", px(baseline));
+        foreground.leaf("path", "d", "M" + px(PageLayout.AXIS_X) + " " + px(y) + " H" + px(page.width()));
+        foreground.element("text", text, "x", px(PageLayout.AXIS_X + 4), "y", px(baseline));
         foreground.close();
     }
 

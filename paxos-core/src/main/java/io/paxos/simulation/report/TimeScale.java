@@ -18,8 +18,8 @@ final class TimeScale {
     private static final double STEP_MAX = 30;
     private static final double STEP_FOR_ONE_MILLISECOND = 8;
 
-    private final NavigableMap<Long, Double> heights = new TreeMap<>();
-    private final double height;
+    private final NavigableMap<Long, Double> yByMicros = new TreeMap<>();
+    private final double bottomY;
 
     /**
      * @param times the times of all events to draw, in microseconds
@@ -34,18 +34,18 @@ final class TimeScale {
                 double stepMin = labeledTimes.contains(previous) ? LabelLayout.LINE_HEIGHT : STEP_MIN;
                 y += Math.max(stepMin, Math.min(STEP_MAX, STEP_FOR_ONE_MILLISECOND * Math.sqrt(millis)));
             }
-            heights.put(time, y);
+            yByMicros.put(time, y);
             previous = time;
         }
-        this.height = y;
+        this.bottomY = y;
     }
 
     /** Returns the position of a time, clamped to the drawn range. */
     double y(long micros) {
-        var earlier = heights.floorEntry(micros);
-        var later = heights.ceilingEntry(micros);
+        var earlier = yByMicros.floorEntry(micros);
+        var later = yByMicros.ceilingEntry(micros);
         if (earlier == null) {
-            return later == null ? height : later.getValue();
+            return later == null ? bottomY : later.getValue();
         }
         if (later == null || later.getKey().equals(earlier.getKey())) {
             return earlier.getValue();
@@ -55,22 +55,22 @@ final class TimeScale {
     }
 
     long firstMicros() {
-        return heights.isEmpty() ? 0 : heights.firstKey();
+        return yByMicros.isEmpty() ? 0 : yByMicros.firstKey();
     }
 
     long lastMicros() {
-        return heights.isEmpty() ? 0 : heights.lastKey();
+        return yByMicros.isEmpty() ? 0 : yByMicros.lastKey();
     }
 
     double bottom() {
-        return height;
+        return bottomY;
     }
 
     /** Returns event times for the axis labels, at least {@code distance} pixels apart. */
     List<Long> ticks(double distance) {
         List<Long> ticks = new ArrayList<>();
         double next = Double.NEGATIVE_INFINITY;
-        for (var entry : heights.entrySet()) {
+        for (var entry : yByMicros.entrySet()) {
             if (entry.getValue() >= next) {
                 ticks.add(entry.getKey());
                 next = entry.getValue() + distance;

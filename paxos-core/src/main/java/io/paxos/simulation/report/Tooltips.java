@@ -14,14 +14,14 @@ final class Tooltips {
 
     static String of(TraceEvent event) {
         if (event instanceof TraceEvent.Started started) {
-            return at(event) + "\n" + started(started.remembered());
+            return timeOf(event) + "\n" + describeStart(started.remembered());
         } else if (event instanceof TraceEvent.Forced forced) {
-            return at(event) + "\n" + forced(forced);
+            return timeOf(event) + "\n" + describeForce(forced);
         }
-        return at(event) + "\n" + MessageStyle.clipped(MessageStyle.lines(withoutTime(event.toString())));
+        return timeOf(event) + "\n" + MessageStyle.truncate(MessageStyle.splitFields(withoutTime(event.toString())));
     }
 
-    static String at(TraceEvent event) {
+    static String timeOf(TraceEvent event) {
         return Markup.millis(event.atMicros()) + " ms";
     }
 
@@ -29,17 +29,17 @@ final class Tooltips {
         return text.replaceFirst("atMicros=\\d+(, )?", "");
     }
 
-    private static String started(DurableState state) {
+    private static String describeStart(DurableState state) {
         return state.self() + " started, boot " + state.boot() + "\n  remembers: promised " + state.promised()
                 + "\n  known chosen up to " + state.knownChosen() + ", floor " + state.floor() + "\n  votes above it: "
-                + MessageStyle.clipped(MessageStyle.brief(state.votes()).toString()) + "\n  founding "
+                + MessageStyle.truncate(MessageStyle.summarize(state.votes()).toString()) + "\n  founding "
                 + (state.activated() ? "activated" : state.founding() == null ? "not adopted" : "adopted");
     }
 
-    private static String forced(TraceEvent.Forced forced) {
+    private static String describeForce(TraceEvent.Forced forced) {
         StringBuilder text = new StringBuilder(forced.member().node().toString()).append(" forced to disk:");
         forced.records().stream().limit(RECORDS_SHOWN_MAX).forEach(record -> text.append("\n  ")
-                .append(record(record)));
+                .append(describeRecord(record)));
         if (forced.records().size() > RECORDS_SHOWN_MAX) {
             text.append("\n  and ")
                     .append(forced.records().size() - RECORDS_SHOWN_MAX)
@@ -48,7 +48,7 @@ final class Tooltips {
         return text.toString();
     }
 
-    private static String record(DurableRecord record) {
+    private static String describeRecord(DurableRecord record) {
         if (record instanceof DurableRecord.Promised promised) {
             return "promised " + promised.ballot();
         } else if (record instanceof DurableRecord.Accepted accepted) {
@@ -60,7 +60,7 @@ final class Tooltips {
         } else if (record instanceof DurableRecord.KnownChosen known) {
             return "known chosen up to " + known.slot();
         }
-        return MessageStyle.clipped(record.toString());
+        return MessageStyle.truncate(record.toString());
     }
 
     static String of(EventTimeline.Flight flight) {
@@ -74,7 +74,7 @@ final class Tooltips {
                     .append("  #")
                     .append(arrival.id());
             text.append(flight.isCopy() ? "  (another copy)" : "").append('\n');
-            text.append(describeDeparture(sent)).append("arrived ").append(at(arrival));
+            text.append(describeDeparture(sent)).append("arrived ").append(timeOf(arrival));
             text.append('\n').append(MessageStyle.fields(arrival.message()));
         } else if (end instanceof TraceEvent.MessageDropped loss) {
             text.append(loss.from())
@@ -83,7 +83,7 @@ final class Tooltips {
                     .append("  #")
                     .append(loss.id());
             text.append("  LOST: ").append(reason(loss.loss())).append('\n');
-            text.append(describeDeparture(sent)).append("lost ").append(at(loss));
+            text.append(describeDeparture(sent)).append("lost ").append(timeOf(loss));
             text.append('\n').append(MessageStyle.fields(loss.message()));
         } else if (sent != null) {
             text.append(sent.from())
@@ -100,7 +100,7 @@ final class Tooltips {
     }
 
     private static String describeDeparture(TraceEvent.@org.jspecify.annotations.Nullable MessageSent sent) {
-        return sent == null ? "" : "left " + at(sent) + ", " + sent.bytes() + " bytes, ";
+        return sent == null ? "" : "left " + timeOf(sent) + ", " + sent.bytes() + " bytes, ";
     }
 
     private static String reason(TraceEvent.Loss loss) {
@@ -115,11 +115,11 @@ final class Tooltips {
         TraceEvent.ClientAnswered answered = request.answered();
         StringBuilder text = new StringBuilder("operation ").append(invoked.operation());
         text.append(" of client ").append(invoked.client()).append(" at ").append(invoked.node());
-        text.append('\n').append(MessageStyle.clipped(String.valueOf(invoked.input())));
-        text.append("\nasked ").append(at(invoked));
+        text.append('\n').append(MessageStyle.truncate(String.valueOf(invoked.input())));
+        text.append("\nasked ").append(timeOf(invoked));
         if (request.execution() != null) {
             text.append("\ntook effect ")
-                    .append(at(request.execution()))
+                    .append(timeOf(request.execution()))
                     .append(" at ")
                     .append(request.execution().node());
             text.append(" in slot ").append(request.execution().position().slot());
@@ -130,9 +130,9 @@ final class Tooltips {
             text.append("\n")
                     .append(answered.answer())
                     .append(' ')
-                    .append(at(answered))
+                    .append(timeOf(answered))
                     .append(": ");
-            text.append(MessageStyle.clipped(String.valueOf(answered.output())));
+            text.append(MessageStyle.truncate(String.valueOf(answered.output())));
         }
         return text.toString();
     }

@@ -349,7 +349,8 @@ class ClientSessionTest {
             now += 300;
             busy.tick(now);
             busy.flush(now);
-            assertTrue(sent.size() <= 2 * SendCursor.PROBES + 1, () -> sent.size() + " were sent again");
+            assertTrue(
+                    sent.size() <= 2 * SendCursor.UNANSWERED_RESENDS_MAX + 1, () -> sent.size() + " were sent again");
             if (sent.remove("leave: no answer for 600 ms")) {
                 sent.clear();
                 busy.onHomeConnected(limits, now);
@@ -358,7 +359,7 @@ class ClientSessionTest {
                 busy.onAttached(busy.id(), 2, 500, now);
                 busy.flush(now);
                 assertEquals("2/2", sent.get(0));
-                assertEquals(SendCursor.PROBES, sent.size());
+                assertEquals(SendCursor.UNANSWERED_RESENDS_MAX, sent.size());
             }
         }
         sent.clear();
@@ -366,7 +367,7 @@ class ClientSessionTest {
         busy.flush(now);
         assertEquals("18/2", sent.get(0));
         assertEquals("3001/2", sent.get(sent.size() - 1));
-        assertEquals(many, SendCursor.PROBES + sent.size(), "there was enough left for all the others");
+        assertEquals(many, SendCursor.UNANSWERED_RESENDS_MAX + sent.size(), "there was enough left for all the others");
     }
 
     private static SessionResult applied(long sequence) {

@@ -147,9 +147,9 @@ final class AcceptorMutants {
                                 "out.write(new DurableRecord.KnownChosen(knownChosen));",
                                 "out.write(new DurableRecord.KnownChosen(knownChosen + 1));"),
                 Mutant.of("prefix-jumps-a-gap", "P3", "the known-chosen prefix skips a slot whose value is missing")
-                        .in(LEARNER, "out.chosen(next); next = chosenAbove.remove(knownChosen + 1);", """
+                        .in(LEARNER, "out.chosen(next); next = chosenAbovePrefix.remove(knownChosen + 1);", """
                                 out.chosen(next);
-                                next = chosenAbove.isEmpty() ? null : chosenAbove.pollFirstEntry().getValue();
+                                next = chosenAbovePrefix.isEmpty() ? null : chosenAbovePrefix.pollFirstEntry().getValue();
                                 """),
                 Mutant.of("catch-up-serves-votes", "P5", "catch-up is answered with votes that are not known chosen")
                         .in(
@@ -158,7 +158,7 @@ final class AcceptorMutants {
                                 "long last = slots.last();")
                         .in(
                                 "protocol/CatchUp",
-                                "long last = Math.min(first + limits.pageSlotsMax() - 1, prefixes.getOrDefault(from, first));",
+                                "long last = Math.min(first + limits.pageSlotsMax() - 1, peerPrefixes.getOrDefault(from, first));",
                                 "long last = first + limits.pageSlotsMax() - 1;")
                         .in(
                                 "journal/JournalReadView",

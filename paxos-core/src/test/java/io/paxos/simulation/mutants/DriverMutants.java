@@ -62,32 +62,32 @@ final class DriverMutants {
                         .in("driver/FrameFilter", "&& !changesEnabled", "&& false")
                         .caughtBy(CHANGES + "wipedFounderStopsWhenItsGrownClusterContactsIt", NO_SEED),
                 Mutant.of("reply-before-force", "S1", "answers leave before the writes they reveal are forced")
-                        .in(RELEASE, "if (first == null || first.after > forced) {", "if (first == null) {"),
+                        .in(RELEASE, "if (first == null || first.writeSequence > forced) {", "if (first == null) {"),
                 Mutant.of(
                                 "repeated-answer-before-force",
                                 "S1",
                                 "a step that wrote nothing answers before earlier writes are forced")
-                        .in(STEPS, "release.hold(effects.sendAfterWrites());", """
+                        .in(STEPS, "releaseQueue.hold(effects.sendAfterWrites());", """
                                 if (effects.writes().isEmpty()) {
                                     effects.sendAfterWrites().forEach(this::dispatch);
                                 } else {
-                                    release.hold(effects.sendAfterWrites());
+                                    releaseQueue.hold(effects.sendAfterWrites());
                                 }
                                 """),
                 Mutant.of(
                                 "repeated-prepare-before-force",
                                 "S1",
                                 "the second of two equal prepares is answered before the first one's promise is forced")
-                        .in(STEPS, "release.hold(effects.sendAfterWrites());", """
+                        .in(STEPS, "releaseQueue.hold(effects.sendAfterWrites());", """
                                 boolean promises = effects.sendAfterWrites().get(0).message() instanceof Message.Promise;
                                 if (effects.writes().isEmpty() && promises) {
                                     effects.sendAfterWrites().forEach(this::dispatch);
                                 } else {
-                                    release.hold(effects.sendAfterWrites());
+                                    releaseQueue.hold(effects.sendAfterWrites());
                                 }
                                 """),
                 Mutant.of("own-vote-before-force", "S6", "a leader counts its own vote before it is forced")
-                        .in(STEPS, "release.hold(effects.sendAfterWrites());", """
+                        .in(STEPS, "releaseQueue.hold(effects.sendAfterWrites());", """
                                 java.util.List<Effects.Envelope> others = new java.util.ArrayList<>();
                                 for (Effects.Envelope each : effects.sendAfterWrites()) {
                                     if (each.to().equals(self.node())) {
@@ -96,7 +96,7 @@ final class DriverMutants {
                                         others.add(each);
                                     }
                                 }
-                                release.hold(others);
+                                releaseQueue.hold(others);
                                 """),
                 Mutant.of(
                                 "completion-of-an-older-write",

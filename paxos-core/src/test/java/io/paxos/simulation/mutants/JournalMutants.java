@@ -35,8 +35,8 @@ final class JournalMutants {
                 Mutant.of("space-given-up", "S13", "a failed preallocation is not retried early in a segment")
                         .in(
                                 "journal/SegmentAllocator",
-                                "boolean early = currentBytes < startsAtBytes && !space.isShort();",
-                                "boolean early = currentBytes < startsAtBytes;")
+                                "boolean early = currentBytes < spareThresholdBytes && !space.isShort();",
+                                "boolean early = currentBytes < spareThresholdBytes;")
                         .caughtBy(
                                 "io.paxos.journal.JournalSpaceTest#whatCouldNotBeHadOnceIsTriedAgainThoughTheSegmentIsYoungNow",
                                 "preallocation must fail just before the segment fills: one run in tens of thousands"),
@@ -140,7 +140,7 @@ final class JournalMutants {
                 Mutant.of("history-before-earlier-records", "S16", "the membership history overtakes earlier records")
                         .in(
                                 "journal/SegmentedJournal",
-                                "commit();\n            return storeHistory",
+                                "flushAndForce();\n            return storeHistory",
                                 "return storeHistory")
                         .caughtBy(
                                 "io.paxos.journal.JournalMembershipTest#powerLossKeepsTheOrderOfHistoryAndRecords",
@@ -176,7 +176,7 @@ final class JournalMutants {
                                 "io.paxos.journal.JournalMembershipTest#changeThatAnOlderReleaseMarkedAsChosenIsRecovered",
                                 "the simulator does not run the first release"),
                 Mutant.of("space-not-reserved", "S13", "a record is written to a file that cannot grow")
-                        .in("journal/SegmentAllocator", "current.preallocate(end, fullBytes);", "")
+                        .in("journal/SegmentAllocator", "current.preallocate(end, fullFileBytes);", "")
                         .caughtBy(
                                 "io.paxos.journal.JournalShortageTest#firstSegmentThatCannotGrowContinuesInTheSpareFile",
                                 "the simulator lets a node stop after any disk error"),
@@ -191,7 +191,7 @@ final class JournalMutants {
                 Mutant.of("boot-not-raised", "S5", "two starts have the same boot number")
                         .in(
                                 JOURNAL,
-                                "identity.withBoot(identity.boot() + 1, summary.forcedUpTo(log.provenRecord()))",
-                                "identity.withBoot(Math.max(1, identity.boot()), summary.forcedUpTo(log.provenRecord()))"));
+                                "identity.withBoot(identity.boot() + 1, summary.watermarkAt(log.provenRecord()))",
+                                "identity.withBoot(Math.max(1, identity.boot()), summary.watermarkAt(log.provenRecord()))"));
     }
 }

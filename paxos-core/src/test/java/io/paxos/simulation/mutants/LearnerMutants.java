@@ -20,8 +20,8 @@ final class LearnerMutants {
                 Mutant.of("late-page-dropped", "V4", "a catch-up page is dropped if another member was already asked")
                         .in(
                                 "protocol/PageRequests",
-                                "Long asked = late.remove(toNonce);",
-                                "Long asked = late.remove(-toNonce);")
+                                "Long asked = lateRequests.remove(toNonce);",
+                                "Long asked = lateRequests.remove(-toNonce);")
                         .caughtBy(
                                 "io.paxos.protocol.CatchUpTest#latePageIsLearnedAndExtendsTheTimeout",
                                 "every page from every member must take longer than an election timeout"),
@@ -75,15 +75,15 @@ final class LearnerMutants {
                 Mutant.of("founding-waits-for-learners", "M5", "the founder also waits for the learners")
                         .in(
                                 "protocol/FoundingAgreement",
-                                "|| !greeted.keySet().containsAll(plan.voters())) {",
-                                "|| !greeted.keySet().containsAll(plan.voters())"
-                                        + " || !greeted.keySet().containsAll(plan.learners())) {")
+                                "|| !greetingSenders.keySet().containsAll(plan.voters())) {",
+                                "|| !greetingSenders.keySet().containsAll(plan.voters())"
+                                        + " || !greetingSenders.keySet().containsAll(plan.learners())) {")
                         .thatStalls(),
                 Mutant.of("pushes-without-bound", "R7", "the leader sends values to a lagging learner without a limit")
                         .in(
                                 PUSHES,
-                                "boolean fits = state.inFlight.isEmpty() ||",
-                                "boolean fits = each.slot() > 0 || state.inFlight.isEmpty() ||")
+                                "boolean fits = state.inFlightBytesBySlot.isEmpty() ||",
+                                "boolean fits = each.slot() > 0 || state.inFlightBytesBySlot.isEmpty() ||")
                         .caughtBy(
                                 "io.paxos.protocol.LearnerReplicationTest#atMostOneUnacknowledgedPageIsInFlight",
                                 "it only wastes memory"));

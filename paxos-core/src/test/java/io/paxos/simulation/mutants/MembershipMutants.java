@@ -29,13 +29,13 @@ final class MembershipMutants {
                         .in(
                                 "protocol/SlotWindow",
                                 "&& scope.covers(slot);",
-                                "&& (slot < recoveryEnd || scope.covers(slot));")
+                                "&& (slot < lastRecoverySlot || scope.covers(slot));")
                         .caughtBy(STEPS + "aNewLeaderInheritsNoSlotOfVotersThatItHasNotAsked", SCRIPTED),
                 Mutant.of("change-governs-next-slot", "M1", "new voters govern the slot after the change")
                         .in("model/MembershipHistory", "slot + current.alpha(), current)", "slot + 1, current)")
                         .inRunsWithChanges(),
                 Mutant.of("old-quorum-counts", "M1", "the old voters keep choosing values")
-                        .in("protocol/BallotScope", "&& memberships.forSlot(slot).votesLike(voters);", ";")
+                        .in("protocol/BallotScope", "&& memberships.forSlot(slot).votesLike(membership);", ";")
                         .inRunsWithChanges(),
                 Mutant.of(
                                 "prefix-before-membership",
@@ -118,7 +118,7 @@ final class MembershipMutants {
                                 "level-raised-too-early",
                                 "M8",
                                 "the first change does not wait until a quorum stores the feature level")
-                        .in("protocol/Reconfiguration", "} else if (excludesOldLeaders()) {", "} else {")
+                        .in("protocol/Reconfiguration", "} else if (excludesOldReleases()) {", "} else {")
                         .caughtBy(SCENARIOS + "theFirstChangeWaitsUntilAQuorumHasStoredTheFeatureLevel", SCRIPTED));
     }
 

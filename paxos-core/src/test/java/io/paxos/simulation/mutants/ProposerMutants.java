@@ -26,8 +26,8 @@ final class ProposerMutants {
                 Mutant.of("prepare-before-own-promise", "S5", "prepares leave before the round is durable")
                         .in(
                                 PROPOSER,
-                                "out.sendAfterWrites(voter.node(), new Prepare(ballot, attempt, pages.nextPage(voter)));",
-                                "out.sendNow(voter.node(), new Prepare(ballot, attempt, pages.nextPage(voter)));"),
+                                "out.sendAfterWrites(voter.node(), new Prepare(ballot, attempt, pages.nextPageSlot(voter)));",
+                                "out.sendNow(voter.node(), new Prepare(ballot, attempt, pages.nextPageSlot(voter)));"),
                 Mutant.of("first-reply-preferred", "P1", "the value of the first reply wins, whatever its ballot")
                         .in(TALLY, "return b.ballot().isAbove(a.ballot()) ? b : a;", "return a;"),
                 Mutant.of("votes-overwritten", "P1", "a no-op replaces a value that the phase-1 quorum reported")
@@ -48,9 +48,9 @@ final class ProposerMutants {
                 Mutant.of("vote-of-another-ballot", "P2", "late votes at another ballot are counted")
                         .in(WINDOW, "if (!accepted.ballot().equals(ballot)) {", "if (accepted.ballot().isNone()) {"),
                 Mutant.of("acceptor-counted-twice", "P2", "a duplicate vote counts as two voters")
-                        .in(WINDOW, "openSlot.votes = scope.voters().add(openSlot.votes, from);", """
+                        .in(WINDOW, "openSlot.votes = scope.membership().add(openSlot.votes, from);", """
                                 VoterSet before = openSlot.votes;
-                                openSlot.votes = scope.voters().add(before, from);
+                                openSlot.votes = scope.membership().add(before, from);
                                 if (openSlot.votes.equals(before)) {
                                     openSlot.votes = new VoterSet(before.bits() | before.bits() + 1);
                                 }
@@ -58,8 +58,8 @@ final class ProposerMutants {
                 Mutant.of("pages-mixed", "P2", "a proposer uses one member's page position for all members")
                         .in(
                                 TALLY,
-                                "return nextPage.getOrDefault(member, from);",
-                                "return nextPage.isEmpty() ? from : java.util.Collections.max(nextPage.values());"),
+                                "return nextPageSlot.getOrDefault(member, from);",
+                                "return nextPageSlot.isEmpty() ? from : java.util.Collections.max(nextPageSlot.values());"),
                 Mutant.of("first-page-is-enough", "P6", "a member's first page counts as its whole report")
                         .in(TALLY, "if (page.isLast()) {", "if (page.covered().first() >= 1) {")
                         .in(PROPOSER, "if (!page.isLast()) {", "if (page.covered().first() < 1) {"),
@@ -67,7 +67,7 @@ final class ProposerMutants {
                                 "leads-below-own-promise",
                                 "P7",
                                 "a leader continues after its own acceptor promised a higher ballot")
-                        .in("protocol/VotingReplica", "proposer.preempted();", ""),
+                        .in("protocol/VotingReplica", "proposer.onPreempted();", ""),
                 Mutant.of("leads-before-it-fetched", "P1", "a leader proposes before it has fetched the chosen prefix")
                         .in(
                                 PROPOSER,
@@ -76,7 +76,7 @@ final class ProposerMutants {
                 Mutant.of("alpha-ignored", "M2", "a leader opens slots more than alpha above the known-chosen prefix")
                         .in(
                                 WINDOW,
-                                "return slot <= learner.knownChosen() + scope.voters().alpha() && scope.covers(slot);",
+                                "return slot <= learner.knownChosen() + scope.membership().alpha() && scope.covers(slot);",
                                 "return scope.covers(slot);")
                         .caughtBy(
                                 "io.paxos.protocol.SlotWindowTest#noSlotIsOpenedAlphaAboveTheKnownPrefix",
@@ -124,7 +124,7 @@ final class ProposerMutants {
                         .in(
                                 "protocol/FoundingAgreement",
                                 "out.write(new DurableRecord.FoundingActivated(founding.id()));",
-                                "out.write(new DurableRecord.FoundingActivated(founding.id())); active = true;")
+                                "out.write(new DurableRecord.FoundingActivated(founding.id())); isActivationDurable = true;")
                         .caughtBy(
                                 "io.paxos.protocol.FoundingAgreementTest#activationFromAnyMemberTakesEffectAfterTheForce",
                                 "the driver holds back every answer until all earlier writes are forced, this one too"));

@@ -88,10 +88,10 @@ final class ReadMutants {
                                 "lease-from-when-it-was-granted",
                                 "P19",
                                 "a lease starts at the arrival of the grant instead of the request")
-                        .in(ROUNDS, "leased = round;\n        }", """
+                        .in(ROUNDS, "leaseRound = round;\n        }", """
                                 Round later = new Round(round.number, round.point, out.nowMillis(), round.requests);
                                         later.granted.addAll(round.granted);
-                                        leased = later;
+                                        leaseRound = later;
                                     }
                                 """)
                         .caughtBy(LEASE_STEPS + "leaseCountsFromTheTimeOfTheRequest", NARROW),
@@ -102,19 +102,19 @@ final class ReadMutants {
                                 "return new LeaseTerms(leaseMillis, shrunk < 0 ? 0 : leaseMillis - 1);")
                         .caughtBy(LEASE_STEPS + "theTermsAreShrunkByTheDriftOfBothClocksAndByRounding", NARROW),
                 Mutant.of("lease-kept-over-a-pause", "P19", "a pause does not end a lease")
-                        .in(ROUNDS, "leased = null;\n        if (current != null) {", "if (current != null) {")
+                        .in(ROUNDS, "leaseRound = null;\n        if (current != null) {", "if (current != null) {")
                         .caughtBy(
                                 LEASE_STEPS + "pauseInvalidatesTheLeaseAndTheGrantsInFlight",
                                 "the driver checks its clock again when the read completes"),
                 Mutant.of("lease-kept-over-a-hand-over", "P19", "a leader uses its lease during a leadership transfer")
-                        .in(ROUNDS, "surrendered = proposer.ballot();\n        leased = null;", "")
+                        .in(ROUNDS, "surrenderedBallot = proposer.ballot();\n        leaseRound = null;", "")
                         .in(
                                 ROUNDS,
-                                "announceSurrender(surrendered, out);",
+                                "announceSurrender(surrenderedBallot, out);",
                                 "announceSurrender(proposer.ballot(), out);")
                         .caughtBy(LEASE_STEPS + "leaderSurrendersItsLeasePermanentlyBeforeAnOffer", NARROW),
                 Mutant.of("grant-forgotten-at-once", "P19", "a member ignores the lease that it granted")
-                        .in(GRANTS, "fresh = true;", "granted = Ballot.NONE;")
+                        .in(GRANTS, "isTimerPending = true;", "holderBallot = Ballot.NONE;")
                         .caughtBy(
                                 LEASE_STEPS + "grantBlocksPromisesToOtherCandidatesForTheLeaseDuration",
                                 "the election timeout delays candidates just as long"),
@@ -132,8 +132,8 @@ final class ReadMutants {
                 Mutant.of("grant-dated-before-a-pause", "P19", "a grant starts at a clock reading from before a pause")
                         .in(
                                 GRANTS,
-                                "granted = ballot;\n        fresh = true;",
-                                "granted = ballot;\n        untilMillis = nowMillis + terms.leaseMillis();")
+                                "holderBallot = ballot;\n        isTimerPending = true;",
+                                "holderBallot = ballot;\n        grantEndMillis = nowMillis + terms.leaseMillis();")
                         .caughtBy(LEASE_STEPS + "grantCountsFromTheNextClockUpdate", NARROW));
     }
 }

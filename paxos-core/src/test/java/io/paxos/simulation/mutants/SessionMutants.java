@@ -115,7 +115,7 @@ final class SessionMutants {
                                 "io.paxos.apply.LogApplierTest#aSnapshotKeepsTheProcessIdOfAnOpening",
                                 "the simulator never restores a directory"),
                 Mutant.of("refusal-without-membership", "S18", "an added node reports a wiped directory")
-                        .in("protocol/FoundingAgreement", "otherPlan = answer.founding();", "")
+                        .in("protocol/FoundingAgreement", "mismatchedFounding = answer.founding();", "")
                         .caughtBy(
                                 "io.paxos.protocol.FoundingAgreementTest#"
                                         + "aNodeWithAnotherPlanIsRefusedWithTheMembership",

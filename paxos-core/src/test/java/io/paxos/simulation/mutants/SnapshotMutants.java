@@ -50,7 +50,7 @@ final class SnapshotMutants {
                         .in(
                                 LEARNER,
                                 "advance(out); // the snapshot may have closed",
-                                "votes.from(slot + 1).values().forEach(vote -> chosenAbove.put(vote.slot(), vote));"
+                                "votes.from(slot + 1).values().forEach(vote -> chosenAbovePrefix.put(vote.slot(), vote));"
                                         + " advance(out); // the snapshot may have closed"),
                 Mutant.of("gap-closed-unseen", "R2", "chosen values above an installed snapshot are not delivered")
                         .in(LEARNER, "advance(out); // the snapshot may have closed", "// the snapshot may have closed")
@@ -65,7 +65,7 @@ final class SnapshotMutants {
                 Mutant.of("older-one-read-to-its-end", "R3", "a skipped older snapshot counts as an incomplete restore")
                         .in(
                                 "apply/SnapshotFiles",
-                                "long left = report.older() ? 0 : reader.readToEnd();",
+                                "long left = report.skipped() ? 0 : reader.readToEnd();",
                                 "long left = reader.readToEnd();")
                         .caughtBy(
                                 "io.paxos.apply.SnapshotFilesTest#outdatedSnapshotIsSkippedWithoutAFailure",
@@ -92,7 +92,7 @@ final class SnapshotMutants {
                 Mutant.of("previous-deleted-first", "R5", "older snapshots are deleted before the newest is verified")
                         .in(
                                 "snapshot/RetainedSnapshots",
-                                "if (!readWhole.contains(newestSlot())) {",
+                                "if (!verifiedSlots.contains(newestSlot())) {",
                                 "if (kept.isEmpty()) {")
                         .caughtBy(
                                 "io.paxos.snapshot.SnapshotStoreTest#ofThreeAfterACrashNoneGoesBeforeTheNewestWasRead",

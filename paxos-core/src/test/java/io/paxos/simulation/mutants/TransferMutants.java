@@ -26,7 +26,7 @@ final class TransferMutants {
                                 "if (offer.ballot().isNone() || !proposer.isIdle()")
                         .caughtBy(STEPS + "offerWithAWrongBallotOrSenderIsIgnored", HARMLESS),
                 Mutant.of("offer-taken-twice", "P17", "a duplicate offer starts another election")
-                        .in(HAND_OVER, "takenNonce = offer.nonce();", "")
+                        .in(HAND_OVER, "acceptedOfferNonce = offer.nonce();", "")
                         .caughtBy(STEPS + "anOfferIsTakenOnce", HARMLESS),
                 Mutant.of("unfit-member-stands", "S17", "a member with an unhealthy disk starts an election")
                         .in(
@@ -81,8 +81,8 @@ final class TransferMutants {
                                 "unforced.onWrite(writeSequence, records, clock.iterationMillis());")
                         .in(
                                 DISK_WATCH,
-                                "health.observe(unforced.oldestMillis(clock.coreMillis()), clock.coreMillis());",
-                                "health.observe(unforced.oldestMillis(clock.iterationMillis()), clock.iterationMillis());")
+                                "health.observe(unforced.oldestAgeMillis(clock.coreMillis()), clock.coreMillis());",
+                                "health.observe(unforced.oldestAgeMillis(clock.iterationMillis()), clock.iterationMillis());")
                         .caughtBy(
                                 DISKS + "aPauseOfTheNodeIsNotTakenForASlowDisk",
                                 "it causes only an unnecessary leader change"),
@@ -92,7 +92,7 @@ final class TransferMutants {
                                 "a slow disk counts as healthy as soon as its oldest write is forced")
                         .in(
                                 "driver/DiskHealth",
-                                "} else if (nowMillis - lastOldMillis >= timeouts.healthyAfterMillis()) {",
+                                "} else if (nowMillis - lastSlowWriteAtMillis >= timeouts.healthyAfterMillis()) {",
                                 "} else {")
                         .caughtBy(
                                 "io.paxos.driver.DiskHealthTest#frequentSpikesKeepTheDiskSlow",

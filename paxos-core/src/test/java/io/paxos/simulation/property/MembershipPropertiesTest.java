@@ -23,7 +23,9 @@ import io.paxos.simulation.trace.TraceEvent;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Feeds each property a forged run in which D replaces C in slot 2. With alpha 2, the new voters govern from slot 4. */
+/**
+ * Feeds each property a forged run in which D replaces C in slot 2. With alpha 2, the new voters govern from slot 4.
+ */
 class MembershipPropertiesTest {
 
     private static final MemberId A = member(1);

@@ -24,8 +24,8 @@ class FiguresTest {
         asks(0, 20_000, Answer.DONE);
         asks(0, 90_000, Answer.UNKNOWN);
 
-        assertEquals(20.0, counters.whole().consensusLatencyMillisP50());
-        assertEquals(30.0, counters.whole().consensusLatencyMillisP99());
+        assertEquals(20.0, counters.overall().consensusLatencyMillisP50());
+        assertEquals(30.0, counters.overall().consensusLatencyMillisP99());
     }
 
     @Test
@@ -34,7 +34,7 @@ class FiguresTest {
         asks(0, 200_000, Answer.DONE);
         asks(0, 500_000, Answer.REFUSED);
 
-        assertEquals(4.0, counters.whole().throughputPerSecond());
+        assertEquals(4.0, counters.overall().throughputPerSecond());
     }
 
     @Test
@@ -42,7 +42,7 @@ class FiguresTest {
         // The request spans windows 0 to 4. It waits through all of windows 1, 2 and 3 without an answer.
         asks(50_000, 450_000, Answer.DONE);
 
-        assertEquals(40.0, counters.whole().availabilityPercent());
+        assertEquals(40.0, counters.overall().availabilityPercent());
     }
 
     @Test
@@ -50,7 +50,7 @@ class FiguresTest {
         asks(50_000, 450_000, Answer.DONE);
         asks(250_000, 260_000, Answer.DONE);
 
-        assertEquals(60.0, counters.whole().availabilityPercent());
+        assertEquals(60.0, counters.overall().availabilityPercent());
     }
 
     @Test
@@ -58,7 +58,7 @@ class FiguresTest {
         asks(10_000, 20_000, Answer.DONE);
         asks(910_000, 920_000, Answer.REFUSED);
 
-        assertEquals(50.0, counters.whole().availabilityPercent());
+        assertEquals(50.0, counters.overall().availabilityPercent());
     }
 
     @Test
@@ -70,7 +70,7 @@ class FiguresTest {
         }
         counters.observe(new TraceEvent.MessageSent(2_000, 9, NODE, NODE, rejected, 50));
 
-        assertEquals(0.25, counters.whole().proposalRejectionRate());
+        assertEquals(0.25, counters.overall().proposalRejectionRate());
     }
 
     @Test
@@ -79,7 +79,7 @@ class FiguresTest {
 
         assertEquals(
                 List.of("-", "-", "-", "0.0", "-"),
-                counters.whole().rows().stream().map(Figures.Row::value).toList());
+                counters.overall().rows().stream().map(Figures.Row::value).toList());
     }
 
     @Test

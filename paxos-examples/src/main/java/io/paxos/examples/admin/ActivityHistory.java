@@ -13,43 +13,43 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the recent throughput and leader changes for the status page. It takes one sample a second. */
 final class ActivityHistory {
     /** The period that the samples cover. */
-    static final int SECONDS = 300;
+    static final int WINDOW_SECONDS = 300;
 
-    private static final int CHANGES_MAX = 6;
+    private static final int LEADER_CHANGES_MAX = 6;
 
     /**
      * The activity since the previous sample.
      *
      * @param uptimeSeconds the time of the sample
-     * @param elected whether the node learned of a new leader
+     * @param hasNewLeader whether the node learned of a new leader
      */
-    record ActivityPoint(double uptimeSeconds, double commandsPerSecond, boolean ready, boolean elected) {}
+    record ActivityPoint(double uptimeSeconds, double commandsPerSecond, boolean ready, boolean hasNewLeader) {}
 
     /** A new leader, or the loss of the leader. */
     record SeenLeader(Instant at, Optional<NodeId> leader) {}
 
     private final Deque<ActivityPoint> points = new ArrayDeque<>();
     private final Deque<SeenLeader> leaders = new ArrayDeque<>();
-    private @Nullable NodeCounts previous;
-    private boolean replayed;
+    private @Nullable NodeCounts previousCounts;
+    private boolean hasBeenReady;
 
     void sample(Instant now, NodeCounts counts, Optional<NodeId> leader, boolean ready) {
-        NodeCounts before = previous == null ? counts : previous;
-        previous = counts;
+        NodeCounts before = previousCounts == null ? counts : previousCounts;
+        previousCounts = counts;
         boolean elected = counts.elections() > before.elections();
         if (!leader.equals(
                 leaders.isEmpty() ? Optional.empty() : leaders.getFirst().leader())) {
             leaders.addFirst(new SeenLeader(now, leader));
-            if (leaders.size() > CHANGES_MAX) {
+            if (leaders.size() > LEADER_CHANGES_MAX) {
                 leaders.removeLast();
             }
         }
         // Until the node is ready for the first time, it replays old commands, which are not throughput.
-        long commands = replayed ? counts.commandsApplied() - before.commandsApplied() : 0;
-        replayed |= ready;
+        long commands = hasBeenReady ? counts.commandsApplied() - before.commandsApplied() : 0;
+        hasBeenReady |= ready;
         double rate = 1e9 * commands / Math.max(1, counts.uptimeNanos() - before.uptimeNanos());
         points.addLast(new ActivityPoint(counts.uptimeNanos() / 1e9, rate, ready, elected));
-        while (points.getFirst().uptimeSeconds() < points.getLast().uptimeSeconds() - SECONDS) {
+        while (points.getFirst().uptimeSeconds() < points.getLast().uptimeSeconds() - WINDOW_SECONDS) {
             points.removeFirst();
         }
     }

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /** Combines the answers of several nodes into the table and the exit code of {@code paxos-kv status}. */
 final class ClusterTable {
-    private static final int SOME_NOT_READY = 3;
-    private static final int NO_LEADER = 4;
+    private static final int EXIT_CODE_SOME_NOT_READY = 3;
+    private static final int EXIT_CODE_NO_LEADER = 4;
     private static final List<String> HEADINGS = List.of("node", "role", "ready", "applied", "lag", "tls", "reasons");
     private static final Set<String> RIGHT_ALIGNED = Set.of("applied", "lag");
 
@@ -37,9 +37,9 @@ final class ClusterTable {
 
     int exitCode() {
         if (nodes.stream().noneMatch(node -> node.has("leader"))) {
-            return NO_LEADER;
+            return EXIT_CODE_NO_LEADER;
         }
-        return answers.stream().allMatch(answer -> answer.info().isYes("ready")) ? 0 : SOME_NOT_READY;
+        return answers.stream().allMatch(answer -> answer.info().isYes("ready")) ? 0 : EXIT_CODE_SOME_NOT_READY;
     }
 
     /**

@@ -28,8 +28,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final SocketChannel channel;
     private final Function<String, CompletableFuture<HttpReply>> routes;
     private final StringBuilder head = new StringBuilder();
-    private boolean answering;
-    private boolean sent;
+    private boolean isReplyStarted;
+    private boolean isReplySent;
 
     HttpConnection(SocketChannel channel, Function<String, CompletableFuture<HttpReply>> routes) {
         this.channel = channel;
@@ -38,17 +38,17 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
-        if (answering) {
+        if (isReplyStarted) {
             return;
         }
         int searchFrom = Math.max(0, head.length() - 2);
         head.append(bytes.toString(ISO_8859_1));
         boolean beginsWithMethod = head.isEmpty() || Character.isUpperCase(head.charAt(0));
         if (!beginsWithMethod || END_OF_HEAD.matcher(head).find(searchFrom)) {
-            answering = true;
+            isReplyStarted = true;
             answer(REQUEST_LINE.matcher(head));
         } else if (head.length() > HEAD_BYTES_MAX) {
-            answering = true;
+            isReplyStarted = true;
             send(HttpReply.text("431 Request Header Fields Too Large", "the request exceeds 32 KiB"), true);
         }
     }
@@ -63,12 +63,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         } else {
             CompletableFuture.completedFuture(request.group("path"))
                     .thenCompose(routes)
-                    .exceptionally(HttpConnection::failure)
+                    .exceptionally(HttpConnection::onRouteFailure)
                     .thenAccept(reply -> send(reply, true));
         }
     }
 
-    private static HttpReply failure(Throwable cause) {
+    private static HttpReply onRouteFailure(Throwable cause) {
         LOG.error("the admin port could not answer a request", cause);
         return HttpReply.text("500 Internal Server Error", "the request failed; see the server's log");
     }
@@ -76,7 +76,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     /** Closes only the output after the reply. Closing a socket with unread input could discard the reply. */
     private void send(HttpReply reply, boolean withBody) {
         channel.writeAndFlush(Unpooled.wrappedBuffer(reply.encode(withBody))).addListener(written -> {
-            sent = true;
+            isReplySent = true;
             if (channel.isInputShutdown()) {
                 channel.close();
             } else {
@@ -87,7 +87,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof ChannelInputShutdownEvent && (sent || !answering)) {
+        if (event instanceof ChannelInputShutdownEvent && (isReplySent || !isReplyStarted)) {
             channel.close();
         }
     }

@@ -31,7 +31,7 @@ final class HttpListener implements AutoCloseable {
 
     private static final int CONNECTIONS_MIN = 20;
     private static final long CONNECTION_SECONDS_MAX = 10;
-    private static final long CLOSE_MILLIS = 2_000;
+    private static final long CLOSE_MILLIS_MAX = 2_000;
 
     private final EventLoopGroup eventLoop =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("kv-admin", true), NioIoHandler.newFactory());
@@ -88,6 +88,6 @@ final class HttpListener implements AutoCloseable {
 
     @Override
     public void close() {
-        eventLoop.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(CLOSE_MILLIS);
+        eventLoop.shutdownGracefully(0, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly(CLOSE_MILLIS_MAX);
     }
 }

@@ -22,7 +22,7 @@ import java.util.Map;
  */
 record InfoAnswer(Address address, InfoFields info, String failure) {
     private static final int LINE_BYTES_MAX = 200;
-    private static final String OTHER_SERVICE = "this is not the Redis port (--port) of a paxos-kv server";
+    private static final String WRONG_PORT_MESSAGE = "this is not the Redis port (--port) of a paxos-kv server";
 
     /** Asks a server. The timeout applies to connecting, and to each read. */
     static InfoAnswer fetch(Address address, int timeoutMillis) {
@@ -32,7 +32,9 @@ record InfoAnswer(Address address, InfoFields info, String failure) {
             // port answer at once.
             socket.getOutputStream().write("INFO\r\n\r\n".getBytes(UTF_8));
             InfoFields info = InfoFields.parse(readReply(new BufferedInputStream(socket.getInputStream())));
-            return info.has("paxos_kv_version") ? new InfoAnswer(address, info, "") : failed(address, OTHER_SERVICE);
+            return info.has("paxos_kv_version")
+                    ? new InfoAnswer(address, info, "")
+                    : failed(address, WRONG_PORT_MESSAGE);
         } catch (UnknownHostException e) {
             return failed(address, "unknown host");
         } catch (IOException e) {
@@ -74,7 +76,7 @@ record InfoAnswer(Address address, InfoFields info, String failure) {
             throw new EOFException("the connection was closed; check that this is the Redis port (--port)");
         }
         if (!header.matches("\\$\\d{1,6}")) {
-            throw new IOException(header.startsWith("-") ? header.substring(1) : OTHER_SERVICE);
+            throw new IOException(header.startsWith("-") ? header.substring(1) : WRONG_PORT_MESSAGE);
         }
         int length = Integer.parseInt(header.substring(1));
         byte[] body = in.readNBytes(length);

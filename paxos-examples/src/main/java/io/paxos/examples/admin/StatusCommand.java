@@ -61,7 +61,7 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (timeoutMillis < 1 || timeoutMillis > TIMEOUT_MILLIS_MAX) {
-            throw invalid(
+            throw usageError(
                     "--timeout-millis: " + timeoutMillis + " is outside the allowed range 1.." + TIMEOUT_MILLIS_MAX);
         }
         ClusterTable table = new ClusterTable(askAll(addresses()));
@@ -77,7 +77,7 @@ public final class StatusCommand implements Callable<Integer> {
     private List<Address> addresses() {
         List<String> texts = List.of(String.join(",", nodes).split(",", -1));
         if (texts.size() > NODES_MAX) {
-            throw invalid(texts.size() + " addresses are more than the allowed " + NODES_MAX);
+            throw usageError(texts.size() + " addresses are more than the allowed " + NODES_MAX);
         }
         try {
             return texts.stream()
@@ -86,7 +86,7 @@ public final class StatusCommand implements Callable<Integer> {
                     .distinct()
                     .toList();
         } catch (IllegalArgumentException e) {
-            throw invalid(String.valueOf(e.getMessage()));
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 
@@ -106,7 +106,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
-    private ParameterException invalid(String message) {
+    private ParameterException usageError(String message) {
         return new ParameterException(spec.commandLine(), message);
     }
 }

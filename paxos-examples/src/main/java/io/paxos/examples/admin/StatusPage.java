@@ -50,7 +50,7 @@ final class StatusPage {
                         STYLE,
                         sections(now),
                         text("paxos_kv_version"),
-                        duration(info.number("uptime_in_seconds").orElse(0)),
+                        formatDuration(info.number("uptime_in_seconds").orElse(0)),
                         TIME.format(now));
     }
 
@@ -60,7 +60,7 @@ final class StatusPage {
                 + section("full", "Members", members())
                 + section("wide", "Throughput", ThroughputChart.html(history.points()))
                 + section("narrow", "Leader changes", leaderChanges(now))
-                + section("half", "Writes through this node, last minute", figures())
+                + section("half", "Writes through this node, last minute", writeStatistics())
                 + section("half", "Log and storage", storage());
     }
 
@@ -97,7 +97,7 @@ final class StatusPage {
                         "Throughput",
                         String.format(Locale.ROOT, "%,.0f", history.commandsPerSecond()),
                         "writes per second")
-                + tile("Lag", count(info, "lag_slots"), "slots missing here");
+                + tile("Lag", formatCount(info, "lag_slots"), "slots missing here");
     }
 
     private String members() {
@@ -121,7 +121,7 @@ final class StatusPage {
         InfoFields member = info.parts("member_" + id);
         String connection = id.equals(info.text("node")) ? "this node" : info.reaches(id) ? "reachable" : "unreachable";
         if (member.has("snapshot_percent")) {
-            connection += ", snapshot " + count(member, "snapshot_percent") + "%";
+            connection += ", snapshot " + formatCount(member, "snapshot_percent") + "%";
         }
         return """
                 <tr><th scope=row>%s<td>%s<td><span class="state %s">%s</span><td class=number>%s
@@ -131,8 +131,8 @@ final class StatusPage {
                         id.equals(info.text("leader")) ? "<b class=leader>leader</b>" : escape(member.text("role")),
                         info.reaches(id) ? "good" : "bad",
                         connection,
-                        count(member, "lag_slots"),
-                        count(member, "known_chosen_slot"),
+                        formatCount(member, "lag_slots"),
+                        formatCount(member, "known_chosen_slot"),
                         escape(info.parts("peer_" + id).text("address")),
                         info.reaches(id) ? text("tls_" + id) : InfoFields.ABSENT);
     }
@@ -140,7 +140,8 @@ final class StatusPage {
     private String leaderChanges(Instant now) {
         StringBuilder rows = new StringBuilder();
         for (SeenLeader change : history.leaders()) {
-            String age = duration(Math.max(0, Duration.between(change.at(), now).toSeconds()));
+            String age = formatDuration(
+                    Math.max(0, Duration.between(change.at(), now).toSeconds()));
             rows.append(row(
                     change.leader().map(id -> id + " became leader").orElse("Leader lost"),
                     "<span title=\"" + TIME.format(change.at()) + "\">" + age + " ago</span>"));
@@ -148,20 +149,20 @@ final class StatusPage {
         return rows.isEmpty() ? "<p class=note>This node has not seen a leader yet.</p>" : "<dl>" + rows + "</dl>";
     }
 
-    private String figures() {
-        return "<dl>" + row("Latency, median", scaled("consensus_latency_ms_p50", 1, "%,.2f ms"))
-                + row("Latency, 99th percentile", scaled("consensus_latency_ms_p99", 1, "%,.2f ms"))
-                + row("Throughput", scaled("throughput_rps", 1, "%,.1f /s"))
-                + row("Availability", scaled("availability_pct", 1, "%.2f %%"))
-                + row("Rejected proposals", scaled("proposal_rejection_rate", 100, "%.2f %%")) + "</dl>";
+    private String writeStatistics() {
+        return "<dl>" + row("Latency, median", formatScaled("consensus_latency_ms_p50", 1, "%,.2f ms"))
+                + row("Latency, 99th percentile", formatScaled("consensus_latency_ms_p99", 1, "%,.2f ms"))
+                + row("Throughput", formatScaled("throughput_rps", 1, "%,.1f /s"))
+                + row("Availability", formatScaled("availability_pct", 1, "%.2f %%"))
+                + row("Rejected proposals", formatScaled("proposal_rejection_rate", 100, "%.2f %%")) + "</dl>";
     }
 
     private String storage() {
-        return "<dl>" + row("Chosen slot", count(info, "known_chosen_slot"))
-                + row("Applied slot", count(info, "applied_slot"))
-                + row("Snapshot slot", count(info, "snapshot_slot"))
-                + row("Keys and values", scaled("store_bytes", 1.0 / (1 << 20), "%,.1f MiB"))
-                + row("Free disk space", scaled("disk_free_bytes", 1.0 / (1 << 30), "%,.1f GiB")) + "</dl>";
+        return "<dl>" + row("Chosen slot", formatCount(info, "known_chosen_slot"))
+                + row("Applied slot", formatCount(info, "applied_slot"))
+                + row("Snapshot slot", formatCount(info, "snapshot_slot"))
+                + row("Keys and values", formatScaled("store_bytes", 1.0 / (1 << 20), "%,.1f MiB"))
+                + row("Free disk space", formatScaled("disk_free_bytes", 1.0 / (1 << 30), "%,.1f GiB")) + "</dl>";
     }
 
     private static String section(String style, String title, String content) {
@@ -180,18 +181,18 @@ final class StatusPage {
         return escape(info.text(field));
     }
 
-    private String scaled(String field, double factor, String format) {
+    private String formatScaled(String field, double factor, String format) {
         return info.has(field)
                 ? String.format(Locale.ROOT, format, factor * Double.parseDouble(info.text(field)))
                 : InfoFields.ABSENT;
     }
 
-    private static String count(InfoFields fields, String field) {
+    private static String formatCount(InfoFields fields, String field) {
         OptionalLong value = fields.number(field);
         return value.isPresent() ? String.format(Locale.ROOT, "%,d", value.getAsLong()) : InfoFields.ABSENT;
     }
 
-    private static String duration(long seconds) {
+    private static String formatDuration(long seconds) {
         Duration time = Duration.ofSeconds(seconds);
         if (time.toHours() >= 2) {
             return time.toDays() >= 2 ? time.toDays() + " days" : time.toHours() + " h";

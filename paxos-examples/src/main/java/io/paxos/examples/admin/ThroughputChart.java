@@ -32,7 +32,7 @@ final class ThroughputChart {
             if (!point.ready()) {
                 notReady.append(String.format(Locale.ROOT, "M%.2f,0V100H%.2fV0Z", previousX, x));
             }
-            if (point.elected()) {
+            if (point.hasNewLeader()) {
                 elections.append(String.format(Locale.ROOT, "M%.2f,0V100", x));
             }
             previousX = x;

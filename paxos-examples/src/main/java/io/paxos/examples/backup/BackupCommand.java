@@ -76,14 +76,15 @@ public final class BackupCommand implements Callable<Integer> {
         BackupConsole console = new BackupConsole(spec, System::nanoTime);
         try {
             if (server != null) {
-                new FreshSnapshot(addressOf(server), Duration.ofSeconds(waitSeconds), console).takeIn(data);
+                new FreshSnapshot(addressOf(server), Duration.ofSeconds(waitSeconds), console).requestAndAwait(data);
             }
             if (target.toString().equals("-")) {
                 // System.out would hide a broken pipe or a full disk.
                 BackupInfo info = Backup.copy(data, new FileOutputStream(FileDescriptor.out), console);
-                console.note("wrote " + BackupConsole.describe(info));
+                console.printNote("wrote " + BackupConsole.describe(info));
             } else {
-                console.result(target + " holds " + BackupConsole.describe(Backup.copy(data, target, console)) + ".");
+                console.printResult(
+                        target + " holds " + BackupConsole.describe(Backup.copy(data, target, console)) + ".");
             }
             return 0;
         } catch (IOException failed) {

@@ -13,16 +13,16 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Prints results to standard output, and progress, warnings and errors to standard error. */
 final class BackupConsole implements BackupListener {
-    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final CommandSpec spec;
     private final LongSupplier nanoClock;
-    private long printedNanos;
+    private long lastProgressNanos;
 
     BackupConsole(CommandSpec spec, LongSupplier nanoClock) {
         this.spec = spec;
         this.nanoClock = nanoClock;
-        this.printedNanos = nanoClock.getAsLong();
+        this.lastProgressNanos = nanoClock.getAsLong();
     }
 
     static String describe(BackupInfo info) {
@@ -32,45 +32,45 @@ final class BackupConsole implements BackupListener {
     @Override
     public void progress(long bytesRead, long bytesTotal) {
         if (bytesTotal >= 1 << 20 && tryBeginProgressLine()) {
-            note((bytesRead >> 20) + " of " + (bytesTotal >> 20) + " MiB read");
+            printNote((bytesRead >> 20) + " of " + (bytesTotal >> 20) + " MiB read");
         }
     }
 
-    void waitingForSnapshot(long slot) {
+    void onSnapshotWait(long slot) {
         if (tryBeginProgressLine()) {
-            note("waiting for a snapshot that contains slot " + slot);
+            printNote("waiting for a snapshot that contains slot " + slot);
         }
     }
 
     private boolean tryBeginProgressLine() {
         long now = nanoClock.getAsLong();
-        if (now - printedNanos < PROGRESS_NANOS) {
+        if (now - lastProgressNanos < PROGRESS_INTERVAL_NANOS) {
             return false;
         }
-        printedNanos = now;
+        lastProgressNanos = now;
         return true;
     }
 
     @Override
     public void warning(String text) {
-        note(text);
+        printNote(text);
     }
 
-    void note(String text) {
+    void printNote(String text) {
         print(spec.commandLine().getErr(), spec.qualifiedName() + ": " + text);
     }
 
-    void result(String text) {
+    void printResult(String text) {
         print(spec.commandLine().getOut(), text);
     }
 
     /** Prints the failure, and returns the exit code. */
     int fail(IOException failed) {
         if (failed instanceof AccessDeniedException denied) {
-            note("permission denied for " + denied.getFile());
+            printNote("permission denied for " + denied.getFile());
         } else {
             // The message of a file system exception may be only a path. Its type gives the reason.
-            note(failed instanceof FileSystemException ? failed.toString() : String.valueOf(failed.getMessage()));
+            printNote(failed instanceof FileSystemException ? failed.toString() : String.valueOf(failed.getMessage()));
         }
         return spec.exitCodeOnExecutionException();
     }

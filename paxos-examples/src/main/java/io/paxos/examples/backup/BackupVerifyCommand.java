@@ -31,7 +31,8 @@ final class BackupVerifyCommand implements Callable<Integer> {
     public Integer call() {
         BackupConsole console = new BackupConsole(spec, System::nanoTime);
         try {
-            console.result(file + " is intact. It holds " + BackupConsole.describe(Backup.verify(file, console)) + ".");
+            console.printResult(
+                    file + " is intact. It holds " + BackupConsole.describe(Backup.verify(file, console)) + ".");
             return 0;
         } catch (IOException failed) {
             return console.fail(failed);

@@ -39,7 +39,7 @@ final class FreshSnapshot {
     }
 
     /** Checks that the directory belongs to the server, then requests a snapshot and waits for it. */
-    void takeIn(Path directory) throws IOException, InterruptedException {
+    void requestAndAwait(Path directory) throws IOException, InterruptedException {
         requireOwner(ask("INFO"), directory);
         // After this linearizable read, even a follower has applied every acknowledged write.
         if (ask("DBSIZE").startsWith("-")) {
@@ -64,7 +64,7 @@ final class FreshSnapshot {
                 throw new IOException(
                         name + " took no snapshot within " + timeout.toSeconds() + " s; raise --wait-seconds");
             }
-            console.waitingForSnapshot(wanted);
+            console.onSnapshotWait(wanted);
             Thread.sleep(POLL_MILLIS);
         }
     }

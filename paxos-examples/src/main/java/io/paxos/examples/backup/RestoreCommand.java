@@ -67,13 +67,13 @@ public final class RestoreCommand implements Callable<Integer> {
         } catch (IOException failed) {
             return console.fail(failed);
         }
-        console.result(id + " of cluster " + clusterName + " is ready to start in " + target + ".");
-        console.result("All commands up to slot " + report.certainSlot() + " are certain. "
+        console.printResult(id + " of cluster " + clusterName + " is ready to start in " + target + ".");
+        console.printResult("All commands up to slot " + report.certainSlot() + " are certain. "
                 + describeVotes(report.uncertainSlots()));
         if (report.uncertainSlots() > 0) {
-            console.result("If this node missed an election, those slots may also lack acknowledged commands.");
+            console.printResult("If this node missed an election, those slots may also lack acknowledged commands.");
         }
-        console.result("Commands after slot " + report.lastSlot() + " are lost. New positions begin at slot "
+        console.printResult("Commands after slot " + report.lastSlot() + " are lost. New positions begin at slot "
                 + report.firstNewSlot() + ".");
         return 0;
     }

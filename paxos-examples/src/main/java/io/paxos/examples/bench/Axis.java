@@ -33,11 +33,11 @@ record Axis(double min, double max, boolean isLog) {
         }
         if (!isLog) {
             double max = high > 0 ? high : 1;
-            double step = roundedUp(max / LINEAR_TICKS);
+            double step = roundUp(max / LINEAR_TICKS);
             return new Axis(0, Math.ceil(max / step) * step, false);
         }
-        double min = low > 0 && low < Double.POSITIVE_INFINITY ? roundedDown(low) : 1;
-        double max = high > min ? roundedUp(high) : 10 * min;
+        double min = low > 0 && low < Double.POSITIVE_INFINITY ? roundDown(low) : 1;
+        double max = high > min ? roundUp(high) : 10 * min;
         return new Axis(min, max, true);
     }
 
@@ -49,7 +49,7 @@ record Axis(double min, double max, boolean isLog) {
     List<Double> ticks() {
         List<Double> ticks = new ArrayList<>();
         if (!isLog) {
-            double step = roundedUp(max / LINEAR_TICKS);
+            double step = roundUp(max / LINEAR_TICKS);
             for (int i = 0; i * step <= max * (1 + 1e-9); i++) {
                 ticks.add(i * step);
             }
@@ -78,14 +78,14 @@ record Axis(double min, double max, boolean isLog) {
     }
 
     private static String withoutTrailingZeros(double value) {
-        String text = Figure.text(value, 2, false);
+        String text = Figure.formatNumber(value, 2, false);
         return text.replaceAll("\\.?0+$", "").isEmpty()
                 ? "0"
                 : text.contains(".") ? text.replaceAll("\\.?0+$", "") : text;
     }
 
     /** Rounds up to 1, 2 or 5 times a power of ten. */
-    private static double roundedUp(double value) {
+    private static double roundUp(double value) {
         double power = Math.pow(10, Math.floor(Math.log10(value)) - 1);
         while (true) {
             for (double step : STEPS) {
@@ -98,7 +98,7 @@ record Axis(double min, double max, boolean isLog) {
     }
 
     /** Rounds down to 1, 2 or 5 times a power of ten. */
-    private static double roundedDown(double value) {
+    private static double roundDown(double value) {
         double power = Math.pow(10, Math.floor(Math.log10(value)) + 1);
         while (true) {
             for (int i = STEPS.length - 1; i >= 0; i--) {

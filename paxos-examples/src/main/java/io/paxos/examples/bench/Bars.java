@@ -78,7 +78,9 @@ final class Bars {
             double width = Double.isNaN(bar.parts[i]) ? 0 : bar.parts[i] * scale;
             if (width > 0) {
                 out.open("g", "class", "c" + i);
-                out.element("title", bar.name + ", " + partNames.get(i) + ": " + Figure.text(bar.parts[i], 1, true));
+                out.element(
+                        "title",
+                        bar.name + ", " + partNames.get(i) + ": " + Figure.formatNumber(bar.parts[i], 1, true));
                 out.leaf(
                         "rect",
                         "class",
@@ -96,7 +98,12 @@ final class Bars {
             x += width;
         }
         out.element(
-                "text", Figure.text(bar.total, 1, true), "x", coordinate(x + 6), "y", coordinate(y + BAR_HEIGHT - 2));
+                "text",
+                Figure.formatNumber(bar.total, 1, true),
+                "x",
+                coordinate(x + 6),
+                "y",
+                coordinate(y + BAR_HEIGHT - 2));
     }
 
     private static String coordinate(double value) {

@@ -75,7 +75,7 @@ public final class BenchCommand implements Callable<Integer> {
         Path data = options.data() == null ? Path.of(System.getProperty("java.io.tmpdir")) : options.data();
         Leftovers leftovers = new Leftovers(data);
         try (leftovers;
-                TsvFile tsv = new TsvFile(Path.of(options.out() + ".tsv"))) {
+                TsvFile tsv = new TsvFile(Path.of(options.outputPrefix() + ".tsv"))) {
             try {
                 run(options, leftovers, progress, tsv);
             } finally {
@@ -114,27 +114,27 @@ public final class BenchCommand implements Callable<Integer> {
         progress.begin("raw limits");
         RawLimits raw = RawLimits.measure(leftovers.home(), options.nodes(), rawSpanMillis);
         for (String line : facts) {
-            tsv.comment(line);
+            tsv.writeComment(line);
         }
-        for (String line : ResultTable.limits(raw)) {
-            tsv.comment(line.strip());
+        for (String line : ResultTable.describeLimits(raw)) {
+            tsv.writeComment(line.strip());
         }
         ResultPage page = new ResultPage(facts, raw);
         List<String> lines;
         if (options.kills() > 0) {
             List<FailOver> kills = new FailOverRun(options, leftovers, progress, tsv).run();
             lines = FailOverRun.summary(kills);
-            page.kills(kills, lines);
+            page.setKillResults(kills, lines);
         } else if (options.soakMinutes() > 0) {
             List<SoakMinute> minutes = new SoakRun(options, leftovers, progress, tsv).run();
             lines = SoakRun.summary(minutes);
-            page.soak(minutes, lines);
+            page.setSoakResults(minutes, lines);
         } else {
             List<Measurement> measurements = new PlanRun(options, plan, leftovers, raw, progress, tsv).run();
             lines = ResultTable.lines(measurements, options.nodes(), raw);
-            page.loads(measurements, options.nodes());
+            page.setLoadResults(measurements, options.nodes());
         }
-        Path html = Path.of(options.out() + ".html");
+        Path html = Path.of(options.outputPrefix() + ".html");
 
         progress.clear();
         PrintWriter out = spec.commandLine().getOut();
@@ -174,11 +174,11 @@ public final class BenchCommand implements Callable<Integer> {
         String prefill = plan.prefillMax() == 0
                 ? ""
                 : ", and the time to write " + plan.prefillMax() + " commands" + (plan.rounds() == 1 ? "" : " a round");
-        return summary + ", after a warm-up of at most " + options.warmUpSeconds() + " s: " + duration(millis)
+        return summary + ", after a warm-up of at most " + options.warmUpSeconds() + " s: " + formatDuration(millis)
                 + " at most" + prefill;
     }
 
-    private static String duration(long millis) {
+    private static String formatDuration(long millis) {
         long seconds = (millis + 999) / 1_000;
         return seconds < 60 ? seconds + " s" : seconds / 60 + " min " + seconds % 60 + " s";
     }

@@ -20,8 +20,8 @@ final class BenchFlags {
     private static final int KILL_OUTSTANDING = 16;
     private static final int SOAK_OUTSTANDING = 256;
     private static final int SINGLE_LOAD_BYTES = 256;
-    private static final int LIST_MAX = 100;
-    private static final long BYTES_LIMIT = 1L << 50;
+    private static final int VALUES_PER_FLAG_MAX = 100;
+    private static final long SNAPSHOT_EVERY_BYTES_MAX = 1L << 50;
 
     /** An invalid flag. The message names the flag, its value and the allowed values. */
     static final class BadFlagException extends Exception {
@@ -157,9 +157,9 @@ final class BenchFlags {
     private ProtocolOptions protocol = new ProtocolOptions();
 
     BenchOptions check() throws BadFlagException {
-        require("--nodes", nodes, 1, NODES_MAX);
-        require("--seconds", seconds, 1, 3_600);
-        require("--warm-up", warmUp, 0, 600);
+        requireInRange("--nodes", nodes, 1, NODES_MAX);
+        requireInRange("--seconds", seconds, 1, 3_600);
+        requireInRange("--warm-up", warmUp, 0, 600);
         try {
             protocol.validate(nodes);
         } catch (IllegalArgumentException invalid) {
@@ -173,10 +173,10 @@ final class BenchFlags {
                         ? List.of(KILL_OUTSTANDING)
                         : soak != null ? List.of(SOAK_OUTSTANDING) : List.of(1, 16, 256, 4_096);
         List<Integer> bytes = sizes != null ? sizes : singleLoad ? List.of(SINGLE_LOAD_BYTES) : List.of(16, 256, 4_096);
-        requireEach("--outstanding", concurrencies, LoadPlan.OUTSTANDING_MAX);
-        requireEach("--size", bytes, LoadPlan.SIZE_MAX);
-        requireEach("--rate", rates, 10_000_000);
-        requireEach("--prefill", prefills, 1_000_000_000);
+        requireEachInRange("--outstanding", concurrencies, LoadPlan.OUTSTANDING_MAX);
+        requireEachInRange("--size", bytes, LoadPlan.COMMAND_BYTES_MAX);
+        requireEachInRange("--rate", rates, 10_000_000);
+        requireEachInRange("--prefill", prefills, 1_000_000_000);
         requireWithinByteLimit(concurrencies, bytes);
         for (int i = 1; i < prefills.size(); i++) {
             if (prefills.get(i) <= prefills.get(i - 1)) {
@@ -195,18 +195,18 @@ final class BenchFlags {
                 bytes,
                 seconds,
                 warmUp,
-                checked("--rounds", rounds, 100, 1),
+                checkOrDefault("--rounds", rounds, 100, 1),
                 rates,
                 reads,
                 place(),
-                checked("--kills", kills, 1_000, 0),
-                checked("--soak", soak, 10_080, 0),
+                checkOrDefault("--kills", kills, 1_000, 0),
+                checkOrDefault("--soak", soak, 10_080, 0),
                 prefills,
-                snapshots(),
+                snapshotEveryBytes(),
                 memberTls(),
                 jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.strip().split("\\s+")),
                 data,
-                out == null ? Path.of("paxos-bench-" + now()) : out);
+                out == null ? Path.of("paxos-bench-" + fileTimestamp()) : out);
     }
 
     /** Refuses flags that exclude each other. */
@@ -281,37 +281,39 @@ final class BenchFlags {
         return tlsPerCluster;
     }
 
-    private long snapshots() throws BadFlagException {
+    private long snapshotEveryBytes() throws BadFlagException {
         if (snapshotEvery != null) {
-            require("--snapshot-every", snapshotEvery, 0, BYTES_LIMIT);
+            requireInRange("--snapshot-every", snapshotEvery, 0, SNAPSHOT_EVERY_BYTES_MAX);
             return snapshotEvery;
         }
         return prefills.isEmpty() ? 64L << 20 : 0;
     }
 
-    private static String now() {
+    private static String fileTimestamp() {
         return DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT)
                 .format(LocalDateTime.now(ZoneId.systemDefault()));
     }
 
-    private static int checked(String flag, @Nullable Integer value, int max, int fallback) throws BadFlagException {
+    private static int checkOrDefault(String flag, @Nullable Integer value, int max, int fallback)
+            throws BadFlagException {
         if (value == null) {
             return fallback;
         }
-        require(flag, value, 1, max);
+        requireInRange(flag, value, 1, max);
         return value;
     }
 
-    private static void requireEach(String flag, List<? extends Number> values, long max) throws BadFlagException {
-        if (values.size() > LIST_MAX) {
-            throw new BadFlagException(flag + ": " + values.size() + " values are more than " + LIST_MAX);
+    private static void requireEachInRange(String flag, List<? extends Number> values, long max)
+            throws BadFlagException {
+        if (values.size() > VALUES_PER_FLAG_MAX) {
+            throw new BadFlagException(flag + ": " + values.size() + " values are more than " + VALUES_PER_FLAG_MAX);
         }
         for (Number value : values) {
-            require(flag, value.longValue(), 1, max);
+            requireInRange(flag, value.longValue(), 1, max);
         }
     }
 
-    private static void require(String flag, long value, long min, long max) throws BadFlagException {
+    private static void requireInRange(String flag, long value, long min, long max) throws BadFlagException {
         if (value < min || value > max) {
             throw new BadFlagException(flag + ": " + value + " is outside the allowed range " + min + ".." + max);
         }

@@ -46,11 +46,11 @@ final class BenchNode implements Callable<Integer> {
     static final String LINE_PREFIX = "bench: ";
     static final String STATUS = "status";
     static final String HEAP = "heap";
-    static final String COMPILED = "compiled";
+    static final String COMPILATION_TIME = "compiled";
     static final String LOAD = "load";
-    static final String BEGUN = "load-begun";
-    static final String PROGRESS = "load-so-far";
-    static final String ENDED = "load-ended";
+    static final String LOAD_BEGUN = "load-begun";
+    static final String LOAD_PROGRESS = "load-so-far";
+    static final String LOAD_ENDED = "load-ended";
 
     static final String CLUSTER = "bench";
 
@@ -155,9 +155,9 @@ final class BenchNode implements Callable<Integer> {
         switch (words[0]) {
             case STATUS -> printLine(status(node.status()).encode());
             case HEAP -> printLine(Long.toString(usedAfterFullCollection()));
-            case COMPILED -> printLine(Long.toString(compilationMillis()));
+            case COMPILATION_TIME -> printLine(Long.toString(compilationMillis()));
             case LOAD -> {
-                Thread thread = new Thread(() -> load(node, words[1]), "bench-load");
+                Thread thread = new Thread(() -> runLoad(node, words[1]), "bench-load");
                 thread.setDaemon(true);
                 thread.start();
             }
@@ -193,22 +193,22 @@ final class BenchNode implements Callable<Integer> {
                 : 0;
     }
 
-    private void load(PaxosNode node, String spec) {
+    private void runLoad(PaxosNode node, String spec) {
         try {
             LoadWatcher reporter = new LoadWatcher() {
                 @Override
-                public void begun() {
-                    printLine(BEGUN);
+                public void onMeasurementStart() {
+                    printLine(LOAD_BEGUN);
                 }
 
                 @Override
                 public void onProgress(long operations, long nanos) {
-                    printLine(PROGRESS + " " + operations + " " + nanos);
+                    printLine(LOAD_PROGRESS + " " + operations + " " + nanos);
                 }
 
                 @Override
-                public void ended() {
-                    printLine(ENDED);
+                public void onMeasurementEnd() {
+                    printLine(LOAD_ENDED);
                 }
             };
             printLine(LoadRun.run(new LocalTarget(node, machine), LoadSpec.parse(spec), reporter)

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * @param kills the number of leader kills; 0 for none
  * @param soakMinutes the duration of a soak test; 0 for none
  * @param prefills the log lengths, in commands, at which to run the loads; may be empty
- * @param snapshotEvery bytes of log between snapshots; 0 for no snapshots
+ * @param snapshotEveryBytes bytes of log between snapshots; 0 for no snapshots
  * @param memberTls whether the members use TLS; each round measures one cluster per entry
  * @param jvmOptions the options of the nodes' JVMs
  * @param data the parent of the data directories; null for the temporary directory
- * @param out the path of the result files, without extension
+ * @param outputPrefix the path of the result files, without extension
  */
 record BenchOptions(
         int nodes,
@@ -43,11 +43,11 @@ record BenchOptions(
         int kills,
         int soakMinutes,
         List<Long> prefills,
-        long snapshotEvery,
+        long snapshotEveryBytes,
         List<Boolean> memberTls,
         List<String> jvmOptions,
         @Nullable Path data,
-        Path out) {
+        Path outputPrefix) {
 
     BenchOptions {
         outstanding = List.copyOf(outstanding);
@@ -66,7 +66,7 @@ record BenchOptions(
             facts.add("protocol options: " + String.join(" ", protocol.arguments()));
         }
         facts.add("load made by " + place.description());
-        facts.add("snapshots " + (snapshotEvery == 0 ? "off" : "every " + snapshotEvery + " bytes of log"));
+        facts.add("snapshots " + (snapshotEveryBytes == 0 ? "off" : "every " + snapshotEveryBytes + " bytes of log"));
         if (memberTls.contains(true)) {
             facts.add("mutual TLS between members" + (memberTls.size() == 1 ? "" : " in the loads marked +tls"));
         }

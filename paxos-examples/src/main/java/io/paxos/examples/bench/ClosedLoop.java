@@ -22,7 +22,7 @@ final class ClosedLoop implements Loop {
     private final Commands commands;
     private final Operation operation;
     private final int outstanding;
-    private final AtomicInteger running = new AtomicInteger();
+    private final AtomicInteger activeCallers = new AtomicInteger();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "bench-retry");
         thread.setDaemon(true);
@@ -40,9 +40,9 @@ final class ClosedLoop implements Loop {
 
     @Override
     public void start() {
-        running.set(outstanding);
+        activeCallers.set(outstanding);
         for (int i = 0; i < outstanding; i++) {
-            new Caller().next();
+            new Caller().sendNext();
         }
     }
 
@@ -53,7 +53,7 @@ final class ClosedLoop implements Loop {
 
     @Override
     public int unanswered() {
-        int left = running.get();
+        int left = activeCallers.get();
         if (left == 0) {
             timer.shutdownNow();
         }
@@ -68,7 +68,7 @@ final class ClosedLoop implements Loop {
         private long sentNanos;
 
         /** Sends the next operation. The loop prevents deep recursion when answers are synchronous. */
-        void next() {
+        void sendNext() {
             if (pendingSends.getAndIncrement() == 0) {
                 do {
                     send();
@@ -78,7 +78,7 @@ final class ClosedLoop implements Loop {
 
         private void send() {
             if (stopped) {
-                running.decrementAndGet();
+                activeCallers.decrementAndGet();
                 return;
             }
             sentNanos = System.nanoTime();
@@ -91,14 +91,14 @@ final class ClosedLoop implements Loop {
         }
 
         @Override
-        public void done(@Nullable Object failure) {
+        public void complete(@Nullable Object failure) {
             if (failure == null) {
-                counters.answered(sentNanos, System.nanoTime());
-                next();
+                counters.onAnswer(sentNanos, System.nanoTime());
+                sendNext();
                 return;
             }
             counters.failed(failure);
-            var unused = timer.schedule(this::next, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = timer.schedule(this::sendNext, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

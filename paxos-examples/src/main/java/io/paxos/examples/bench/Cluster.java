@@ -19,15 +19,15 @@ import java.util.concurrent.TimeUnit;
 /** A cluster of processes on this machine, with new directories. Not thread-safe. */
 final class Cluster implements AutoCloseable {
 
-    private static final long READY_SECONDS = 60;
-    private static final long CONVERGENCE_SECONDS = 30;
+    private static final long READY_TIMEOUT_SECONDS = 60;
+    private static final long CONVERGENCE_TIMEOUT_SECONDS = 30;
     private static final long POLL_MILLIS = 20;
-    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(15);
 
     /**
      * The configuration of a cluster.
      *
-     * @param snapshotEvery bytes of log between snapshots; 0 for no snapshots
+     * @param snapshotEveryBytes bytes of log between snapshots; 0 for no snapshots
      * @param inFlightMax the most operations that any load keeps in flight
      * @param inFlightBytesMax the total size of those operations
      */
@@ -35,7 +35,7 @@ final class Cluster implements AutoCloseable {
             int nodes,
             ProtocolOptions protocol,
             List<String> jvmOptions,
-            long snapshotEvery,
+            long snapshotEveryBytes,
             int inFlightMax,
             int inFlightBytesMax,
             boolean memberTls) {
@@ -71,7 +71,7 @@ final class Cluster implements AutoCloseable {
             List<String> command = ThisProgram.command(settings.jvmOptions);
             command.addAll(List.of("bench", "node", "--id", id, "--cluster", members.toString()));
             command.addAll(List.of("--data", home.resolve(id).toString(), "--port", "" + clientPorts[i]));
-            command.addAll(List.of("--snapshot-every", "" + settings.snapshotEvery));
+            command.addAll(List.of("--snapshot-every", "" + settings.snapshotEveryBytes));
             command.addAll(List.of("--in-flight", "" + settings.inFlightMax));
             command.addAll(List.of("--in-flight-bytes", "" + settings.inFlightBytesMax));
             command.addAll(settings.protocol.arguments());
@@ -102,8 +102,8 @@ final class Cluster implements AutoCloseable {
 
     /** Waits until one node leads and all are ready. Returns the leader's index. */
     int awaitLeader() throws IOException {
-        long seconds =
-                READY_SECONDS + 2 * settings.protocol.electionTimeoutMax().toSeconds();
+        long seconds = READY_TIMEOUT_SECONDS
+                + 2 * settings.protocol.electionTimeoutMax().toSeconds();
         for (long pollsLeft = TimeUnit.SECONDS.toMillis(seconds) / POLL_MILLIS; pollsLeft > 0; pollsLeft--) {
             int leader = -1;
             int ready = 0;
@@ -135,10 +135,10 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Returns the total JIT compilation time of all nodes. */
-    long compiledMillis() throws IOException {
+    long compilationMillis() throws IOException {
         long sum = 0;
         for (NodeProcess node : nodes) {
-            sum += node.compiledMillis();
+            sum += node.compilationMillis();
         }
         return sum;
     }
@@ -156,7 +156,7 @@ final class Cluster implements AutoCloseable {
         var builder = PaxosClient.builder()
                 .cluster(BenchNode.CLUSTER)
                 .completeInline()
-                .timeout(TIMEOUT)
+                .timeout(CLIENT_TIMEOUT)
                 .inFlightCommandsMax(Math.max(4_096, settings.inFlightMax))
                 .inFlightReadsMax(Math.max(4_096, settings.inFlightMax))
                 .inFlightBytesMax(Math.max(16 << 20, settings.inFlightBytesMax));
@@ -177,8 +177,8 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Returns the number of commands that the leader has applied. */
-    long applied() throws IOException {
-        return nodes.get(awaitLeader()).status().count();
+    long appliedCommands() throws IOException {
+        return nodes.get(awaitLeader()).status().appliedCommands();
     }
 
     /**
@@ -188,7 +188,7 @@ final class Cluster implements AutoCloseable {
      */
     long awaitConvergence() throws IOException {
         List<NodeProcess.Status> statuses = new ArrayList<>();
-        for (long pollsLeft = TimeUnit.SECONDS.toMillis(CONVERGENCE_SECONDS) / POLL_MILLIS;
+        for (long pollsLeft = TimeUnit.SECONDS.toMillis(CONVERGENCE_TIMEOUT_SECONDS) / POLL_MILLIS;
                 pollsLeft > 0;
                 pollsLeft--) {
             statuses.clear();
@@ -196,7 +196,7 @@ final class Cluster implements AutoCloseable {
                 statuses.add(node.status());
             }
             if (statuses.stream()
-                            .mapToLong(NodeProcess.Status::count)
+                            .mapToLong(NodeProcess.Status::appliedCommands)
                             .distinct()
                             .count()
                     == 1) {
@@ -207,12 +207,12 @@ final class Cluster implements AutoCloseable {
                         > 1) {
                     throw new IOException("the nodes applied different commands: " + statuses);
                 }
-                return statuses.get(0).count();
+                return statuses.get(0).appliedCommands();
             }
             pause();
         }
-        throw new IOException(
-                "the nodes have not applied the same commands after " + CONVERGENCE_SECONDS + " s: " + statuses);
+        throw new IOException("the nodes have not applied the same commands after " + CONVERGENCE_TIMEOUT_SECONDS
+                + " s: " + statuses);
     }
 
     /** Kills the nodes and deletes their directories. */

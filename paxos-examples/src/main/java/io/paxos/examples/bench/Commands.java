@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Commands {
 
     private final byte[] filler;
-    private final AtomicLong numbers = new AtomicLong(System.nanoTime() << Byte.SIZE);
+    private final AtomicLong nextSerialNumber = new AtomicLong(System.nanoTime() << Byte.SIZE);
 
     Commands(int sizeBytes) {
         filler = new byte[sizeBytes];
@@ -21,7 +21,7 @@ final class Commands {
 
     /** Writes the next serial number into a command. */
     void writeSerialNumber(byte[] command) {
-        long number = numbers.getAndIncrement();
+        long number = nextSerialNumber.getAndIncrement();
         for (int i = Math.min(Long.BYTES, command.length) - 1; i >= 0; i--) {
             command[i] = (byte) number;
             number >>>= Byte.SIZE;

@@ -9,8 +9,8 @@ import java.util.List;
  * @param leaderMicros the leader's CPU time per operation
  * @param followerMicros the mean CPU time of a follower per operation; NaN without followers
  * @param clientMicros the client's CPU time per operation; NaN if a node generates the load
- * @param allMicros the total CPU time of the nodes and the client per operation
- * @param otherPercent the share of the machine's CPU that other processes used
+ * @param totalMicros the total CPU time of the nodes and the client per operation
+ * @param otherCpuPercent the share of the machine's CPU that other processes used
  * @param deviceFactor the write amplification: bytes written to the block device, divided by the payload bytes of all
  *     replicas; NaN for reads
  * @param processFactor like {@code deviceFactor}, but only for the node processes' writes. The kernel counts those in
@@ -21,8 +21,8 @@ record Costs(
         double leaderMicros,
         double followerMicros,
         double clientMicros,
-        double allMicros,
-        double otherPercent,
+        double totalMicros,
+        double otherCpuPercent,
         double deviceFactor,
         double processFactor,
         double leaderResidentBytes) {
@@ -34,9 +34,9 @@ record Costs(
      *
      * @param nanos a reading of {@link System#nanoTime}
      * @param nodes the usage of each node, ordered by node id
-     * @param own the usage of this process
+     * @param benchProcess the usage of this process
      */
-    record Sample(long nanos, List<ProcessUsage> nodes, ProcessUsage own, MachineUsage machine) {}
+    record Sample(long nanos, List<ProcessUsage> nodes, ProcessUsage benchProcess, MachineUsage machine) {}
 
     /**
      * Computes the costs between two samples.
@@ -52,12 +52,12 @@ record Costs(
         double nodesCpu = 0;
         double writtenBytes = 0;
         for (int i = 0; i < nodes; i++) {
-            nodesCpu += cpu(before.nodes.get(i), after.nodes.get(i));
+            nodesCpu += cpuMicrosBetween(before.nodes.get(i), after.nodes.get(i));
             writtenBytes +=
                     after.nodes.get(i).writtenBytes() - before.nodes.get(i).writtenBytes();
         }
-        double leaderCpu = cpu(before.nodes.get(leader), after.nodes.get(leader));
-        double ownCpu = cpu(before.own, after.own);
+        double leaderCpu = cpuMicrosBetween(before.nodes.get(leader), after.nodes.get(leader));
+        double ownCpu = cpuMicrosBetween(before.benchProcess, after.benchProcess);
         double totalCpu = nodesCpu + (hasRemoteClient ? ownCpu : 0);
         double machineMicros =
                 (after.nanos - before.nanos) / 1e3 * Runtime.getRuntime().availableProcessors();
@@ -75,7 +75,7 @@ record Costs(
                 after.nodes.get(leader).residentBytes());
     }
 
-    private static double cpu(ProcessUsage before, ProcessUsage after) {
+    private static double cpuMicrosBetween(ProcessUsage before, ProcessUsage after) {
         return after.cpuMicros() - before.cpuMicros();
     }
 }

@@ -18,7 +18,7 @@ final class DigestMachine implements StateMachine {
     /** The number of applied commands, and their order-sensitive hash. */
     record State(long count, long digest) {}
 
-    private static final long FACTOR = 0x5DEECE66DL;
+    private static final long HASH_MULTIPLIER = 0x5DEECE66DL;
 
     // One thread at a time writes it. Any thread may read it.
     private volatile State state = new State(0, 0);
@@ -27,7 +27,7 @@ final class DigestMachine implements StateMachine {
     public byte[] apply(Entry entry) {
         byte[] command = entry.command();
         State before = state;
-        State after = new State(before.count + 1, before.digest * FACTOR + head(command) + command.length);
+        State after = new State(before.count + 1, before.digest * HASH_MULTIPLIER + head(command) + command.length);
         state = after;
         return bytes(after.count);
     }

@@ -5,8 +5,8 @@ package io.paxos.examples.bench;
  * The result of one leader kill.
  *
  * @param number counts the kills from 1
- * @param leader the killed node
+ * @param killedLeader the killed node
  * @param successor the next leader
- * @param millis the time from the kill until the client receives answers again, as {@link Gaps} measures it
+ * @param outageMillis the time from the kill until the client receives answers again, as {@link Gaps} measures it
  */
-record FailOver(int number, String leader, String successor, double millis) {}
+record FailOver(int number, String killedLeader, String successor, double outageMillis) {}

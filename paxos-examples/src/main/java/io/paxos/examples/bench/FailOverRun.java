@@ -38,7 +38,7 @@ final class FailOverRun {
     }
 
     List<FailOver> run() throws IOException, InterruptedException {
-        tsv.row(HEADER);
+        tsv.writeRow(HEADER);
         LoadPlan plan = LoadPlan.of(options);
         LoadSpec spec = plan.loads().get(0);
         progress.begin("starting " + options.nodes() + " nodes");
@@ -73,40 +73,45 @@ final class FailOverRun {
         int leader = cluster.awaitLeader();
         NodeProcess victim = cluster.node(leader);
         progress.update("kill " + number + " of " + options.kills() + ": " + victim.id());
-        gaps.watch(System.nanoTime());
+        gaps.startObservation(System.nanoTime());
         victim.kill();
         long seconds =
                 TIMEOUT_SECONDS + 2 * options.protocol().electionTimeoutMax().toSeconds();
         long pollsLeft = TimeUnit.SECONDS.toMillis(seconds);
-        while (!gaps.isOver(System.nanoTime())) {
+        while (!gaps.isOutageOver(System.nanoTime())) {
             if (pollsLeft-- == 0) {
                 throw new IOException("kill " + number + ": no steady answers " + seconds + " s after the leader "
                         + victim.id() + " was killed");
             }
             Thread.sleep(1);
         }
-        double millis = gaps.untilAnsweredNanos() / NANOS_PER_MILLI;
-        victim.awaitEnd();
+        double millis = gaps.outageNanos() / NANOS_PER_MILLI;
+        victim.awaitExit();
         victim.start();
         String successor = cluster.node(cluster.awaitLeader()).id();
         FailOver failOver = new FailOver(number, victim.id(), successor, millis);
-        tsv.row(row(failOver));
+        tsv.writeRow(row(failOver));
         progress.printLine("kill " + number + ": " + victim.id() + " led, then " + successor + "; first answer after "
-                + Figure.text(millis, 0, false) + " ms");
+                + Figure.formatNumber(millis, 0, false) + " ms");
         return failOver;
     }
 
     private static List<String> row(FailOver kill) {
-        return List.of("" + kill.number(), kill.leader(), kill.successor(), Figure.text(kill.millis(), 1, false));
+        return List.of(
+                "" + kill.number(),
+                kill.killedLeader(),
+                kill.successor(),
+                Figure.formatNumber(kill.outageMillis(), 1, false));
     }
 
     /** Returns the median and the worst failover time as text. */
     static List<String> summary(List<FailOver> kills) {
-        double[] millis = kills.stream().mapToDouble(FailOver::millis).toArray();
-        double worst = kills.stream().mapToDouble(FailOver::millis).max().orElse(Double.NaN);
+        double[] millis = kills.stream().mapToDouble(FailOver::outageMillis).toArray();
+        double worst = kills.stream().mapToDouble(FailOver::outageMillis).max().orElse(Double.NaN);
         return List.of("fail-over, " + kills.size() + (kills.size() == 1 ? " kill" : " kills")
                 + ": from kill -9 of the leader to the first answer, median "
-                + Figure.text(Medians.of(millis), 0, true) + " ms, worst " + Figure.text(worst, 0, true) + " ms");
+                + Figure.formatNumber(Medians.of(millis), 0, true) + " ms, worst " + Figure.formatNumber(worst, 0, true)
+                + " ms");
     }
 
     private static Target recordingAnswers(Target target, Gaps gaps) {
@@ -123,9 +128,9 @@ final class FailOverRun {
 
             private void complete(@Nullable Object failure, Completion completion) {
                 if (failure == null) {
-                    gaps.answered(System.nanoTime());
+                    gaps.onAnswer(System.nanoTime());
                 }
-                completion.done(failure);
+                completion.complete(failure);
             }
         };
     }

@@ -9,11 +9,11 @@ import java.util.function.ToDoubleFunction;
  *
  * @param title its heading in the table
  * @param key its heading in the TSV
- * @param of extracts the value; NaN if there is none
+ * @param extractor extracts the value; NaN if there is none
  * @param digits the number of decimals for small values
  * @param inTable whether the table shows it too, besides the TSV
  */
-record Figure(String title, String key, ToDoubleFunction<Measurement> of, int digits, boolean inTable) {
+record Figure(String title, String key, ToDoubleFunction<Measurement> extractor, int digits, boolean inTable) {
 
     static final double MIB = 1 << 20;
 
@@ -21,7 +21,7 @@ record Figure(String title, String key, ToDoubleFunction<Measurement> of, int di
     static final String NONE = "-";
 
     /** Formats a value with the given number of decimals, independently of the locale. */
-    static String text(double value, int digits, boolean grouped) {
+    static String formatNumber(double value, int digits, boolean grouped) {
         if (Double.isNaN(value) || Double.isInfinite(value)) {
             return NONE;
         }
@@ -31,11 +31,11 @@ record Figure(String title, String key, ToDoubleFunction<Measurement> of, int di
     /** Formats a value for the table, with grouping and fewer decimals for large values. */
     String formatForTable(double value) {
         int decimals = Math.abs(value) >= 1_000 ? 0 : Math.abs(value) >= 100 ? Math.min(1, digits) : digits;
-        return text(value, decimals, true);
+        return formatNumber(value, decimals, true);
     }
 
     /** Formats a value for the TSV. */
     String formatForTsv(double value) {
-        return text(value, digits + 1, false);
+        return formatNumber(value, digits + 1, false);
     }
 }

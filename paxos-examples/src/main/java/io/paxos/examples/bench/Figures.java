@@ -7,7 +7,7 @@ import java.util.function.ToDoubleFunction;
 /** The numeric columns, in output order. */
 final class Figures {
 
-    static final Figure RATE = new Figure("ops/s", "ops_s", m -> m.result().perSecond(), 0, true);
+    static final Figure RATE = new Figure("ops/s", "ops_s", m -> m.result().operationsPerSecond(), 0, true);
     static final Figure P50 = new Figure("p50", "p50_us", m -> m.result().percentileMicros(50), 0, true);
     static final Figure P99 = new Figure("p99", "p99_us", m -> m.result().percentileMicros(99), 0, true);
     static final Figure LEADER_CPU =
@@ -16,7 +16,7 @@ final class Figures {
             cpu("follower", "follower_cpu_us", m -> m.costs().followerMicros());
     static final Figure CLIENT_CPU =
             cpu("client", "client_cpu_us", m -> m.costs().clientMicros());
-    static final Figure ALL_CPU = cpu("all", "all_cpu_us", m -> m.costs().allMicros());
+    static final Figure ALL_CPU = cpu("all", "all_cpu_us", m -> m.costs().totalMicros());
 
     static final List<Figure> ALL = List.of(
             RATE,
@@ -32,9 +32,9 @@ final class Figures {
             new Figure("", "process_write_x", m -> m.costs().processFactor(), 2, false),
             new Figure("RSS", "leader_rss_mib", m -> m.costs().leaderResidentBytes() / Figure.MIB, 0, true),
             new Figure("x limit", "p50_over_limit", Measurement::latencyToLimitRatio, 2, true),
-            new Figure("per force", "ops_per_raw_force", Measurement::perRawForce, 2, true),
+            new Figure("per force", "ops_per_raw_force", Measurement::commandsPerRawForce, 2, true),
             new Figure("", "limit_us", Measurement::limitMicros, 1, false),
-            new Figure("", "other_cpu_pct", m -> m.costs().otherPercent(), 0, false),
+            new Figure("", "other_cpu_pct", m -> m.costs().otherCpuPercent(), 0, false),
             new Figure("", "operations", m -> m.result().operations(), 0, false),
             new Figure("", "failures", m -> m.result().failures(), 0, false),
             new Figure("", "seconds", m -> m.result().nanos() / 1e9, 2, false),

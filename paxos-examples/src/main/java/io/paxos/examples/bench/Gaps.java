@@ -19,7 +19,7 @@ final class Gaps {
     private boolean watching;
 
     /** Starts a new observation. */
-    synchronized void watch(long now) {
+    synchronized void startObservation(long now) {
         observationStart = now;
         lastAnswer = now;
         longestGap = 0;
@@ -27,7 +27,7 @@ final class Gaps {
         watching = true;
     }
 
-    synchronized void answered(long now) {
+    synchronized void onAnswer(long now) {
         if (watching && now - lastAnswer > 0) {
             if (now - lastAnswer > longestGap) {
                 longestGap = now - lastAnswer;
@@ -38,12 +38,12 @@ final class Gaps {
     }
 
     /** Returns whether the outage is over: the longest gap ended at least 500 ms ago, and answers still arrive. */
-    synchronized boolean isOver(long now) {
+    synchronized boolean isOutageOver(long now) {
         return watching && now - longestGapEnd >= RECOVERED_AFTER_NANOS && now - lastAnswer < ANSWER_AGE_NANOS_MAX;
     }
 
     /** Returns the time from the start of the observation to the end of the longest gap. */
-    synchronized long untilAnsweredNanos() {
+    synchronized long outageNanos() {
         return longestGapEnd - observationStart;
     }
 }

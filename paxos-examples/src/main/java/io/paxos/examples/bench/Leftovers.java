@@ -78,7 +78,7 @@ final class Leftovers implements AutoCloseable {
     private static void clear(List<NodeProcess> processes, Path directory) throws IOException {
         processes.forEach(NodeProcess::kill);
         for (NodeProcess process : processes) {
-            process.awaitEnd();
+            process.awaitExit();
         }
         delete(directory);
     }

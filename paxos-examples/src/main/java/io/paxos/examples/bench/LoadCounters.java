@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class LoadCounters {
 
     private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
-    private static final int DIGITS = 3;
+    private static final int SIGNIFICANT_DIGITS = 3;
 
-    private final Recorder recorder = new Recorder(LATENCY_NANOS_MAX, DIGITS);
+    private final Recorder recorder = new Recorder(LATENCY_NANOS_MAX, SIGNIFICANT_DIGITS);
     private final boolean countsBySendTime;
-    private final LongAdder counted = new LongAdder();
+    private final LongAdder measuredOperations = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final AtomicLong lastAnswer = new AtomicLong(System.nanoTime());
     private volatile @Nullable Object lastFailure;
@@ -41,19 +41,19 @@ final class LoadCounters {
     }
 
     /** Resets the counters and sets the measured span. */
-    void measure(long begin, long nanos) {
+    void startMeasurement(long begin, long nanos) {
         recorder.reset();
-        counted.reset();
+        measuredOperations.reset();
         failed.reset();
         span = new Span(begin, nanos);
     }
 
     /** @param sendTime the actual or scheduled time of sending */
-    void answered(long sendTime, long now) {
+    void onAnswer(long sendTime, long now) {
         Span current = span;
         if (current != null && current.contains(countsBySendTime ? sendTime : now)) {
             recorder.recordValue(Math.min(LATENCY_NANOS_MAX, Math.max(1, now - sendTime)));
-            counted.increment();
+            measuredOperations.increment();
         }
         // Threads can race here and store a slightly older time. That is precise enough.
         if (now - lastAnswer.get() > 0) {
@@ -67,8 +67,8 @@ final class LoadCounters {
     }
 
     /** Returns the number of operations measured so far. */
-    long counted() {
-        return counted.sum();
+    long measuredOperations() {
+        return measuredOperations.sum();
     }
 
     long failures() {
@@ -84,8 +84,8 @@ final class LoadCounters {
         return lastAnswer.get();
     }
 
-    /** Returns and clears the latencies recorded since {@link #measure}. */
-    Histogram latencies() {
+    /** Returns and clears the latencies recorded since {@link #startMeasurement}. */
+    Histogram takeLatencies() {
         return recorder.getIntervalHistogram();
     }
 }

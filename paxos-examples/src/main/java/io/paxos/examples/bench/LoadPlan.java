@@ -21,7 +21,7 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
     /** The maximum total size of a load's commands in flight. */
     static final int IN_FLIGHT_BYTES_MAX = 64 << 20;
 
-    static final int SIZE_MAX = 512 << 10;
+    static final int COMMAND_BYTES_MAX = 512 << 10;
     static final int OUTSTANDING_MAX = 65_536;
 
     /** The size of the answer to a query. */
@@ -29,8 +29,8 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
 
     private static final long SETTLE_MILLIS_MAX = 2_000;
     private static final long COMMAND_OVERHEAD_BYTES = 128;
-    private static final int WARM_OUTSTANDING = 64;
-    private static final int WARM_BYTES = 256;
+    private static final int WARM_UP_OUTSTANDING = 64;
+    private static final int WARM_UP_COMMAND_BYTES = 256;
 
     LoadPlan {
         loads = List.copyOf(loads);
@@ -42,39 +42,39 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
         long settle = Math.min(SETTLE_MILLIS_MAX, span / 2);
         List<LoadSpec> loads = new ArrayList<>();
         for (int size : options.sizes()) {
-            addAll(loads, Operation.WRITE, size, options, settle, span);
+            addLoads(loads, Operation.WRITE, size, options, settle, span);
         }
         if (options.reads()) {
-            addAll(loads, Operation.READ, READ_BYTES, options, settle, span);
+            addLoads(loads, Operation.READ, READ_BYTES, options, settle, span);
         }
         return new LoadPlan(
                 loads, options.rounds(), TimeUnit.SECONDS.toMillis(options.warmUpSeconds()), options.prefills());
     }
 
-    private static void addAll(
+    private static void addLoads(
             List<LoadSpec> loads, Operation operation, int size, BenchOptions options, long settle, long span) {
         for (long rate : options.rates()) {
-            loads.add(LoadSpec.open(operation, size, rate, settle, span));
+            loads.add(LoadSpec.openLoop(operation, size, rate, settle, span));
         }
         for (int outstanding : options.rates().isEmpty() ? options.outstanding() : List.<Integer>of()) {
-            loads.add(LoadSpec.closed(operation, size, outstanding, settle, span));
+            loads.add(LoadSpec.closedLoop(operation, size, outstanding, settle, span));
         }
     }
 
     /** Returns a warm-up load that keeps 64 operations in flight for the given time. */
     static LoadSpec warmUp(Operation operation, long millis) {
-        int size = operation == Operation.READ ? READ_BYTES : WARM_BYTES;
-        return LoadSpec.closed(operation, size, WARM_OUTSTANDING, 0, millis);
+        int size = operation == Operation.READ ? READ_BYTES : WARM_UP_COMMAND_BYTES;
+        return LoadSpec.closedLoop(operation, size, WARM_UP_OUTSTANDING, 0, millis);
     }
 
     /** Returns a warm-up load with the lowest concurrency of this plan. A fixed-rate load counts as concurrency 1. */
     LoadSpec lowConcurrencyWarmUp(Operation operation, long millis) {
         LoadSpec regularWarmUp = warmUp(operation, millis);
-        int outstandingMin = WARM_OUTSTANDING;
+        int outstandingMin = WARM_UP_OUTSTANDING;
         for (LoadSpec load : loads) {
-            outstandingMin = Math.min(outstandingMin, load.isOpen() ? 1 : load.outstanding());
+            outstandingMin = Math.min(outstandingMin, load.isOpenLoop() ? 1 : load.outstanding());
         }
-        return LoadSpec.closed(operation, regularWarmUp.sizeBytes(), outstandingMin, 0, millis);
+        return LoadSpec.closedLoop(operation, regularWarmUp.sizeBytes(), outstandingMin, 0, millis);
     }
 
     boolean hasReads() {
@@ -83,9 +83,9 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
 
     /** Returns the most operations that any load keeps in flight. */
     int inFlightMax() {
-        int max = WARM_OUTSTANDING;
+        int max = WARM_UP_OUTSTANDING;
         for (LoadSpec load : loads) {
-            max = Math.max(max, load.isOpen() ? OpenLoop.inFlightMax(load.sizeBytes()) : load.outstanding());
+            max = Math.max(max, load.isOpenLoop() ? OpenLoop.inFlightMax(load.sizeBytes()) : load.outstanding());
         }
         return max;
     }
@@ -94,7 +94,7 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
     int inFlightBytesMax() {
         long max = 0;
         for (LoadSpec load : loads) {
-            long count = load.isOpen() ? OpenLoop.inFlightMax(load.sizeBytes()) : load.outstanding();
+            long count = load.isOpenLoop() ? OpenLoop.inFlightMax(load.sizeBytes()) : load.outstanding();
             max = Math.max(max, count * (load.sizeBytes() + COMMAND_OVERHEAD_BYTES));
         }
         return Math.toIntExact(max);

@@ -26,8 +26,8 @@ final class LoadPlots {
         chartByLoad("Median latency, µs", Figures.P50).draw(out);
         chartByLoad("Latency at the 99th percentile, µs", Figures.P99).draw(out);
         chartByLoad("CPU per operation, of all processes, µs", Figures.ALL_CPU).draw(out);
-        cpu().draw(out);
-        groupIntoSeries().forEach((name, loads) -> percentiles(name, loads).draw(out));
+        cpuBars().draw(out);
+        groupIntoSeries().forEach((name, loads) -> percentileChart(name, loads).draw(out));
     }
 
     /** Groups the loads that differ only in concurrency or rate. */
@@ -43,13 +43,13 @@ final class LoadPlots {
     }
 
     private Chart chartByLoad(String title, Figure figure) {
-        boolean isOpen = groups.get(0).get(0).spec().isOpen();
+        boolean isOpen = groups.get(0).get(0).spec().isOpenLoop();
         Chart chart = new Chart(title, isOpen ? "requested operations per second" : "operations in flight", true, true);
         groupIntoSeries().forEach((name, loads) -> {
             List<Chart.Point> points = new ArrayList<>();
             for (List<Measurement> group : loads) {
                 LoadSpec spec = group.get(0).spec();
-                double value = Medians.of(group, figure.of());
+                double value = Medians.of(group, figure.extractor());
                 points.add(new Chart.Point(
                         isOpen ? spec.ratePerSecond() : spec.outstanding(),
                         value,
@@ -61,7 +61,7 @@ final class LoadPlots {
         return chart;
     }
 
-    private static Chart percentiles(String name, List<List<Measurement>> loads) {
+    private static Chart percentileChart(String name, List<List<Measurement>> loads) {
         Chart chart = new Chart("Latency of " + name + ", µs", "N, where 1 in N operations is slower", true, true);
         for (List<Measurement> group : loads) {
             Histogram all = group.get(0).result().latencies().copy();
@@ -72,8 +72,9 @@ final class LoadPlots {
             for (double percentile : PERCENTILES) {
                 double oneIn = 100 / (100 - percentile);
                 if (oneIn <= all.getTotalCount()) {
-                    double micros = RawLimits.micros(all, percentile);
-                    points.add(new Chart.Point(oneIn, micros, percentile + " %: " + Figure.text(micros, 0, true)));
+                    double micros = RawLimits.percentileMicros(all, percentile);
+                    points.add(
+                            new Chart.Point(oneIn, micros, percentile + " %: " + Figure.formatNumber(micros, 0, true)));
                 }
             }
             chart.add(new Chart.Line(group.get(0).spec().loadLabel(), points, false));
@@ -81,14 +82,14 @@ final class LoadPlots {
         return chart;
     }
 
-    private Bars cpu() {
+    private Bars cpuBars() {
         Bars bars = new Bars(
                 "CPU share by process, % (total in µs per operation)", List.of("leader", "followers", "client"));
         for (List<Measurement> group : groups) {
             LoadSpec spec = group.get(0).spec();
-            double leader = Medians.of(group, Figures.LEADER_CPU.of());
-            double client = Medians.of(group, Figures.CLIENT_CPU.of());
-            double all = Medians.of(group, Figures.ALL_CPU.of());
+            double leader = Medians.of(group, Figures.LEADER_CPU.extractor());
+            double client = Medians.of(group, Figures.CLIENT_CPU.extractor());
+            double all = Medians.of(group, Figures.ALL_CPU.extractor());
             double followers = Math.max(0, all - leader - (Double.isNaN(client) ? 0 : client));
             bars.add(
                     group.get(0).operationLabel() + " " + spec.sizeBytes() + " B, " + spec.loadLabel(),

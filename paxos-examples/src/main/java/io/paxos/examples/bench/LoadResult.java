@@ -25,7 +25,7 @@ record LoadResult(long nanos, long failures, String lastFailure, Histogram laten
         return latencies.getTotalCount();
     }
 
-    double perSecond() {
+    double operationsPerSecond() {
         return operations() * NANOS_PER_SECOND / nanos;
     }
 

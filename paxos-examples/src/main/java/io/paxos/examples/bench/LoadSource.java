@@ -27,7 +27,7 @@ final class LoadSource implements AutoCloseable {
             return LoadRun.run(new RemoteTarget(client), spec, watcher);
         }
         int node = place == LoadPlace.LEADER ? cluster.awaitLeader() : cluster.awaitFollower();
-        return cluster.node(node).load(spec, watcher);
+        return cluster.node(node).runLoad(spec, watcher);
     }
 
     /** Runs a load, and also measures its resource usage. */
@@ -36,7 +36,7 @@ final class LoadSource implements AutoCloseable {
         Costs.Sample[] samples = new Costs.Sample[2];
         LoadResult result = run(spec, new LoadWatcher() {
             @Override
-            public void begun() {
+            public void onMeasurementStart() {
                 samples[0] = cluster.sample();
             }
 
@@ -46,7 +46,7 @@ final class LoadSource implements AutoCloseable {
             }
 
             @Override
-            public void ended() {
+            public void onMeasurementEnd() {
                 samples[1] = cluster.sample();
             }
         });
@@ -58,8 +58,8 @@ final class LoadSource implements AutoCloseable {
     }
 
     /** Returns the total JIT compilation time of the nodes, plus that of this JVM if it runs the client. */
-    long compiledMillis() throws IOException {
-        return cluster.compiledMillis() + (place == LoadPlace.CLIENT ? BenchNode.compilationMillis() : 0);
+    long compilationMillis() throws IOException {
+        return cluster.compilationMillis() + (place == LoadPlace.CLIENT ? BenchNode.compilationMillis() : 0);
     }
 
     @Override

@@ -26,15 +26,17 @@ record LoadSpec(
         }
     }
 
-    static LoadSpec closed(Operation operation, int sizeBytes, int outstanding, long settleMillis, long spanMillis) {
+    static LoadSpec closedLoop(
+            Operation operation, int sizeBytes, int outstanding, long settleMillis, long spanMillis) {
         return new LoadSpec(operation, sizeBytes, outstanding, 0, settleMillis, spanMillis);
     }
 
-    static LoadSpec open(Operation operation, int sizeBytes, long ratePerSecond, long settleMillis, long spanMillis) {
+    static LoadSpec openLoop(
+            Operation operation, int sizeBytes, long ratePerSecond, long settleMillis, long spanMillis) {
         return new LoadSpec(operation, sizeBytes, 0, ratePerSecond, settleMillis, spanMillis);
     }
 
-    boolean isOpen() {
+    boolean isOpenLoop() {
         return ratePerSecond > 0;
     }
 
@@ -45,13 +47,13 @@ record LoadSpec(
 
     /** Returns the concurrency or rate as text, such as {@code 16} or {@code 5000/s}. */
     String loadLabel() {
-        return isOpen() ? ratePerSecond + "/s" : Integer.toString(outstanding);
+        return isOpenLoop() ? ratePerSecond + "/s" : Integer.toString(outstanding);
     }
 
     /** Returns the name of the load for progress lines. */
     String title() {
         return operation.label() + " " + sizeBytes + " B "
-                + (isOpen() ? "at " + loadLabel() : outstanding + " outstanding");
+                + (isOpenLoop() ? "at " + loadLabel() : outstanding + " outstanding");
     }
 
     /** Encodes the load without spaces, as the argument of {@link BenchNode}'s {@code load} request. */

@@ -9,12 +9,12 @@ record LocalTarget(PaxosNode node, DigestMachine machine) implements Target {
 
     @Override
     public void write(byte[] command, Completion completion) {
-        var unused = node.submit(command).whenComplete((result, failure) -> completion.done(failure));
+        var unused = node.submit(command).whenComplete((result, failure) -> completion.complete(failure));
     }
 
     @Override
     public void read(Completion completion) {
         var unused = node.read(ReadLevel.LINEARIZABLE, machine::count)
-                .whenComplete((result, failure) -> completion.done(failure));
+                .whenComplete((result, failure) -> completion.complete(failure));
     }
 }

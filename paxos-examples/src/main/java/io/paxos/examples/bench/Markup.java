@@ -44,7 +44,7 @@ final class Markup {
         open.push(tag);
         return runUnchecked(() -> {
             out.writeStartElement(tag);
-            write(attributes);
+            writeAttributes(attributes);
         });
     }
 
@@ -52,11 +52,11 @@ final class Markup {
     Markup leaf(String tag, String... attributes) {
         return runUnchecked(() -> {
             out.writeEmptyElement(tag);
-            write(attributes);
+            writeAttributes(attributes);
         });
     }
 
-    private void write(String... attributes) throws XMLStreamException {
+    private void writeAttributes(String... attributes) throws XMLStreamException {
         for (int i = 0; i < attributes.length; i += 2) {
             out.writeAttribute(attributes[i], attributes[i + 1]);
         }

@@ -5,12 +5,12 @@ package io.paxos.examples.bench;
  * One load with its results.
  *
  * @param round the repetition of the benchmark, from 1
- * @param number identifies the load across rounds, from 0
+ * @param loadIndex identifies the load across rounds, from 0
  * @param spec the load
  * @param place the process that generated the load
  * @param memberTls whether the members used TLS
  * @param prefill the number of commands that the log had to contain before the load; 0 for no minimum
- * @param inLog the number of commands applied before the load
+ * @param appliedBefore the number of commands applied before the load
  * @param result throughput and latencies
  * @param costs the resource usage; the node that led at the end counts as the leader
  * @param leaderChanged whether the leader at the end differed from the leader at the start
@@ -19,12 +19,12 @@ package io.paxos.examples.bench;
  */
 record Measurement(
         int round,
-        int number,
+        int loadIndex,
         LoadSpec spec,
         LoadPlace place,
         boolean memberTls,
         long prefill,
-        long inLog,
+        long appliedBefore,
         LoadResult result,
         Costs costs,
         boolean leaderChanged,
@@ -40,8 +40,8 @@ record Measurement(
     }
 
     /** Returns how many commands were answered in the time that the disk needs for one fsync; NaN for reads. */
-    double perRawForce() {
-        return spec.operation() == Operation.WRITE ? result.perSecond() / rawForcesPerSecond : Double.NaN;
+    double commandsPerRawForce() {
+        return spec.operation() == Operation.WRITE ? result.operationsPerSecond() / rawForcesPerSecond : Double.NaN;
     }
 
     /** Returns "write" or "read", followed by "+tls" if the members used TLS. */

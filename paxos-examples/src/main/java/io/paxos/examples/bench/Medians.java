@@ -17,7 +17,7 @@ final class Medians {
     static List<List<Measurement>> groups(List<Measurement> all) {
         Map<Integer, List<Measurement>> groups = new TreeMap<>();
         for (Measurement each : all) {
-            groups.computeIfAbsent(2 * each.number() + (each.memberTls() ? 1 : 0), unused -> new ArrayList<>())
+            groups.computeIfAbsent(2 * each.loadIndex() + (each.memberTls() ? 1 : 0), unused -> new ArrayList<>())
                     .add(each);
         }
         return List.copyOf(groups.values());

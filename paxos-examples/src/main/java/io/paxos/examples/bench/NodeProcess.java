@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeProcess {
 
-    private static final long ANSWER_SECONDS = 60;
-    private static final long END_SECONDS = 20;
-    private static final long WAIT_MILLIS = 50;
+    private static final long ANSWER_TIMEOUT_SECONDS = 60;
+    private static final long EXIT_TIMEOUT_SECONDS = 20;
+    private static final long POLL_MILLIS = 50;
     private static final int QUOTED_LOG_LINES = 3;
 
     /**
@@ -31,10 +31,10 @@ final class NodeProcess {
      *
      * @param leading whether it leads
      * @param ready whether it knows a leader and has caught up
-     * @param count the number of applied commands
+     * @param appliedCommands the number of applied commands
      * @param digest the hash of those commands
      */
-    record Status(boolean leading, boolean ready, long count, long digest) {
+    record Status(boolean leading, boolean ready, long appliedCommands, long digest) {
 
         static Status parse(String words) {
             String[] fields = words.split(" ", -1);
@@ -49,7 +49,7 @@ final class NodeProcess {
         }
 
         String encode() {
-            return leading + " " + ready + " " + count + " " + digest;
+            return leading + " " + ready + " " + appliedCommands + " " + digest;
         }
     }
 
@@ -77,12 +77,12 @@ final class NodeProcess {
         toNode = new OutputStreamWriter(newProcess.getOutputStream(), StandardCharsets.UTF_8);
         LinkedBlockingQueue<String> newAnswers = new LinkedBlockingQueue<>();
         answers = newAnswers;
-        Thread reader = new Thread(() -> read(newProcess, newAnswers), "bench-" + id);
+        Thread reader = new Thread(() -> readOutput(newProcess, newAnswers), "bench-" + id);
         reader.setDaemon(true);
         reader.start();
     }
 
-    private void read(Process from, LinkedBlockingQueue<String> answerQueue) {
+    private void readOutput(Process from, LinkedBlockingQueue<String> answerQueue) {
         try (BufferedReader lines = from.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.startsWith(BenchNode.LINE_PREFIX)) {
@@ -110,19 +110,19 @@ final class NodeProcess {
         LoadWatcher current = watcher;
         String[] words = line.split(" ", -1);
         switch (words[0]) {
-            case BenchNode.BEGUN -> {
+            case BenchNode.LOAD_BEGUN -> {
                 if (current != null) {
-                    current.begun();
+                    current.onMeasurementStart();
                 }
             }
-            case BenchNode.PROGRESS -> {
+            case BenchNode.LOAD_PROGRESS -> {
                 if (current != null) {
                     current.onProgress(Long.parseLong(words[1]), Long.parseLong(words[2]));
                 }
             }
-            case BenchNode.ENDED -> {
+            case BenchNode.LOAD_ENDED -> {
                 if (current != null) {
-                    current.ended();
+                    current.onMeasurementEnd();
                 }
             }
             default -> answerQueue.add(line);
@@ -131,34 +131,34 @@ final class NodeProcess {
 
     /** @throws IOException if the node does not answer; if it has ended, the message includes the reason */
     synchronized Status status() throws IOException {
-        return Status.parse(ask(BenchNode.STATUS, ANSWER_SECONDS));
+        return Status.parse(ask(BenchNode.STATUS, ANSWER_TIMEOUT_SECONDS));
     }
 
     /** Returns the heap in use after a full garbage collection. */
     synchronized long usedHeapBytes() throws IOException {
-        return Long.parseLong(ask(BenchNode.HEAP, ANSWER_SECONDS));
+        return Long.parseLong(ask(BenchNode.HEAP, ANSWER_TIMEOUT_SECONDS));
     }
 
     /** Returns the node's total JIT compilation time. */
-    synchronized long compiledMillis() throws IOException {
-        return Long.parseLong(ask(BenchNode.COMPILED, ANSWER_SECONDS));
+    synchronized long compilationMillis() throws IOException {
+        return Long.parseLong(ask(BenchNode.COMPILATION_TIME, ANSWER_TIMEOUT_SECONDS));
     }
 
     /** Runs a load inside the node, to its end. */
-    synchronized LoadResult load(LoadSpec spec, LoadWatcher listener) throws IOException {
+    synchronized LoadResult runLoad(LoadSpec spec, LoadWatcher listener) throws IOException {
         watcher = listener;
         try {
             long millis = spec.settleMillis() + spec.spanMillis();
             return LoadResult.parse(ask(
                     BenchNode.LOAD + " " + spec.encode(),
-                    TimeUnit.MILLISECONDS.toSeconds(millis) + 2 * ANSWER_SECONDS));
+                    TimeUnit.MILLISECONDS.toSeconds(millis) + 2 * ANSWER_TIMEOUT_SECONDS));
         } finally {
             watcher = null;
         }
     }
 
     private String ask(String request, long seconds) throws IOException {
-        Process current = running();
+        Process current = requireProcess();
         Writer out = toNode;
         if (out == null) {
             throw new IllegalStateException(id + " is not started");
@@ -168,8 +168,8 @@ final class NodeProcess {
             out.write(request + "\n");
             out.flush();
             // Count polls instead of elapsed time, so that suspending the machine does not cause a timeout.
-            for (long pollsLeft = TimeUnit.SECONDS.toMillis(seconds) / WAIT_MILLIS; pollsLeft > 0; pollsLeft--) {
-                String answer = answers.poll(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            for (long pollsLeft = TimeUnit.SECONDS.toMillis(seconds) / POLL_MILLIS; pollsLeft > 0; pollsLeft--) {
+                String answer = answers.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 if (answer != null) {
                     return answer;
                 }
@@ -189,7 +189,7 @@ final class NodeProcess {
         }
     }
 
-    private Process running() {
+    private Process requireProcess() {
         Process current = process;
         if (current == null) {
             throw new IllegalStateException(id + " is not started");
@@ -202,7 +202,7 @@ final class NodeProcess {
     }
 
     ProcessHandle handle() {
-        return running().toHandle();
+        return requireProcess().toHandle();
     }
 
     boolean isAlive() {
@@ -219,10 +219,10 @@ final class NodeProcess {
     }
 
     /** Waits until a killed process has ended. */
-    void awaitEnd() throws IOException {
+    void awaitExit() throws IOException {
         Process current = process;
         try {
-            if (current != null && !current.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
+            if (current != null && !current.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IOException(id + " (pid " + current.pid() + ") is still running after SIGKILL");
             }
         } catch (InterruptedException e) {

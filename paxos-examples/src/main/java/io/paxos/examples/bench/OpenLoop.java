@@ -24,7 +24,7 @@ final class OpenLoop implements Loop {
     private final long ratePerSecond;
     private final int inFlightMax;
     private final Semaphore permits;
-    private final Thread sender = new Thread(this::send, "bench-sender");
+    private final Thread sender = new Thread(this::sendUntilStopped, "bench-sender");
     private volatile boolean stopped;
 
     OpenLoop(Target target, LoadSpec spec, LoadCounters counters) {
@@ -59,12 +59,12 @@ final class OpenLoop implements Loop {
         return inFlightMax - permits.availablePermits() + (sender.isAlive() ? 1 : 0);
     }
 
-    private void send() {
+    private void sendUntilStopped() {
         byte[] command = commands.newCommand();
         long begin = System.nanoTime();
         try {
             for (long i = 0; !stopped; i++) {
-                long sendTime = begin + dueNanos(i, ratePerSecond);
+                long sendTime = begin + sendOffsetNanos(i, ratePerSecond);
                 for (long waitNanos = sendTime - System.nanoTime();
                         waitNanos > 0 && !stopped;
                         waitNanos = sendTime - System.nanoTime()) {
@@ -79,13 +79,13 @@ final class OpenLoop implements Loop {
     }
 
     /** Returns the scheduled time of an operation, relative to the first. */
-    static long dueNanos(long number, long ratePerSecond) {
+    static long sendOffsetNanos(long number, long ratePerSecond) {
         long nanosPerSecond = TimeUnit.SECONDS.toNanos(1);
         return number / ratePerSecond * nanosPerSecond + number % ratePerSecond * nanosPerSecond / ratePerSecond;
     }
 
     private void sendOne(byte[] command, long sendTime) {
-        Target.Completion completion = failure -> completed(sendTime, failure);
+        Target.Completion completion = failure -> onCompletion(sendTime, failure);
         if (operation == Operation.READ) {
             target.read(completion);
         } else {
@@ -94,9 +94,9 @@ final class OpenLoop implements Loop {
         }
     }
 
-    private void completed(long sendTime, @Nullable Object failure) {
+    private void onCompletion(long sendTime, @Nullable Object failure) {
         if (failure == null) {
-            counters.answered(sendTime, System.nanoTime());
+            counters.onAnswer(sendTime, System.nanoTime());
         } else {
             counters.failed(failure);
         }

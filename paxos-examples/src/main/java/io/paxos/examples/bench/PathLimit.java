@@ -21,7 +21,7 @@ record PathLimit(int roundTrips, int forces) {
 
     /** Returns the bound, or NaN if the operation waits for nothing. */
     double micros(RawLimits raw) {
-        double micros = roundTrips * raw.roundTripMicros() + forces * raw.forceTogetherMicros();
+        double micros = roundTrips * raw.roundTripMicros() + forces * raw.concurrentForceMicros();
         return micros == 0 ? Double.NaN : micros;
     }
 

@@ -26,7 +26,7 @@ final class PlanRun {
     }
 
     List<Measurement> run() throws IOException, InterruptedException {
-        tsv.row(ResultTsv.header());
+        tsv.writeRow(ResultTsv.header());
         for (int round = 1; round <= plan.rounds(); round++) {
             // Plain and TLS clusters alternate, so that gradual changes in the machine's speed affect both equally.
             for (boolean memberTls : options.memberTls()) {
@@ -61,7 +61,7 @@ final class PlanRun {
                 options.nodes(),
                 options.protocol(),
                 options.jvmOptions(),
-                options.snapshotEvery(),
+                options.snapshotEveryBytes(),
                 plan.inFlightMax(),
                 plan.inFlightBytesMax(),
                 memberTls);
@@ -77,7 +77,7 @@ final class PlanRun {
             }
             for (LoadSpec spec : plan.loads()) {
                 progress.begin(prefix + spec.title());
-                long appliedBefore = cluster.applied();
+                long appliedBefore = cluster.appliedCommands();
                 LoadSource.Measured measured = source.measure(spec, prefix + spec.title(), progress);
                 Measurement measurement = new Measurement(
                         round,
@@ -92,9 +92,9 @@ final class PlanRun {
                         measured.leaderChanged(),
                         PathLimit.of(spec.operation(), options.place(), options.nodes())
                                 .micros(raw),
-                        raw.forcesTogetherPerSecond());
+                        raw.concurrentForcesPerSecond());
                 measurements.add(measurement);
-                tsv.row(ResultTsv.row(measurement));
+                tsv.writeRow(ResultTsv.row(measurement));
             }
         }
     }

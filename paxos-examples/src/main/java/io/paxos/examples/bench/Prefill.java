@@ -29,12 +29,12 @@ final class Prefill {
         int outstanding = Math.min(IN_FLIGHT_COMMANDS, IN_FLIGHT_BYTES / sizeBytes);
         progress.begin("prefill: " + commands + " commands of " + sizeBytes + " B");
         long spanMillis = FIRST_SPAN_MILLIS;
-        for (long left = commands - cluster.applied(); left > 0; left = commands - cluster.applied()) {
-            LoadSpec spec = LoadSpec.closed(Operation.WRITE, sizeBytes, outstanding, 0, spanMillis);
+        for (long left = commands - cluster.appliedCommands(); left > 0; left = commands - cluster.appliedCommands()) {
+            LoadSpec spec = LoadSpec.closedLoop(Operation.WRITE, sizeBytes, outstanding, 0, spanMillis);
             long appliedBefore = commands - left;
             LoadResult result = source.run(spec, new LoadWatcher() {
                 @Override
-                public void begun() {}
+                public void onMeasurementStart() {}
 
                 @Override
                 public void onProgress(long operations, long nanos) {
@@ -42,9 +42,10 @@ final class Prefill {
                 }
 
                 @Override
-                public void ended() {}
+                public void onMeasurementEnd() {}
             });
-            double remainingMillis = (left - result.operations()) / Math.max(1, result.perSecond()) * MILLIS_PER_SECOND;
+            double remainingMillis =
+                    (left - result.operations()) / Math.max(1, result.operationsPerSecond()) * MILLIS_PER_SECOND;
             spanMillis = Math.round(Math.max(1, Math.min(SPAN_MILLIS_MAX, remainingMillis)));
         }
     }

@@ -28,11 +28,11 @@ record ProcessUsage(double cpuMicros, double writtenBytes, double residentBytes)
                         .map(Duration::toNanos)
                         .map(nanos -> nanos / NANOS_PER_MICRO)
                         .orElse(Double.NaN),
-                field(proc.resolve("io"), "write_bytes:"),
-                field(proc.resolve("status"), "VmRSS:") * KIB);
+                readField(proc.resolve("io"), "write_bytes:"),
+                readField(proc.resolve("status"), "VmRSS:") * KIB);
     }
 
-    private static double field(Path file, String name) {
+    private static double readField(Path file, String name) {
         try {
             List<String> lines = Files.readAllLines(file);
             for (String line : lines) {

@@ -57,7 +57,7 @@ final class RawForces {
         Histogram best = measureConcurrently(directory, files, durationNanos, WriteMode.APPEND_AND_FORCE);
         for (WriteMode mode : List.of(WriteMode.WRITE_OVER_AND_FORCE, WriteMode.WRITE_OVER_DIRECTLY)) {
             Histogram next = measureIfSupported(directory, files, durationNanos, mode);
-            if (next != null && RawLimits.micros(next, 50) < RawLimits.micros(best, 50)) {
+            if (next != null && RawLimits.percentileMicros(next, 50) < RawLimits.percentileMicros(best, 50)) {
                 best = next;
             }
         }
@@ -89,7 +89,7 @@ final class RawForces {
         List<Exception> failures = new ArrayList<>();
         for (int i = 0; i < files; i++) {
             Path file = directory.resolve("force-" + i);
-            Histogram part = RawLimits.histogram();
+            Histogram part = RawLimits.newHistogram();
             parts.add(part);
             threads.add(new Thread(
                     () -> {
@@ -118,7 +118,7 @@ final class RawForces {
                         "forces cannot be measured in " + directory + ": " + failures.get(0), failures.get(0));
             }
         }
-        Histogram all = RawLimits.histogram();
+        Histogram all = RawLimits.newHistogram();
         parts.forEach(all::add);
         return all;
     }
@@ -159,7 +159,7 @@ final class RawForces {
                 position = 0;
             }
             long now = System.nanoTime();
-            histogram.recordValue(Math.min(RawLimits.NANOS_MAX, now - before));
+            histogram.recordValue(Math.min(RawLimits.LATENCY_NANOS_MAX, now - before));
             before = now;
         }
     }

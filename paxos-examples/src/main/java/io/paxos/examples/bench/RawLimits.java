@@ -19,7 +19,7 @@ import org.HdrHistogram.Histogram;
  *
  * @param roundTrips TCP round trips of 256 bytes between two threads, over loopback
  * @param forces sequential forces (fsync) of 256 bytes in one file; see {@link RawForces}
- * @param forcesTogether the same in several files concurrently
+ * @param concurrentForces the same in several files concurrently
  * @param files the number of those files, one per node
  * @param spanMillis the duration of each measurement
  * @param crcBytesPerSecond the throughput of CRC32C over 4 KiB on one processor
@@ -27,7 +27,7 @@ import org.HdrHistogram.Histogram;
 record RawLimits(
         Histogram roundTrips,
         Histogram forces,
-        Histogram forcesTogether,
+        Histogram concurrentForces,
         int files,
         long spanMillis,
         double crcBytesPerSecond) {
@@ -36,8 +36,8 @@ record RawLimits(
     private static final int THREAD_PAIRS = 4;
     private static final int CRC_BYTES = 4_096;
     private static final int CRC_REPEATS = 16;
-    static final long NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
-    private static final int DIGITS = 3;
+    static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+    private static final int SIGNIFICANT_DIGITS = 3;
     private static final double NANOS_PER_MICRO = 1e3;
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -49,24 +49,24 @@ record RawLimits(
     static RawLimits measure(Path directory, int files, long spanMillis) throws IOException {
         long spanNanos = TimeUnit.MILLISECONDS.toNanos(spanMillis);
         return new RawLimits(
-                pingPong(spanNanos),
+                measureRoundTrips(spanNanos),
                 RawForces.measure(directory, 1, spanNanos),
                 RawForces.measure(directory, files, spanNanos),
                 files,
                 spanMillis,
-                crc(spanNanos));
+                measureCrcThroughput(spanNanos));
     }
 
     double roundTripMicros() {
-        return micros(roundTrips, 50);
+        return percentileMicros(roundTrips, 50);
     }
 
     double forceMicros() {
-        return micros(forces, 50);
+        return percentileMicros(forces, 50);
     }
 
-    double forceTogetherMicros() {
-        return micros(forcesTogether, 50);
+    double concurrentForceMicros() {
+        return percentileMicros(concurrentForces, 50);
     }
 
     /** Returns the rate of sequential forces in one file. */
@@ -75,16 +75,16 @@ record RawLimits(
     }
 
     /** Returns the rate of forces per file, with all files active. */
-    double forcesTogetherPerSecond() {
-        return forcesTogether.getTotalCount() * 1e3 / spanMillis / files;
+    double concurrentForcesPerSecond() {
+        return concurrentForces.getTotalCount() * 1e3 / spanMillis / files;
     }
 
-    static double micros(Histogram histogram, double percentile) {
+    static double percentileMicros(Histogram histogram, double percentile) {
         return histogram.getValueAtPercentile(percentile) / NANOS_PER_MICRO;
     }
 
-    static Histogram histogram() {
-        return new Histogram(NANOS_MAX, DIGITS);
+    static Histogram newHistogram() {
+        return new Histogram(LATENCY_NANOS_MAX, SIGNIFICANT_DIGITS);
     }
 
     // ---- network -------------------------------------------------------------------------------------------------
@@ -93,11 +93,11 @@ record RawLimits(
      * Measures round trips with several pairs of threads, and returns the fastest result. A single pair can be three
      * times slower, depending on its processors and their sleep states.
      */
-    private static Histogram pingPong(long spanNanos) throws IOException {
+    private static Histogram measureRoundTrips(long spanNanos) throws IOException {
         Histogram best = measureThreadPair(spanNanos / THREAD_PAIRS);
         for (int i = 1; i < THREAD_PAIRS; i++) {
             Histogram next = measureThreadPair(spanNanos / THREAD_PAIRS);
-            best = micros(next, 50) < micros(best, 50) ? next : best;
+            best = percentileMicros(next, 50) < percentileMicros(best, 50) ? next : best;
         }
         return best;
     }
@@ -110,14 +110,14 @@ record RawLimits(
             echo.start();
             try (SocketChannel channel = SocketChannel.open(server.getLocalAddress())) {
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-                pingPong(channel, spanNanos / 2); // warm-up
-                return pingPong(channel, spanNanos);
+                measureRoundTrips(channel, spanNanos / 2); // warm-up
+                return measureRoundTrips(channel, spanNanos);
             }
         }
     }
 
-    private static Histogram pingPong(SocketChannel channel, long spanNanos) throws IOException {
-        Histogram histogram = histogram();
+    private static Histogram measureRoundTrips(SocketChannel channel, long spanNanos) throws IOException {
+        Histogram histogram = newHistogram();
         ByteBuffer buffer = ByteBuffer.allocateDirect(MESSAGE_BYTES);
         long begin = System.nanoTime();
         for (long before = begin; before - begin < spanNanos; ) {
@@ -132,7 +132,7 @@ record RawLimits(
                 }
             }
             long now = System.nanoTime();
-            histogram.recordValue(Math.min(NANOS_MAX, now - before));
+            histogram.recordValue(Math.min(LATENCY_NANOS_MAX, now - before));
             before = now;
         }
         return histogram;
@@ -157,7 +157,7 @@ record RawLimits(
 
     // ---- checksum ------------------------------------------------------------------------------------------------
 
-    private static double crc(long spanNanos) {
+    private static double measureCrcThroughput(long spanNanos) {
         byte[] bytes = new byte[CRC_BYTES];
         CRC32C crc = new CRC32C();
         double best = 0;

@@ -14,13 +14,13 @@ record RemoteTarget(PaxosClient client) implements Target {
     public void write(byte[] command, Completion completion) {
         var unused = client.execute(command).whenComplete((outcome, failure) -> {
             boolean applied = outcome instanceof Outcome.Done || outcome instanceof Outcome.DoneResultGone;
-            completion.done(applied ? null : failure == null ? outcome : failure);
+            completion.complete(applied ? null : failure == null ? outcome : failure);
         });
     }
 
     @Override
     public void read(Completion completion) {
-        var unused =
-                client.query(ReadLevel.LINEARIZABLE, QUERY).whenComplete((result, failure) -> completion.done(failure));
+        var unused = client.query(ReadLevel.LINEARIZABLE, QUERY)
+                .whenComplete((result, failure) -> completion.complete(failure));
     }
 }

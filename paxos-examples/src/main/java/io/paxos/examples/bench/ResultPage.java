@@ -15,24 +15,24 @@ import java.util.function.Consumer;
 final class ResultPage {
 
     private final List<String> facts;
-    private final RawLimits raw;
+    private final RawLimits rawLimits;
     private Consumer<Markup> content = out -> {};
 
     /** @param facts one sentence per condition of the measurement */
-    ResultPage(List<String> facts, RawLimits raw) {
+    ResultPage(List<String> facts, RawLimits rawLimits) {
         this.facts = List.copyOf(facts);
-        this.raw = raw;
+        this.rawLimits = rawLimits;
     }
 
     /** Sets the content to the results of loads. */
-    void loads(List<Measurement> all, int nodes) {
+    void setLoadResults(List<Measurement> all, int nodes) {
         List<List<Measurement>> groups = Medians.groups(all);
         content = out -> {
-            table(out, groups);
-            lines(out, ResultTable.ratios(groups, nodes));
-            lines(out, ResultTable.growth(groups));
-            lines(out, ResultTable.tlsCosts(groups));
-            lines(out, ResultTable.warnings(all));
+            writeTable(out, groups);
+            writeList(out, ResultTable.describeLatencyRatios(groups, nodes));
+            writeList(out, ResultTable.describeLogGrowth(groups));
+            writeList(out, ResultTable.describeTlsCosts(groups));
+            writeList(out, ResultTable.warnings(all));
             out.open("div", "class", "plots");
             new LoadPlots(groups).draw(out);
             out.close();
@@ -40,15 +40,15 @@ final class ResultPage {
     }
 
     /** Sets the content to the results of leader kills. */
-    void kills(List<FailOver> all, List<String> summary) {
+    void setKillResults(List<FailOver> all, List<String> summary) {
         content = out -> {
-            lines(out, summary);
+            writeList(out, summary);
             Bars bars = new Bars("From kill -9 of the leader to the first answer, ms", List.of("ms"));
             for (FailOver each : all) {
                 bars.add(
-                        "kill " + each.number() + ": " + each.leader() + " → " + each.successor(),
-                        each.millis(),
-                        each.millis());
+                        "kill " + each.number() + ": " + each.killedLeader() + " → " + each.successor(),
+                        each.outageMillis(),
+                        each.outageMillis());
             }
             out.open("div", "class", "plots");
             bars.draw(out);
@@ -57,9 +57,9 @@ final class ResultPage {
     }
 
     /** Sets the content to the results of a soak test. */
-    void soak(List<SoakMinute> all, List<String> summary) {
+    void setSoakResults(List<SoakMinute> all, List<String> summary) {
         content = out -> {
-            lines(out, summary);
+            writeList(out, summary);
             Chart heap = new Chart("Heap in use after a full collection, MiB", "minute", false, false);
             Chart resident = new Chart("Resident memory, MiB", "minute", false, false);
             int nodes = all.isEmpty() ? 0 : all.get(0).heapBytes().size();
@@ -86,7 +86,7 @@ final class ResultPage {
     }
 
     private static Chart.Point point(int minute, double value) {
-        return new Chart.Point(minute, value, "minute " + minute + ": " + Figure.text(value, 1, true));
+        return new Chart.Point(minute, value, "minute " + minute + ": " + Figure.formatNumber(value, 1, true));
     }
 
     String html() {
@@ -96,15 +96,15 @@ final class ResultPage {
         out.leaf("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
         out.element("title", "paxos-kv bench").element("style", style()).close().newLine();
         out.open("body").element("h1", "paxos-kv bench").newLine();
-        lines(out, facts);
+        writeList(out, facts);
         content.accept(out);
         out.element("h2", "Raw limits of the machine");
-        out.element("pre", withMicroSign(String.join("\n", ResultTable.limits(raw))));
+        out.element("pre", withMicroSign(String.join("\n", ResultTable.describeLimits(rawLimits))));
         out.element("p", "docs/benchmarks.md explains the figures and their limits.", "class", "hint");
         return out.close().close().finish();
     }
 
-    private static void lines(Markup out, List<String> lines) {
+    private static void writeList(Markup out, List<String> lines) {
         if (lines.isEmpty()) {
             return;
         }
@@ -120,7 +120,7 @@ final class ResultPage {
         return text.replaceAll("\\bus\\b", "µs");
     }
 
-    private static void table(Markup out, List<List<Measurement>> groups) {
+    private static void writeTable(Markup out, List<List<Measurement>> groups) {
         List<Figure> figures = Figures.ALL.stream().filter(Figure::inTable).toList();
         out.open("div", "class", "wide").open("table").open("thead").open("tr");
         Map<String, Integer> names = new LinkedHashMap<>();
@@ -142,7 +142,7 @@ final class ResultPage {
             out.open("tr").element("th", group.get(0).operationLabel());
             out.element("td", "" + spec.sizeBytes()).element("td", spec.loadLabel());
             for (Figure figure : figures) {
-                out.element("td", figure.formatForTable(Medians.of(group, figure.of())));
+                out.element("td", figure.formatForTable(Medians.of(group, figure.extractor())));
             }
             out.close().newLine();
         }

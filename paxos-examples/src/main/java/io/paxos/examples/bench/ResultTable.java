@@ -7,7 +7,7 @@ import java.util.List;
 /** Formats results for the terminal: one line per load, with the medians of all rounds. */
 final class ResultTable {
 
-    private static final double OTHERS_PERCENT_MAX = 10;
+    private static final double OTHER_CPU_PERCENT_MAX = 10;
 
     private ResultTable() {}
 
@@ -33,19 +33,19 @@ final class ResultTable {
             List<String> row =
                     new ArrayList<>(List.of(group.get(0).operationLabel(), "" + spec.sizeBytes(), spec.loadLabel()));
             for (Figure figure : figures) {
-                row.add(figure.formatForTable(Medians.of(group, figure.of())));
+                row.add(figure.formatForTable(Medians.of(group, figure.extractor())));
             }
             if (prefilled) {
-                row.add(formatInteger(Medians.of(group, Measurement::inLog)));
+                row.add(formatInteger(Medians.of(group, Measurement::appliedBefore)));
             }
             table.add(row);
         }
         List<String> lines = new ArrayList<>(table.lines());
         lines.add("");
-        lines.addAll(limits(raw));
-        lines.addAll(ratios(groups, nodes));
-        lines.addAll(growth(groups));
-        lines.addAll(tlsCosts(groups));
+        lines.addAll(describeLimits(raw));
+        lines.addAll(describeLatencyRatios(groups, nodes));
+        lines.addAll(describeLogGrowth(groups));
+        lines.addAll(describeTlsCosts(groups));
         lines.addAll(warnings(all));
         return lines;
     }
@@ -55,30 +55,32 @@ final class ResultTable {
         return key.endsWith("cpu_us") ? "cpu us" : key.endsWith("_us") ? "us" : key.endsWith("mib") ? "MiB" : "";
     }
 
-    static List<String> limits(RawLimits raw) {
+    static List<String> describeLimits(RawLimits raw) {
         return List.of(
                 "raw limits, of this run, at the median (p99):",
-                "  TCP round trip of 256 B   " + micros(raw.roundTripMicros()) + " us ("
-                        + micros(RawLimits.micros(raw.roundTrips(), 99)) + ")",
-                "  force of 256 B            " + micros(raw.forceMicros()) + " us ("
-                        + micros(RawLimits.micros(raw.forces(), 99)) + "), " + formatInteger(raw.forcesPerSecond())
+                "  TCP round trip of 256 B   " + formatMicros(raw.roundTripMicros()) + " us ("
+                        + formatMicros(RawLimits.percentileMicros(raw.roundTrips(), 99)) + ")",
+                "  force of 256 B            " + formatMicros(raw.forceMicros()) + " us ("
+                        + formatMicros(RawLimits.percentileMicros(raw.forces(), 99)) + "), "
+                        + formatInteger(raw.forcesPerSecond())
                         + "/s",
-                "  " + raw.files() + " files at once           " + micros(raw.forceTogetherMicros()) + " us ("
-                        + micros(RawLimits.micros(raw.forcesTogether(), 99)) + "), "
-                        + formatInteger(raw.forcesTogetherPerSecond()) + "/s each",
-                "  CRC32C of 4 KiB           " + Figure.text(raw.crcBytesPerSecond() / 1e9, 1, false) + " GB/s");
+                "  " + raw.files() + " files at once           " + formatMicros(raw.concurrentForceMicros()) + " us ("
+                        + formatMicros(RawLimits.percentileMicros(raw.concurrentForces(), 99)) + "), "
+                        + formatInteger(raw.concurrentForcesPerSecond()) + "/s each",
+                "  CRC32C of 4 KiB           " + Figure.formatNumber(raw.crcBytesPerSecond() / 1e9, 1, false)
+                        + " GB/s");
     }
 
-    private static String micros(double value) {
-        return Figure.text(value, value < 100 ? 1 : 0, false);
+    private static String formatMicros(double value) {
+        return Figure.formatNumber(value, value < 100 ? 1 : 0, false);
     }
 
     private static String formatInteger(double value) {
-        return Figure.text(value, 0, true);
+        return Figure.formatNumber(value, 0, true);
     }
 
     /** For each load with one operation in flight, compares the median latency with its {@link PathLimit}. */
-    static List<String> ratios(List<List<Measurement>> groups, int nodes) {
+    static List<String> describeLatencyRatios(List<List<Measurement>> groups, int nodes) {
         List<String> lines = new ArrayList<>();
         for (List<Measurement> group : groups) {
             Measurement first = group.get(0);
@@ -87,16 +89,16 @@ final class ResultTable {
                 String formula = PathLimit.of(first.spec().operation(), first.place(), nodes)
                         .formula(nodes);
                 lines.add(first.title() + ": p50 "
-                        + micros(Medians.of(group, Figures.P50.of())) + " us = "
-                        + Figure.text(multiple, 2, false) + " x (" + formula + " = "
-                        + micros(Medians.of(group, Measurement::limitMicros)) + " us)");
+                        + formatMicros(Medians.of(group, Figures.P50.extractor())) + " us = "
+                        + Figure.formatNumber(multiple, 2, false) + " x (" + formula + " = "
+                        + formatMicros(Medians.of(group, Measurement::limitMicros)) + " us)");
             }
         }
         return lines;
     }
 
     /** If a load ran at several log lengths, compares its throughput at the shortest and the longest one. */
-    static List<String> growth(List<List<Measurement>> groups) {
+    static List<String> describeLogGrowth(List<List<Measurement>> groups) {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < groups.size(); i++) {
             for (int j = groups.size() - 1; j > i; j--) {
@@ -105,13 +107,13 @@ final class ResultTable {
                 boolean isFirst = groups.subList(0, i).stream()
                         .noneMatch(each -> each.get(0).title().equals(shortestLog.title()));
                 if (isFirst && shortestLog.title().equals(longestLog.title())) {
-                    double ratio =
-                            Medians.of(groups.get(j), Figures.RATE.of()) / Medians.of(groups.get(i), Figures.RATE.of());
+                    double ratio = Medians.of(groups.get(j), Figures.RATE.extractor())
+                            / Medians.of(groups.get(i), Figures.RATE.extractor());
                     lines.add(shortestLog.title() + ": with "
-                            + formatInteger(Medians.of(groups.get(j), Measurement::inLog))
+                            + formatInteger(Medians.of(groups.get(j), Measurement::appliedBefore))
                             + " commands in the log "
-                            + Figure.text(100 * ratio, 1, false) + " % of the throughput with "
-                            + formatInteger(Medians.of(groups.get(i), Measurement::inLog)));
+                            + Figure.formatNumber(100 * ratio, 1, false) + " % of the throughput with "
+                            + formatInteger(Medians.of(groups.get(i), Measurement::appliedBefore)));
                     break;
                 }
             }
@@ -120,16 +122,16 @@ final class ResultTable {
     }
 
     /** Compares each load under member TLS with the same load over plain TCP, which is the previous group. */
-    static List<String> tlsCosts(List<List<Measurement>> groups) {
+    static List<String> describeTlsCosts(List<List<Measurement>> groups) {
         List<String> lines = new ArrayList<>();
         for (int i = 1; i < groups.size(); i++) {
             List<Measurement> plain = groups.get(i - 1);
             List<Measurement> tls = groups.get(i);
-            if (plain.get(0).number() == tls.get(0).number()) {
-                double ratio = Medians.of(tls, Figures.RATE.of()) / Medians.of(plain, Figures.RATE.of());
-                lines.add(plain.get(0).title() + ": TLS has " + Figure.text(100 * ratio, 1, false)
-                        + " % of the plain throughput; p50 " + micros(Medians.of(tls, Figures.P50.of()))
-                        + " us instead of " + micros(Medians.of(plain, Figures.P50.of())) + " us");
+            if (plain.get(0).loadIndex() == tls.get(0).loadIndex()) {
+                double ratio = Medians.of(tls, Figures.RATE.extractor()) / Medians.of(plain, Figures.RATE.extractor());
+                lines.add(plain.get(0).title() + ": TLS has " + Figure.formatNumber(100 * ratio, 1, false)
+                        + " % of the plain throughput; p50 " + formatMicros(Medians.of(tls, Figures.P50.extractor()))
+                        + " us instead of " + formatMicros(Medians.of(plain, Figures.P50.extractor())) + " us");
             }
         }
         return lines;
@@ -149,8 +151,8 @@ final class ResultTable {
             }
         }
         double otherCpuPercent = all.stream()
-                .mapToDouble(each -> each.costs().otherPercent())
-                .filter(percent -> percent > OTHERS_PERCENT_MAX)
+                .mapToDouble(each -> each.costs().otherCpuPercent())
+                .filter(percent -> percent > OTHER_CPU_PERCENT_MAX)
                 .max()
                 .orElse(0);
         if (otherCpuPercent > 0) {

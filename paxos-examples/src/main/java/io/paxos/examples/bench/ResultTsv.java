@@ -7,13 +7,13 @@ import java.util.List;
 /** Formats results for programs: one row per load and round. */
 final class ResultTsv {
 
-    private static final List<String> NAMES =
+    private static final List<String> LEADING_COLUMNS =
             List.of("round", "place", "op", "size", "outstanding", "rate", "log_commands");
 
     private ResultTsv() {}
 
     static List<String> header() {
-        List<String> header = new ArrayList<>(NAMES);
+        List<String> header = new ArrayList<>(LEADING_COLUMNS);
         Figures.ALL.forEach(figure -> header.add(figure.key()));
         return header;
     }
@@ -25,10 +25,11 @@ final class ResultTsv {
                 measurement.place().label(),
                 spec.operation().label(),
                 "" + spec.sizeBytes(),
-                spec.isOpen() ? Figure.NONE : "" + spec.outstanding(),
-                spec.isOpen() ? "" + spec.ratePerSecond() : Figure.NONE,
-                "" + measurement.inLog()));
-        Figures.ALL.forEach(figure -> row.add(figure.formatForTsv(figure.of().applyAsDouble(measurement))));
+                spec.isOpenLoop() ? Figure.NONE : "" + spec.outstanding(),
+                spec.isOpenLoop() ? "" + spec.ratePerSecond() : Figure.NONE,
+                "" + measurement.appliedBefore()));
+        Figures.ALL.forEach(
+                figure -> row.add(figure.formatForTsv(figure.extractor().applyAsDouble(measurement))));
         return row;
     }
 }

@@ -19,7 +19,7 @@ final class SoakRun {
     private final Leftovers leftovers;
     private final Progress progress;
     private final TsvFile tsv;
-    private final List<SoakMinute> all = new ArrayList<>();
+    private final List<SoakMinute> results = new ArrayList<>();
 
     SoakRun(BenchOptions options, Leftovers leftovers, Progress progress, TsvFile tsv) {
         this.options = options;
@@ -29,7 +29,7 @@ final class SoakRun {
     }
 
     List<SoakMinute> run() throws IOException, InterruptedException {
-        tsv.row(header(options.nodes()));
+        tsv.writeRow(header(options.nodes()));
         LoadPlan plan = LoadPlan.of(options);
         LoadSpec spec = plan.loads().get(0).withSpan(TimeUnit.MINUTES.toMillis(1));
         progress.begin("starting " + options.nodes() + " nodes");
@@ -40,15 +40,15 @@ final class SoakRun {
             for (int minute = 1; minute <= options.soakMinutes(); minute++) {
                 String title = "minute " + minute + " of " + options.soakMinutes() + ", " + spec.title();
                 LoadSource.Measured measured = source.measure(spec, title, progress);
-                add(minute, measured.result(), cluster);
+                recordMinute(minute, measured.result(), cluster);
             }
             progress.printLine(
                     "all nodes have applied the same " + cluster.awaitConvergence() + " commands in the same order");
         }
-        return List.copyOf(all);
+        return List.copyOf(results);
     }
 
-    private void add(int number, LoadResult result, Cluster cluster) throws IOException {
+    private void recordMinute(int number, LoadResult result, Cluster cluster) throws IOException {
         List<Double> heap = new ArrayList<>();
         List<Double> resident = new ArrayList<>();
         for (int i = 0; i < cluster.size(); i++) {
@@ -57,15 +57,15 @@ final class SoakRun {
         }
         SoakMinute minute = new SoakMinute(
                 number,
-                result.perSecond(),
+                result.operationsPerSecond(),
                 result.percentileMicros(50),
                 result.percentileMicros(99),
                 result.failures(),
                 cluster.awaitLeader(),
                 heap,
                 resident);
-        all.add(minute);
-        tsv.row(row(minute));
+        results.add(minute);
+        tsv.writeRow(row(minute));
         progress.printLine(line(minute));
     }
 
@@ -81,22 +81,23 @@ final class SoakRun {
     static List<String> row(SoakMinute sample) {
         List<String> row = new ArrayList<>(List.of(
                 "" + sample.minute(),
-                Figure.text(sample.perSecond(), 0, false),
-                Figure.text(sample.p50Micros(), 1, false),
-                Figure.text(sample.p99Micros(), 1, false),
+                Figure.formatNumber(sample.perSecond(), 0, false),
+                Figure.formatNumber(sample.p50Micros(), 1, false),
+                Figure.formatNumber(sample.p99Micros(), 1, false),
                 "" + sample.failures(),
                 "n" + (sample.leader() + 1)));
         for (int i = 0; i < sample.heapBytes().size(); i++) {
-            row.add(Figure.text(sample.heapBytes().get(i), 0, false));
-            row.add(Figure.text(sample.residentBytes().get(i), 0, false));
+            row.add(Figure.formatNumber(sample.heapBytes().get(i), 0, false));
+            row.add(Figure.formatNumber(sample.residentBytes().get(i), 0, false));
         }
         return row;
     }
 
     private static String line(SoakMinute sample) {
         StringBuilder line = new StringBuilder("minute " + sample.minute() + ": "
-                + Figure.text(sample.perSecond(), 0, true) + " ops/s, p50 " + Figure.text(sample.p50Micros(), 0, true)
-                + " us, p99 " + Figure.text(sample.p99Micros(), 0, true) + " us; heap in use / RSS in MiB:");
+                + Figure.formatNumber(sample.perSecond(), 0, true) + " ops/s, p50 "
+                + Figure.formatNumber(sample.p50Micros(), 0, true)
+                + " us, p99 " + Figure.formatNumber(sample.p99Micros(), 0, true) + " us; heap in use / RSS in MiB:");
         for (int i = 0; i < sample.heapBytes().size(); i++) {
             line.append(i == 0 ? " n" : ", n").append(i + 1).append(i == sample.leader() ? " (leads) " : " ");
             line.append(mib(sample.heapBytes().get(i))).append(" / ");
@@ -106,7 +107,7 @@ final class SoakRun {
     }
 
     private static String mib(double bytes) {
-        return Figure.text(bytes / Figure.MIB, 1, false);
+        return Figure.formatNumber(bytes / Figure.MIB, 1, false);
     }
 
     /** Compares the first third of the run with the last third, by median throughput and each node's median memory. */
@@ -133,9 +134,9 @@ final class SoakRun {
         double first = median(all.subList(0, third), figure) / divisor;
         double last = median(all.subList(all.size() - third, all.size()), figure) / divisor;
         int digits = divisor == 1 ? 0 : 1;
-        String percent = Figure.text((last - first) / first * PERCENT, 1, false);
-        return Figure.text(first, digits, true) + " -> " + Figure.text(last, digits, true) + " " + unitName + " ("
-                + (percent.startsWith("-") ? "" : "+") + percent + " %)";
+        String percent = Figure.formatNumber((last - first) / first * PERCENT, 1, false);
+        return Figure.formatNumber(first, digits, true) + " -> " + Figure.formatNumber(last, digits, true) + " "
+                + unitName + " (" + (percent.startsWith("-") ? "" : "+") + percent + " %)";
     }
 
     private static double median(List<SoakMinute> minutes, ToDoubleFunction<SoakMinute> figure) {

@@ -9,7 +9,7 @@ interface Target {
     /** Called once per operation, on any thread, possibly before the operation's method returns. */
     interface Completion {
         /** Completes the operation with the reason for its failure, or with null for success. */
-        void done(@Nullable Object failure);
+        void complete(@Nullable Object failure);
     }
 
     /** Submits a command. The caller may reuse the array after the call. */

@@ -30,11 +30,11 @@ final class TsvFile implements AutoCloseable {
     }
 
     /** Writes a line that begins with {@code #}. */
-    void comment(String text) throws IOException {
+    void writeComment(String text) throws IOException {
         write("# " + oneLine(text));
     }
 
-    void row(List<String> cells) throws IOException {
+    void writeRow(List<String> cells) throws IOException {
         write(String.join("\t", cells.stream().map(TsvFile::oneLine).toList()));
         rows++;
     }

@@ -53,18 +53,19 @@ final class WarmUp {
                 elapsedMillis += windowMillis) {
             windows++;
             boolean isLowConcurrency = windows % LOW_CONCURRENCY_EVERY == 0;
-            long jitMillisBefore = source.compiledMillis();
+            long jitMillisBefore = source.compilationMillis();
             LoadResult result = source.run(
                     isLowConcurrency
                             ? plan.lowConcurrencyWarmUp(operation, windowMillis)
                             : LoadPlan.warmUp(operation, windowMillis),
                     watcher("warm-up, " + operation.label() + "s", elapsedMillis));
             boolean isCompiling =
-                    source.compiledMillis() - jitMillisBefore > COMPILATION_SHARE_MAX * processors * windowMillis;
+                    source.compilationMillis() - jitMillisBefore > COMPILATION_SHARE_MAX * processors * windowMillis;
             if (!isLowConcurrency) {
-                stableWindows =
-                        result.perSecond() <= bestPerSecond * STABLE_GROWTH_MAX && !isCompiling ? stableWindows + 1 : 0;
-                bestPerSecond = Math.max(bestPerSecond, result.perSecond());
+                stableWindows = result.operationsPerSecond() <= bestPerSecond * STABLE_GROWTH_MAX && !isCompiling
+                        ? stableWindows + 1
+                        : 0;
+                bestPerSecond = Math.max(bestPerSecond, result.operationsPerSecond());
             } else if (isCompiling) {
                 stableWindows = 0;
             }
@@ -74,7 +75,7 @@ final class WarmUp {
     private LoadWatcher watcher(String title, long millisBefore) {
         return new LoadWatcher() {
             @Override
-            public void begun() {}
+            public void onMeasurementStart() {}
 
             @Override
             public void onProgress(long operations, long nanos) {
@@ -82,7 +83,7 @@ final class WarmUp {
             }
 
             @Override
-            public void ended() {}
+            public void onMeasurementEnd() {}
         };
     }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, String command) {
 
     /** Exit code if the log is missing, unreadable or in use. */
-    static final int NOT_JUDGED = 3;
+    static final int EXIT_NO_VERDICT = 3;
 
     private static final double MEBIBYTE = 1 << 20;
 
@@ -52,7 +52,7 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
 
     /** Inspects the log. On failure, prints the reason and returns null. */
     @Nullable
-    JournalInspection read(JournalInspection.Listener listener) {
+    JournalInspection readJournal(JournalInspection.Listener listener) {
         if (!Files.isDirectory(directory)) {
             return fail(Files.exists(directory) ? "is not a directory" : "does not exist");
         }
@@ -86,7 +86,7 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
         out.println(String.format(Locale.ROOT, format, values));
     }
 
-    void finish() {
+    void flushOutput() {
         out.flush();
     }
 }

@@ -21,8 +21,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "inspect",
         sortOptions = false,
-        exitCodeOnInvalidInput = DirectoryInspection.NOT_JUDGED,
-        exitCodeOnExecutionException = DirectoryInspection.NOT_JUDGED,
+        exitCodeOnInvalidInput = DirectoryInspection.EXIT_NO_VERDICT,
+        exitCodeOnExecutionException = DirectoryInspection.EXIT_NO_VERDICT,
         description = "Prints the journal's owner, segments, snapshots, promise, slots and damage.",
         footer = {"", "Exit code: 0 after any findings; 3 if a node runs, there is no journal, or a flag is wrong."})
 final class InspectCommand implements Callable<Integer> {
@@ -57,9 +57,9 @@ final class InspectCommand implements Callable<Integer> {
         }
         DirectoryInspection directoryInspection = new DirectoryInspection(
                 directory, spec.commandLine().getOut(), spec.commandLine().getErr(), spec.qualifiedName());
-        JournalInspection result = directoryInspection.read(new Listing(directoryInspection));
+        JournalInspection result = directoryInspection.readJournal(new Listing(directoryInspection));
         if (result == null) {
-            return DirectoryInspection.NOT_JUDGED;
+            return DirectoryInspection.EXIT_NO_VERDICT;
         }
         if (segment != null && result.segments().stream().map(Segment::sequence).noneMatch(segment::equals)) {
             throw new ParameterException(
@@ -68,14 +68,14 @@ final class InspectCommand implements Callable<Integer> {
         Report report =
                 new Report(directoryInspection, result, segment == null ? null : JournalInspection.fileOf(segment));
         report.print();
-        return report.isComplete() ? 0 : DirectoryInspection.NOT_JUDGED;
+        return report.isComplete() ? 0 : DirectoryInspection.EXIT_NO_VERDICT;
     }
 
     /** Prints records as they are read, so that memory use stays constant. */
     private final class Listing extends DirectoryInspection.Progress {
 
         private final DirectoryInspection inspection;
-        private String file = "";
+        private String currentFile = "";
 
         Listing(DirectoryInspection inspection) {
             super(inspection);
@@ -104,7 +104,8 @@ final class InspectCommand implements Callable<Integer> {
         public void damage(Damage damage) {
             if (isWanted(damage.place().file())) {
                 printFileHeading(damage.place().file());
-                inspection.print("  %12d  %s: %s", damage.place().offset(), damage.label(), Report.reason(damage));
+                inspection.print(
+                        "  %12d  %s: %s", damage.place().offset(), damage.label(), Report.describeDamage(damage));
             }
         }
 
@@ -113,8 +114,8 @@ final class InspectCommand implements Callable<Integer> {
         }
 
         private void printFileHeading(String fileName) {
-            if (!fileName.equals(file)) {
-                file = fileName;
+            if (!fileName.equals(currentFile)) {
+                currentFile = fileName;
                 inspection.print("%s", fileName);
             }
         }

@@ -141,7 +141,7 @@ final class Report {
                 summary.highestSlot(),
                 state.votes().size(),
                 state.chosen().size(),
-                ranges(state.unknown()));
+                formatRanges(state.unknown()));
         inspection.print("records   to %d, known forced to %d", summary.lastRecord(), summary.provenRecord());
         End end = result.end();
         if (end != null) {
@@ -156,7 +156,7 @@ final class Report {
         }
     }
 
-    private static String ranges(List<SlotRange> ranges) {
+    private static String formatRanges(List<SlotRange> ranges) {
         if (ranges.isEmpty()) {
             return "none";
         }
@@ -205,7 +205,7 @@ final class Report {
             if (isWanted(each.place().file())) {
                 inspection.print(
                         "damage    %s at offset %d, %s: %s",
-                        each.place().file(), each.place().offset(), each.label(), reason(each));
+                        each.place().file(), each.place().offset(), each.label(), describeDamage(each));
                 inspection.print("          a start: %s", each.decision());
             }
         }
@@ -226,14 +226,14 @@ final class Report {
     }
 
     /** Describes the damage and the affected slots. */
-    static String reason(Damage damage) {
+    static String describeDamage(Damage damage) {
         SlotRange slots = damage.place().slots();
         return damage.place().reason() + (slots == null ? "; no slot is affected" : "; slots unknown: " + slots);
     }
 
     void printVerdict() {
         inspection.print("verdict   %s", verdict());
-        inspection.finish();
+        inspection.flushOutput();
     }
 
     private String verdict() {

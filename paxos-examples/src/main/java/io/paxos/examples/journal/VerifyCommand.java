@@ -14,8 +14,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "verify",
         sortOptions = false,
-        exitCodeOnInvalidInput = DirectoryInspection.NOT_JUDGED,
-        exitCodeOnExecutionException = DirectoryInspection.NOT_JUDGED,
+        exitCodeOnInvalidInput = DirectoryInspection.EXIT_NO_VERDICT,
+        exitCodeOnExecutionException = DirectoryInspection.EXIT_NO_VERDICT,
         description = "Verifies every record and snapshot, and reports what a start would do.",
         footer = {
             "",
@@ -47,22 +47,22 @@ final class VerifyCommand implements Callable<Integer> {
     public Integer call() {
         DirectoryInspection inspection = new DirectoryInspection(
                 directory, spec.commandLine().getOut(), spec.commandLine().getErr(), spec.qualifiedName());
-        JournalInspection result = inspection.read(new DirectoryInspection.Progress(inspection));
+        JournalInspection result = inspection.readJournal(new DirectoryInspection.Progress(inspection));
         if (result == null) {
-            return DirectoryInspection.NOT_JUDGED;
+            return DirectoryInspection.EXIT_NO_VERDICT;
         }
         Report report = new Report(inspection, result, null);
         report.printDamage();
         if (result.verdict() == JournalInspection.Verdict.SOUND && !report.isComplete()) {
-            inspection.finish();
-            return DirectoryInspection.NOT_JUDGED;
+            inspection.flushOutput();
+            return DirectoryInspection.EXIT_NO_VERDICT;
         }
         report.printVerdict();
         return switch (result.verdict()) {
             case SOUND -> report.hasDamagedSnapshot() ? DAMAGED : SOUND;
             case DAMAGED -> DAMAGED;
             case REFUSED -> REFUSED;
-            case RUNNING, NO_JOURNAL -> DirectoryInspection.NOT_JUDGED;
+            case RUNNING, NO_JOURNAL -> DirectoryInspection.EXIT_NO_VERDICT;
         };
     }
 }

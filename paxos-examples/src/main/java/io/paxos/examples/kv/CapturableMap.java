@@ -161,7 +161,7 @@ final class CapturableMap {
      * @throws IOException if the keys do not ascend or the source fails; the map is then unchanged
      */
     void restore(int entries, Source source) throws IOException {
-        Node restored = new TreeBuilder(source).tree(entries);
+        Node restored = new TreeBuilder(source).build(entries);
         root = restored;
         size = entries;
     }
@@ -171,27 +171,27 @@ final class CapturableMap {
     /** Builds a balanced tree from ascending entries in linear time. */
     private final class TreeBuilder {
         private final Source source;
-        private byte @Nullable [] last;
+        private byte @Nullable [] previousKey;
 
         TreeBuilder(Source source) {
             this.source = source;
         }
 
         @Nullable
-        Node tree(int entries) throws IOException {
+        Node build(int entries) throws IOException {
             if (entries == 0) {
                 return null;
             }
-            Node left = tree(entries / 2);
+            Node left = build(entries / 2);
             byte[] key = source.nextKey();
-            if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
+            if (previousKey != null && Arrays.compareUnsigned(previousKey, key) >= 0) {
                 throw new IOException(
-                        "keys do not ascend: one of " + last.length + " bytes, then one of " + key.length);
+                        "keys do not ascend: one of " + previousKey.length + " bytes, then one of " + key.length);
             }
-            last = key;
+            previousKey = key;
             Node node = new Node(key, source.nextValue(), generation);
             node.left = left;
-            node.right = tree(entries - 1 - entries / 2);
+            node.right = build(entries - 1 - entries / 2);
             node.updateHeight();
             return node;
         }
@@ -230,7 +230,7 @@ final class CapturableMap {
         } else {
             writable.right = insert(writable.right, key, value);
         }
-        return balanced(writable);
+        return rebalance(writable);
     }
 
     /** Returns the tree without the key, which must exist. */
@@ -240,7 +240,7 @@ final class CapturableMap {
         }
         int order = Arrays.compareUnsigned(key, node.key);
         if (order == 0) {
-            return joined(node.left, node.right);
+            return joinSubtrees(node.left, node.right);
         }
         Node writable = copyIfShared(node);
         if (order < 0) {
@@ -248,10 +248,10 @@ final class CapturableMap {
         } else {
             writable.right = delete(writable.right, key);
         }
-        return balanced(writable);
+        return rebalance(writable);
     }
 
-    private @Nullable Node joined(@Nullable Node left, @Nullable Node right) {
+    private @Nullable Node joinSubtrees(@Nullable Node left, @Nullable Node right) {
         if (left == null || right == null) {
             return left == null ? right : left;
         }
@@ -262,7 +262,7 @@ final class CapturableMap {
         Node top = new Node(first.key, first.value, generation);
         top.left = left;
         top.right = deleteFirst(right);
-        return balanced(top);
+        return rebalance(top);
     }
 
     private @Nullable Node deleteFirst(Node node) {
@@ -271,11 +271,11 @@ final class CapturableMap {
         }
         Node writable = copyIfShared(node);
         writable.left = deleteFirst(node.left);
-        return balanced(writable);
+        return rebalance(writable);
     }
 
     /** Rebalances a node whose subtrees differ in height by at most two. */
-    private Node balanced(Node writable) {
+    private Node rebalance(Node writable) {
         int balance = heightOf(writable.left) - heightOf(writable.right);
         if (balance > 1 && writable.left != null) {
             Node left = copyIfShared(writable.left);

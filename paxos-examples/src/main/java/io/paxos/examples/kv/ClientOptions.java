@@ -58,7 +58,7 @@ final class ClientOptions {
     }
 
     /** Encodes alternating keys and values in the client's protocol. */
-    byte[] map(List<byte[]> keysAndValues) {
+    byte[] encodeMap(List<byte[]> keysAndValues) {
         return resp3 ? RespReply.map(keysAndValues) : RespReply.array(keysAndValues);
     }
 }

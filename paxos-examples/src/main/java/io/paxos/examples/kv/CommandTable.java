@@ -104,11 +104,11 @@ final class CommandTable {
     }
 
     private interface ActionParser {
-        Action of(List<byte[]> arguments) throws InvalidArgumentException;
+        Action parse(List<byte[]> arguments) throws InvalidArgumentException;
     }
 
     private interface CommandParser {
-        KvCommand of(List<byte[]> arguments) throws InvalidArgumentException;
+        KvCommand parse(List<byte[]> arguments) throws InvalidArgumentException;
     }
 
     private static final int UNLIMITED = Integer.MAX_VALUE;
@@ -138,23 +138,23 @@ final class CommandTable {
         ActionParser watch =
                 a -> new Action.Watch(new KvCommand(Operation.WATCH, a), new AtomicLong(WatchedKeys.NO_TICKET));
         entries.put("WATCH", new Entry(1, UNLIMITED, "k*", watch));
-        define("ONCE", 3, UNLIMITED, this::once);
+        define("ONCE", 3, UNLIMITED, this::parseOnce);
         define("PING", 0, 1, a -> immediateReply(a.isEmpty() ? RespReply.status("PONG") : RespReply.bulk(a.get(0))));
         define("ECHO", 1, 1, a -> immediateReply(RespReply.bulk(a.get(0))));
         define("QUIT", 0, UNLIMITED, a -> new Action.Answer(OK, true));
-        define("SELECT", 1, 1, a -> select(a.get(0)));
+        define("SELECT", 1, 1, a -> parseSelect(a.get(0)));
         define("AUTH", 1, UNLIMITED, a -> new Action.Reject(HandshakeCommands.NO_PASSWORDS));
-        define("HELLO", 0, UNLIMITED, a -> new Action.Local(client -> handshake.hello(texts(a), client)));
-        define("CLIENT", 1, UNLIMITED, a -> new Action.Local(client -> handshake.client(texts(a), client)));
-        define("CONFIG", 1, UNLIMITED, a -> new Action.Describe(client -> handshake.config(texts(a), client)));
-        define("COMMAND", 0, UNLIMITED, a -> immediateReply(handshake.command(texts(a), entries.size())));
+        define("HELLO", 0, UNLIMITED, a -> new Action.Local(client -> handshake.answerHello(texts(a), client)));
+        define("CLIENT", 1, UNLIMITED, a -> new Action.Local(client -> handshake.answerClient(texts(a), client)));
+        define("CONFIG", 1, UNLIMITED, a -> new Action.Describe(client -> handshake.answerConfig(texts(a), client)));
+        define("COMMAND", 0, UNLIMITED, a -> immediateReply(handshake.answerCommand(texts(a), entries.size())));
         define("INFO", 0, UNLIMITED, a -> new Action.Describe(handshake::info));
-        define("READONLY", 0, 2, CommandTable::readOnly);
+        define("READONLY", 0, 2, CommandTable::parseReadOnly);
         define("READWRITE", 0, 0, a -> new Action.SetReadLevel(ReadLevel.LINEARIZABLE));
-        define("MEMBER", 1, UNLIMITED, CommandTable::member);
-        define("FAILOVER", 0, 2, CommandTable::transferLeadership);
-        define("BGSAVE", 0, 1, a -> new Action.Local(client -> saves.begin()));
-        define("LASTSAVE", 0, 0, a -> new Action.Describe(client -> saves.last()));
+        define("MEMBER", 1, UNLIMITED, CommandTable::parseMember);
+        define("FAILOVER", 0, 2, CommandTable::parseFailover);
+        define("BGSAVE", 0, 1, a -> new Action.Local(client -> saves.answerBgsave()));
+        define("LASTSAVE", 0, 0, a -> new Action.Describe(client -> saves.answerLastsave()));
     }
 
     private void defineStringCommands() {
@@ -169,13 +169,13 @@ final class CommandTable {
         define("SETNX", 2, 2, "kv", Operation.MSETNX);
         define("SETEX", 3, 3, "k-v", a -> OptionParser.setExpiring("setex", TimeFormat.EX, a));
         define("PSETEX", 3, 3, "k-v", a -> OptionParser.setExpiring("psetex", TimeFormat.PX, a));
-        define("MSET", 2, UNLIMITED, "kv*", a -> pairs(Operation.MSET, a));
-        define("MSETNX", 2, UNLIMITED, "kv*", a -> pairs(Operation.MSETNX, a));
+        define("MSET", 2, UNLIMITED, "kv*", a -> parsePairs(Operation.MSET, a));
+        define("MSETNX", 2, UNLIMITED, "kv*", a -> parsePairs(Operation.MSETNX, a));
         define("APPEND", 2, 2, "kv", a -> KvCommand.of(Operation.APPEND, a.get(0), a.get(1), valueLimit));
         define("CAS", 3, 3, "kvv", Operation.CAS);
         define("INCR", 1, 1, "k", a -> KvCommand.add(a.get(0), 1));
         define("DECR", 1, 1, "k", a -> KvCommand.add(a.get(0), -1));
-        define("INCRBY", 2, 2, "k", a -> KvCommand.add(a.get(0), OptionParser.integer(a.get(1))));
+        define("INCRBY", 2, 2, "k", a -> KvCommand.add(a.get(0), OptionParser.parseInteger(a.get(1))));
         define("DECRBY", 2, 2, "k", OptionParser::decrementBy);
     }
 
@@ -185,7 +185,7 @@ final class CommandTable {
         define("EXISTS", 1, UNLIMITED, "k*", Operation.EXISTS);
         define("TYPE", 1, 1, "k", Operation.TYPE);
         define("DBSIZE", 0, 0, "", Operation.DBSIZE);
-        define("KEYS", 1, 1, "", a -> KvCommand.of(Operation.KEYS, OptionParser.pattern(a.get(0))));
+        define("KEYS", 1, 1, "", a -> KvCommand.of(Operation.KEYS, OptionParser.checkPattern(a.get(0))));
         define("SCAN", 1, UNLIMITED, "", OptionParser::scan);
         define("EXPIRE", 2, UNLIMITED, "k", a -> OptionParser.expire("expire", TimeFormat.EX, a));
         define("PEXPIRE", 2, UNLIMITED, "k", a -> OptionParser.expire("pexpire", TimeFormat.PX, a));
@@ -206,7 +206,7 @@ final class CommandTable {
 
     private void define(String name, int argumentsMin, int argumentsMax, String layout, CommandParser commandParser) {
         entries.put(name, new Entry(argumentsMin, argumentsMax, layout, arguments -> {
-            KvCommand command = commandParser.of(arguments);
+            KvCommand command = commandParser.parse(arguments);
             return command.operation().isRead() ? new Action.Read(command) : new Action.Submit(command);
         }));
     }
@@ -224,7 +224,7 @@ final class CommandTable {
         if (entry == null) {
             return isHttp(name)
                     ? new Action.Answer(RespReply.error("ERR this is not an HTTP server"), true)
-                    : new Action.Reject(unknown(call));
+                    : new Action.Reject(unknownCommandError(call));
         }
         if (arguments.size() < entry.argumentsMin || arguments.size() > entry.argumentsMax) {
             return new Action.Reject(wrongArity(name));
@@ -239,7 +239,7 @@ final class CommandTable {
             }
         }
         try {
-            return entry.parser.of(arguments);
+            return entry.parser.parse(arguments);
         } catch (InvalidArgumentException e) {
             return immediateReply(e.reply());
         }
@@ -249,7 +249,7 @@ final class CommandTable {
         return "ERR wrong number of arguments for '" + name.toLowerCase(Locale.ROOT) + "' command";
     }
 
-    private static KvCommand pairs(Operation operation, List<byte[]> arguments) throws InvalidArgumentException {
+    private static KvCommand parsePairs(Operation operation, List<byte[]> arguments) throws InvalidArgumentException {
         if (arguments.size() % 2 != 0) {
             throw new InvalidArgumentException(wrongArity(operation.name()));
         }
@@ -257,7 +257,7 @@ final class CommandTable {
     }
 
     /** Translates {@code ONCE client sequence command}. */
-    private Action once(List<byte[]> arguments) {
+    private Action parseOnce(List<byte[]> arguments) {
         String client = text(arguments.get(0));
         OptionalLong sequence = Decimal.parse(text(arguments.get(1)));
         if (client.isEmpty() || client.length() > OnceCommand.CLIENT_CHARS_MAX) {
@@ -280,7 +280,7 @@ final class CommandTable {
     }
 
     /** Translates {@code FAILOVER [TO node]}, which only the leader accepts. */
-    private static Action transferLeadership(List<byte[]> arguments) {
+    private static Action parseFailover(List<byte[]> arguments) {
         if (arguments.isEmpty()) {
             return new Action.TransferLeadership(null);
         }
@@ -291,12 +291,12 @@ final class CommandTable {
             return new Action.TransferLeadership(NodeId.parse(text(arguments.get(1))));
         } catch (IllegalArgumentException e) {
             return immediateReply(
-                    RespReply.error("ERR '" + shortened(arguments.get(1)) + "' is not a node id such as n1"));
+                    RespReply.error("ERR '" + abbreviate(arguments.get(1)) + "' is not a node id such as n1"));
         }
     }
 
     /** Translates {@code READONLY [MAXAGE milliseconds]}. */
-    private static Action readOnly(List<byte[]> arguments) throws InvalidArgumentException {
+    private static Action parseReadOnly(List<byte[]> arguments) throws InvalidArgumentException {
         if (arguments.isEmpty()) {
             return new Action.SetReadLevel(ReadLevel.LOCAL);
         }
@@ -306,14 +306,14 @@ final class CommandTable {
         if (!keyword(arguments.get(0)).equals("MAXAGE")) {
             throw InvalidArgumentException.syntax();
         }
-        long millis = OptionParser.integer(arguments.get(1));
+        long millis = OptionParser.parseInteger(arguments.get(1));
         if (millis < 1 || millis > AGE_MILLIS_MAX) {
             throw new InvalidArgumentException("ERR MAXAGE is outside the allowed range 1.." + AGE_MILLIS_MAX + " ms");
         }
         return new Action.SetReadLevel(ReadLevel.notOlderThan(Duration.ofMillis(millis)));
     }
 
-    private static Action member(List<byte[]> arguments) {
+    private static Action parseMember(List<byte[]> arguments) {
         if (keyword(arguments.get(0)).equals("LIST")) {
             return arguments.size() == 1 ? new Action.ListMembers() : new Action.Reject(wrongArity("MEMBER|LIST"));
         }
@@ -324,7 +324,7 @@ final class CommandTable {
         }
     }
 
-    private static Action select(byte[] number) {
+    private static Action parseSelect(byte[] number) {
         OptionalLong database = Decimal.parse(text(number));
         if (database.isEmpty()) {
             return new Action.Reject("ERR invalid DB index");
@@ -340,20 +340,20 @@ final class CommandTable {
         return name.equals("POST") || name.equals("HOST:");
     }
 
-    private static String unknown(List<byte[]> call) {
+    private static String unknownCommandError(List<byte[]> call) {
         StringBuilder error = new StringBuilder("ERR unknown command '")
-                .append(shortened(call.get(0)))
+                .append(abbreviate(call.get(0)))
                 .append("', with args beginning with: ");
         for (byte[] argument : call.subList(1, call.size())) {
             if (error.length() > 256) {
                 break;
             }
-            error.append('\'').append(shortened(argument)).append("' ");
+            error.append('\'').append(abbreviate(argument)).append("' ");
         }
         return error.toString();
     }
 
-    private static String shortened(byte[] bytes) {
+    private static String abbreviate(byte[] bytes) {
         return new String(bytes, 0, Math.min(bytes.length, 128), StandardCharsets.UTF_8);
     }
 

@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
 final class DemoCommand implements Callable<Integer> {
 
     private static final int PEER_PORT_OFFSET = 100;
-    private static final int READY_SECONDS = 60;
+    private static final int READY_TIMEOUT_SECONDS = 60;
     private static final String CERTIFICATES = "demo-certificates";
 
     /**
@@ -56,7 +56,7 @@ final class DemoCommand implements Callable<Integer> {
     private static final int SIGNAL_DELAY_MILLIS_MAX = 2_000;
 
     private final CountDownLatch stopping = new CountDownLatch(1);
-    private final LinkedBlockingQueue<DemoNode> exited = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<DemoNode> exitedNodes = new LinkedBlockingQueue<>();
     private final Set<Integer> usedPorts = new HashSet<>();
 
     @Option(
@@ -101,7 +101,7 @@ final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        require("--nodes", nodes, 1, ClusterOption.MEMBERS_MAX);
+        requireInRange("--nodes", nodes, 1, ClusterOption.MEMBERS_MAX);
         DemoDirectory home = DemoDirectory.open(dir);
         try {
             ClusterOption cluster = cluster(chooseNodes(home));
@@ -112,7 +112,7 @@ final class DemoCommand implements Callable<Integer> {
                     requireFree("--admin-port", adminPortOf(id));
                 }
             }
-            run(home.path(), members(cluster, home.path()));
+            run(home.path(), prepareNodes(cluster, home.path()));
         } finally {
             home.deleteIfEmpty();
         }
@@ -124,7 +124,7 @@ final class DemoCommand implements Callable<Integer> {
         try {
             print("Starting %s ...%n", nodes == 1 ? "1 node" : nodes + " nodes");
             for (DemoNode member : members) {
-                member.start(exited::add);
+                member.start(exitedNodes::add);
             }
             String leader = awaitLeader(members);
             if (leader != null) {
@@ -147,7 +147,7 @@ final class DemoCommand implements Callable<Integer> {
 
     private void reportExits() throws InterruptedException {
         for (int running = nodes; running > 0; running--) {
-            DemoNode member = exited.take();
+            DemoNode member = exitedNodes.take();
             if (stopsWithDemo(member)) {
                 return;
             }
@@ -168,8 +168,8 @@ final class DemoCommand implements Callable<Integer> {
             home.requireNodes(ids);
         }
         nodes = ids.size();
-        require("--admin-port", adminPort, 0, 65_535 - ids.get(nodes - 1).number() + 1);
-        require(
+        requireInRange("--admin-port", adminPort, 0, 65_535 - ids.get(nodes - 1).number() + 1);
+        requireInRange(
                 "--base-port",
                 basePort,
                 1,
@@ -198,7 +198,7 @@ final class DemoCommand implements Callable<Integer> {
         return new ClusterOption(addresses, Set.of());
     }
 
-    private List<DemoNode> members(ClusterOption cluster, Path home) throws IOException {
+    private List<DemoNode> prepareNodes(ClusterOption cluster, Path home) throws IOException {
         DevelopmentCa ca = tls ? DevelopmentCa.create() : null;
         List<DemoNode> members = new ArrayList<>();
         for (NodeId id : cluster.voters()) {
@@ -227,12 +227,12 @@ final class DemoCommand implements Callable<Integer> {
 
     /** Waits until every member answers a read. Returns the leader, or null if the demo stops first. */
     private @Nullable String awaitLeader(List<DemoNode> members) throws InterruptedException, OperatorException {
-        long seconds = READY_SECONDS + 2 * protocol.electionTimeoutMax().toSeconds();
+        long seconds = READY_TIMEOUT_SECONDS + 2 * protocol.electionTimeoutMax().toSeconds();
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         String leader = "";
         for (DemoNode member : members) {
             while (!member.probe()) {
-                DemoNode dead = exited.poll(50, TimeUnit.MILLISECONDS);
+                DemoNode dead = exitedNodes.poll(50, TimeUnit.MILLISECONDS);
                 if (dead != null) {
                     if (stopsWithDemo(dead)) {
                         return null;
@@ -299,7 +299,7 @@ final class DemoCommand implements Callable<Integer> {
         spec.commandLine().getOut().printf(Locale.ROOT, format, arguments).flush();
     }
 
-    private void require(String option, int value, int min, int max) {
+    private void requireInRange(String option, int value, int min, int max) {
         if (value < min || value > max) {
             throw new ParameterException(
                     spec.commandLine(), option + ": " + value + " is outside the allowed range " + min + ".." + max);

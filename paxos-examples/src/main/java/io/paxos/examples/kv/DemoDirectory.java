@@ -20,7 +20,7 @@ final class DemoDirectory {
     private final Path path;
 
     /** The directories that this demo created, innermost first. */
-    private final List<Path> created = new ArrayList<>();
+    private final List<Path> createdDirectories = new ArrayList<>();
 
     private DemoDirectory(Path path) {
         this.path = path;
@@ -32,7 +32,7 @@ final class DemoDirectory {
             if (requestedPath == null) {
                 DemoDirectory temporary = new DemoDirectory(
                         Files.createTempDirectory("paxos-kv-demo-").toAbsolutePath());
-                temporary.created.add(temporary.path);
+                temporary.createdDirectories.add(temporary.path);
                 return temporary;
             }
             DemoDirectory directory =
@@ -50,7 +50,7 @@ final class DemoDirectory {
         for (Path missing = path;
                 missing != null && Files.notExists(missing, LinkOption.NOFOLLOW_LINKS);
                 missing = missing.getParent()) {
-            created.add(missing);
+            createdDirectories.add(missing);
         }
         try {
             if (!Files.isDirectory(path)) {
@@ -95,7 +95,7 @@ final class DemoDirectory {
 
     /** Deletes the directories that this demo created, unless they contain anything. */
     void deleteIfEmpty() {
-        for (Path directory : created) {
+        for (Path directory : createdDirectories) {
             boolean unused = directory.toFile().delete();
         }
     }

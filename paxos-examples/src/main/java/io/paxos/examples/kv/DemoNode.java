@@ -20,7 +20,7 @@ final class DemoNode {
 
     static final ClusterId CLUSTER_NAME = new ClusterId("demo");
 
-    private static final long STOP_SECONDS = 5;
+    private static final long STOP_TIMEOUT_SECONDS = 5;
     private static final int SIGKILL_EXIT_CODE = 128 + 9;
 
     private final String id;
@@ -91,7 +91,7 @@ final class DemoNode {
                 running.add(process);
             }
         }
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_TIMEOUT_SECONDS);
         for (Process process : running) {
             try {
                 if (!process.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
@@ -116,10 +116,10 @@ final class DemoNode {
     }
 
     long pid() {
-        return started().pid();
+        return requireProcess().pid();
     }
 
-    private Process started() {
+    private Process requireProcess() {
         Process current = process;
         if (current == null) {
             throw new IllegalStateException(id + " is not started");
@@ -139,11 +139,11 @@ final class DemoNode {
     }
 
     boolean wasKilled() {
-        return started().exitValue() == SIGKILL_EXIT_CODE;
+        return requireProcess().exitValue() == SIGKILL_EXIT_CODE;
     }
 
     String describeExit() {
-        int code = started().exitValue();
+        int code = requireProcess().exitValue();
         String how = wasKilled() ? "was killed" : "exited with code " + code + ", see " + log;
         return id + " (pid " + pid() + ") " + how + ".";
     }
@@ -163,10 +163,10 @@ final class DemoNode {
 
     /** Returns a shell command that restarts the node. */
     String shellCommand() {
-        return command.stream().map(DemoNode::quoted).collect(Collectors.joining(" "));
+        return command.stream().map(DemoNode::quoteForShell).collect(Collectors.joining(" "));
     }
 
-    private static String quoted(String word) {
+    private static String quoteForShell(String word) {
         return word.matches("[A-Za-z0-9_./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 }

@@ -28,29 +28,29 @@ final class ExpiryTicker {
     private final BooleanSupplier isLeader;
     private final Supplier<CompletableFuture<?>> submitTick;
 
-    private volatile Observation last;
-    private CompletableFuture<?> tick = CompletableFuture.completedFuture("");
+    private volatile Observation lastObservation;
+    private CompletableFuture<?> lastTick = CompletableFuture.completedFuture("");
 
     ExpiryTicker(
             Keyspace keyspace, BooleanSupplier isLeader, Supplier<CompletableFuture<?>> submitTick, long nowNanos) {
         this.keyspace = keyspace;
         this.isLeader = isLeader;
         this.submitTick = submitTick;
-        this.last = new Observation(keyspace.nowMillis(), nowNanos);
+        this.lastObservation = new Observation(keyspace.nowMillis(), nowNanos);
     }
 
     /** Submits a tick if one is due and none is in flight. */
     void poll(long nowNanos) {
         long agreedMillis = keyspace.nowMillis();
-        if (agreedMillis != last.agreedMillis) {
-            last = new Observation(agreedMillis, nowNanos);
+        if (agreedMillis != lastObservation.agreedMillis) {
+            lastObservation = new Observation(agreedMillis, nowNanos);
         }
         long deadline = keyspace.nextDeadlineMillis();
         long estimate = estimateMillis(nowNanos);
         boolean isDue =
                 deadline != Keyspace.NEVER && (estimate > deadline || estimate >= agreedMillis + IDLE_MILLIS_MAX);
-        if (isDue && tick.isDone() && isLeader.getAsBoolean()) {
-            tick = submitTick.get();
+        if (isDue && lastTick.isDone() && isLeader.getAsBoolean()) {
+            lastTick = submitTick.get();
         }
     }
 
@@ -59,7 +59,7 @@ final class ExpiryTicker {
      * {@link #IDLE_MILLIS_MAX}, because agreed time does not advance without a leader.
      */
     long estimateMillis(long nowNanos) {
-        Observation observation = last;
+        Observation observation = lastObservation;
         return observation.agreedMillis
                 + Math.min(IDLE_MILLIS_MAX, TimeUnit.NANOSECONDS.toMillis(nowNanos - observation.localNanos));
     }

@@ -19,7 +19,7 @@ final class HandshakeCommands {
     private static final byte[] OK = RespReply.status("OK");
 
     /** The number of arguments of {@code CLIENT}, by subcommand. */
-    private static final Map<String, Integer> CLIENT_ARGUMENTS =
+    private static final Map<String, Integer> CLIENT_ARGUMENT_COUNTS =
             Map.of("SETNAME", 2, "GETNAME", 1, "ID", 1, "REPLY", 2);
 
     private final String version;
@@ -43,7 +43,7 @@ final class HandshakeCommands {
     }
 
     /** Answers {@code HELLO [2|3 [SETNAME name]]}. After an error, the connection is unchanged. */
-    byte[] hello(List<String> arguments, ClientOptions client) {
+    byte[] answerHello(List<String> arguments, ClientOptions client) {
         if (!arguments.isEmpty() && !List.of("2", "3").contains(arguments.get(0))) {
             return Decimal.parse(arguments.get(0)).isPresent()
                     ? RespReply.error("NOPROTO unsupported protocol version")
@@ -64,7 +64,7 @@ final class HandshakeCommands {
         if (!arguments.isEmpty()) {
             client.setResp3(arguments.get(0).equals("3"));
         }
-        return client.map(List.of(
+        return client.encodeMap(List.of(
                 RespReply.bulk("server"), RespReply.bulk("paxos-kv"),
                 RespReply.bulk("version"), RespReply.bulk(version),
                 RespReply.bulk("proto"), RespReply.integer(client.isResp3() ? 3 : 2),
@@ -74,9 +74,9 @@ final class HandshakeCommands {
                 RespReply.bulk("modules"), RespReply.array(List.of())));
     }
 
-    byte[] client(List<String> arguments, ClientOptions client) {
+    byte[] answerClient(List<String> arguments, ClientOptions client) {
         String subcommand = arguments.get(0).toUpperCase(Locale.ROOT);
-        if (arguments.size() != CLIENT_ARGUMENTS.getOrDefault(subcommand, arguments.size())) {
+        if (arguments.size() != CLIENT_ARGUMENT_COUNTS.getOrDefault(subcommand, arguments.size())) {
             return RespReply.error(CommandTable.wrongArity("client|" + subcommand));
         }
         return switch (subcommand) {
@@ -105,7 +105,7 @@ final class HandshakeCommands {
         return OK;
     }
 
-    byte[] config(List<String> arguments, ClientOptions client) {
+    byte[] answerConfig(List<String> arguments, ClientOptions client) {
         if (!arguments.get(0).equalsIgnoreCase("GET")) {
             return unknownSubcommand("CONFIG", arguments);
         }
@@ -119,10 +119,10 @@ final class HandshakeCommands {
                 namesAndValues.add(RespReply.bulk(setting.getValue()));
             }
         }
-        return client.map(namesAndValues);
+        return client.encodeMap(namesAndValues);
     }
 
-    byte[] command(List<String> arguments, int commandCount) {
+    byte[] answerCommand(List<String> arguments, int commandCount) {
         boolean wantsCount = !arguments.isEmpty() && arguments.get(0).equalsIgnoreCase("COUNT");
         return wantsCount ? RespReply.integer(commandCount) : RespReply.array(List.of());
     }

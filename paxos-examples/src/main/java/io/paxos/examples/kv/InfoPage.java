@@ -83,12 +83,12 @@ final class InfoPage {
         page.field("redis_version", REDIS_VERSION);
         page.field("redis_mode", "standalone");
         page.field("paxos_kv_version", settings.version());
-        page.field("cluster", settings.name());
+        page.field("cluster", settings.clusterName());
         page.field("node", settings.id());
         page.field("process_id", ProcessHandle.current().pid());
         page.field("tcp_port", settings.port());
         page.field("client_port", settings.clientPort());
-        page.field("data", settings.data());
+        page.field("data", settings.dataDirectory());
         page.field("uptime_in_seconds", (System.nanoTime() - startedNanos) / 1_000_000_000);
         page.field("extended_commands", log.mayDelay(Operation.TICK) ? "unused" : "used");
         page.section("Persistence");
@@ -102,21 +102,21 @@ final class InfoPage {
         } else {
             NodeStatus status = runningNode.status();
             membership = status.membership();
-            paxos(page, status);
+            writePaxos(page, status);
             writeHealth(page);
-            counts(page, runningNode);
-            membership(page, membership);
-            learners(page, status.learners());
-            reads(page);
-            snapshots(page, status);
+            writeCounts(page, runningNode);
+            writeMembership(page, membership);
+            writeLearners(page, status.learners());
+            writeReads(page);
+            writeSnapshots(page, status);
             page.field("disk_free_bytes", boxed(runningNode.diskFreeBytes()));
-            damage(page, status.journalDamage());
+            writeDamage(page, status.journalDamage());
         }
         page.section("Peers");
         page.field("member_tls", transport.tlsMode().name().toLowerCase(Locale.ROOT));
         transport.certificateExpiry().ifPresent(expiry -> page.field("tls_certificate_expires", expiry));
         page.field("frames_skipped", transport.counters().framesSkipped());
-        addresses(membership).forEach((peer, address) -> peer(page, peer, address));
+        addresses(membership).forEach((peer, address) -> writePeer(page, peer, address));
         return page;
     }
 
@@ -134,7 +134,7 @@ final class InfoPage {
         return current;
     }
 
-    private static void paxos(InfoWriter page, NodeStatus status) {
+    private static void writePaxos(InfoWriter page, NodeStatus status) {
         page.field("role", status.role().name().toLowerCase(Locale.ROOT));
         page.field("leader", status.leader());
         page.field("leader_ballot", status.leaderBallot());
@@ -167,7 +167,7 @@ final class InfoPage {
         page.field("reasons", String.join("; ", health.reasons()));
     }
 
-    private static void counts(InfoWriter page, PaxosNode runningNode) {
+    private static void writeCounts(InfoWriter page, PaxosNode runningNode) {
         NodeCounts counts = runningNode.counts();
         page.section("Counts");
         page.field("elections", counts.elections());
@@ -183,7 +183,7 @@ final class InfoPage {
         }
     }
 
-    private static void membership(InfoWriter page, MembershipStatus membership) {
+    private static void writeMembership(InfoWriter page, MembershipStatus membership) {
         page.section("Membership");
         page.field("membership_version", membership.version());
         if (membership.version() == 0) {
@@ -207,7 +207,7 @@ final class InfoPage {
     }
 
     /** Lists the progress of the learners. Only voters know it. */
-    private static void learners(InfoWriter page, List<LearnerStatus> learners) {
+    private static void writeLearners(InfoWriter page, List<LearnerStatus> learners) {
         page.section("Learners");
         for (LearnerStatus each : learners) {
             page.field(
@@ -219,7 +219,7 @@ final class InfoPage {
         }
     }
 
-    private void reads(InfoWriter page) {
+    private void writeReads(InfoWriter page) {
         page.section("Reads");
         page.field("reads_linearizable", log.linearizableReads());
         page.field("reads_bounded", log.boundedReads());
@@ -227,7 +227,7 @@ final class InfoPage {
         page.field("reads_failed", log.failedReads());
     }
 
-    private void snapshots(InfoWriter page, NodeStatus status) {
+    private void writeSnapshots(InfoWriter page, NodeStatus status) {
         page.section("Snapshots");
         page.field("floor_slot", status.floor());
         page.field("snapshot_slot", status.snapshotSlot());
@@ -239,7 +239,7 @@ final class InfoPage {
         page.field("snapshot_every_bytes", settings.snapshots().everyBytes());
         page.field("store_bytes", store.storeBytes());
         page.field("store_slot", store.lastCommandSlot());
-        page.field("store_bytes_max", settings.store().bytesMax());
+        page.field("store_bytes_max", settings.storeBound().bytesMax());
     }
 
     private static String describeFetch(SnapshotProgress fetch) {
@@ -248,7 +248,7 @@ final class InfoPage {
     }
 
     /** Lists the first damaged places in this node's log files. The {@code journal verify} command prints all. */
-    private static void damage(InfoWriter page, List<JournalFinding> damage) {
+    private static void writeDamage(InfoWriter page, List<JournalFinding> damage) {
         page.section("Damage");
         page.field("damaged_places", damage.size());
         for (int i = 0; i < Math.min(damage.size(), DAMAGE_SHOWN_MAX); i++) {
@@ -260,7 +260,7 @@ final class InfoPage {
         }
     }
 
-    private void peer(InfoWriter page, NodeId peer, String address) {
+    private void writePeer(InfoWriter page, NodeId peer, String address) {
         boolean isSelf = peer.equals(settings.id());
         String reachability = isSelf ? "this node" : transport.isReachable(peer) ? "reachable" : "unreachable";
         page.field("peer_" + peer, "address=" + address + "," + reachability);

@@ -33,7 +33,7 @@ final class Keyspace {
     private final CapturableMap values = new CapturableMap();
     private final CapturableMap deadlines = new CapturableMap();
     private final TreeSet<RankedKey> byDeadline = new TreeSet<>(RankedKey.ORDER);
-    private WatchedKeys watched = new WatchedKeys();
+    private WatchedKeys watchedKeys = new WatchedKeys();
 
     /** Built by the first {@code SCAN}, so that the index costs nothing if no client scans. */
     private @Nullable ScanIndex scanIndex;
@@ -54,8 +54,8 @@ final class Keyspace {
     /** Sets the value, and keeps the deadline. */
     void put(byte[] key, byte[] value) {
         byte[] old = values.put(key, value);
-        grow(cost(key, value) - cost(key, old));
-        watched.onChange(key);
+        adjustBytes(entryBytes(key, value) - entryBytes(key, old));
+        watchedKeys.onChange(key);
         if (old == null && scanIndex != null) {
             scanIndex.add(key);
         }
@@ -63,11 +63,11 @@ final class Keyspace {
 
     /** Returns the removed value, or null. */
     byte @Nullable [] remove(byte[] key) {
-        persist(key);
+        removeDeadline(key);
         byte[] old = values.remove(key);
         if (old != null) {
-            grow(-cost(key, old));
-            watched.onChange(key);
+            adjustBytes(-entryBytes(key, old));
+            watchedKeys.onChange(key);
             if (scanIndex != null) {
                 scanIndex.remove(key);
             }
@@ -89,8 +89,8 @@ final class Keyspace {
         return scanIndex;
     }
 
-    WatchedKeys watched() {
-        return watched;
+    WatchedKeys watchedKeys() {
+        return watchedKeys;
     }
 
     /** Returns the agreed time of the last command. */
@@ -129,29 +129,29 @@ final class Keyspace {
             remove(key);
             return;
         }
-        persist(key);
+        removeDeadline(key);
         byte[] deadline = KvCommand.bytesOf(deadlineAfter(lifetimeMillis));
         deadlines.put(key, deadline);
         indexDeadline(key, deadline);
-        watched.onChange(key);
+        watchedKeys.onChange(key);
     }
 
     private void indexDeadline(byte[] key, byte[] deadline) {
         byDeadline.add(new RankedKey(KvCommand.numberOf(deadline), key));
         nextDeadlineMillis = byDeadline.first().rank();
-        grow(cost(key, deadline));
+        adjustBytes(entryBytes(key, deadline));
     }
 
     /** Removes the deadline of a key. Returns whether it had one. */
-    boolean persist(byte[] key) {
+    boolean removeDeadline(byte[] key) {
         byte[] deadline = deadlines.remove(key);
         if (deadline == null) {
             return false;
         }
         byDeadline.remove(new RankedKey(KvCommand.numberOf(deadline), key));
         nextDeadlineMillis = byDeadline.isEmpty() ? NEVER : byDeadline.first().rank();
-        grow(-cost(key, deadline));
-        watched.onChange(key);
+        adjustBytes(-entryBytes(key, deadline));
+        watchedKeys.onChange(key);
         return true;
     }
 
@@ -161,12 +161,12 @@ final class Keyspace {
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
-    private void grow(long delta) {
+    private void adjustBytes(long delta) {
         bytes += delta;
     }
 
     /** Returns the estimated memory of a map entry, or 0 for an absent one. */
-    static long cost(byte[] key, byte @Nullable [] value) {
+    static long entryBytes(byte[] key, byte @Nullable [] value) {
         return value == null ? 0 : (long) key.length + value.length + KvStore.ENTRY_OVERHEAD_BYTES;
     }
 
@@ -185,7 +185,7 @@ final class Keyspace {
         long capturedMillis = nowMillis;
         CapturableMap.Contents capturedValues = values.capture();
         CapturableMap.Contents capturedDeadlines = deadlines.capture();
-        Snapshot capturedWatches = watched.capture();
+        Snapshot capturedWatches = watchedKeys.capture();
         return out -> {
             out.writeByte(version);
             MapCodec.write(capturedValues, out);
@@ -215,15 +215,15 @@ final class Keyspace {
         nextDeadlineMillis = NEVER;
         MapCodec.read(in, values, 0, KvCommand.VALUE_BYTES_LIMIT);
         bytes = 0;
-        values.forEach((key, value) -> grow(cost(key, value)));
+        values.forEach((key, value) -> adjustBytes(entryBytes(key, value)));
         if (extended) {
             nowMillis = in.readLong();
             MapCodec.read(in, deadlines, Long.BYTES, Long.BYTES);
             deadlines.forEach(this::indexDeadline);
-            watched = WatchedKeys.read(in);
+            watchedKeys = WatchedKeys.read(in);
         } else {
             nowMillis = 0;
-            watched = new WatchedKeys();
+            watchedKeys = new WatchedKeys();
         }
     }
 }

@@ -55,11 +55,11 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private static final byte[] DEFERRED = {};
 
     /** Replies are added to one write buffer until it holds at least this many bytes. */
-    private static final int WRITE_BYTES = 256 << 10;
+    private static final int WRITE_BATCH_BYTES = 256 << 10;
 
     private static final byte[] OK = RespReply.status("OK");
-    private static final String WRITES = "writes";
-    private static final String READS = "reads";
+    private static final String WRITE_LANE = "writes";
+    private static final String READ_LANE = "reads";
 
     private record OnceLane(String client) {}
 
@@ -69,9 +69,9 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private final Transaction transaction = new Transaction(client);
     private final RequestLanes lanes = new RequestLanes();
     private final ReplyBudget replyBudget = new ReplyBudget(WAITING_BYTES_MAX);
-    private final BooleanSupplier isOpen = replyBudget::isOpen;
+    private final BooleanSupplier isBudgetOpen = replyBudget::isOpen;
 
-    private final ArrayDeque<PendingReply> waiting = new ArrayDeque<>();
+    private final ArrayDeque<PendingReply> replyQueue = new ArrayDeque<>();
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private long requestBytes;
     private boolean readingPaused;
@@ -92,7 +92,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             return; // requests after QUIT get no reply
         }
         PendingReply reply = new PendingReply(ctx.channel());
-        waiting.add(reply);
+        replyQueue.add(reply);
         if (request instanceof RespRequest.Call call) {
             List<byte[]> words = call.arguments();
             execute(transaction.intercept(words.get(0), table.interpret(words)), reply);
@@ -164,14 +164,14 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
      */
     private Object laneOf(Action action) {
         if (action instanceof Action.Read) {
-            return READS;
+            return READ_LANE;
         }
         KvCommand command = commandOf(action);
         Operation operation = command == null ? Operation.TRANSACTION : command.operation();
         if (operation == Operation.WATCH || action instanceof Action.ChangeMembers || log.mayDelay(operation)) {
             return new Object();
         }
-        return action instanceof Action.Once once ? new OnceLane(once.command().client()) : WRITES;
+        return action instanceof Action.Once once ? new OnceLane(once.command().client()) : WRITE_LANE;
     }
 
     private void startRequest(Action action, ReadLevel level, PendingReply reply) {
@@ -188,7 +188,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         } else if (action instanceof Action.Submit submit) {
             return log.submit(submit.command());
         } else if (action instanceof Action.Once once) {
-            return log.once(once.command());
+            return log.submitOnce(once.command());
         } else if (action instanceof Action.Watch watch) {
             return log.submit(watch.command()).thenApply(result -> Transaction.onWatched(watch, result));
         } else if (action instanceof Action.Commit commit) {
@@ -218,7 +218,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         closing = true;
-        waiting.clear();
+        replyQueue.clear();
         lanes.clear();
         ctx.fireChannelInactive();
     }
@@ -259,7 +259,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             replyBudget.open();
             lanes.requeue(takeDeferred());
         }
-        lanes.startReady(isOpen);
+        lanes.startReady(isBudgetOpen);
     }
 
     /**
@@ -269,7 +269,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private List<Runnable> takeDeferred() {
         List<Runnable> requests = new ArrayList<>();
         boolean isHead = true;
-        for (PendingReply each : waiting) {
+        for (PendingReply each : replyQueue) {
             if (each.deferred) {
                 each.deferred = false;
                 each.ignoresBudget = isHead;
@@ -290,7 +290,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             }
         } catch (Throwable thrown) {
             // Close the connection: if a reply was lost, the client would match later replies to the wrong requests.
-            waiting.clear();
+            replyQueue.clear();
             lanes.clear();
             channel.close();
             throw thrown;
@@ -307,10 +307,10 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         if (wrote) {
             channel.flush();
         }
-        if (closing && waiting.isEmpty() && channel.isActive()) {
+        if (closing && replyQueue.isEmpty() && channel.isActive()) {
             // The empty buffer leaves after all replies, so the connection closes after the last one.
             channel.writeAndFlush(channel.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
-        } else if (readingPaused && waiting.size() <= WAITING_MAX / 2 && waitingBytes() <= WAITING_BYTES_MAX / 2) {
+        } else if (readingPaused && replyQueue.size() <= WAITING_MAX / 2 && waitingBytes() <= WAITING_BYTES_MAX / 2) {
             readingPaused = false;
             channel.config().setAutoRead(true);
         }
@@ -319,9 +319,9 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private ByteBuf nextReplies(Channel channel) {
         ByteBuf out = channel.alloc().buffer();
         try {
-            while (headIsReady() && out.readableBytes() < WRITE_BYTES) {
-                PendingReply head = waiting.remove();
-                byte[] reply = head.ready();
+            while (headIsReady() && out.readableBytes() < WRITE_BATCH_BYTES) {
+                PendingReply head = replyQueue.remove();
+                byte[] reply = head.requireReply();
                 if (head.wanted) {
                     out.writeBytes(head.resp3 ? RespReply.toResp3(reply) : reply);
                 }
@@ -336,7 +336,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     }
 
     private boolean headIsReady() {
-        PendingReply head = waiting.peek();
+        PendingReply head = replyQueue.peek();
         return head != null && head.reply != null;
     }
 
@@ -346,7 +346,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     }
 
     private boolean isFull() {
-        return waiting.size() >= WAITING_MAX || waitingBytes() >= WAITING_BYTES_MAX;
+        return replyQueue.size() >= WAITING_MAX || waitingBytes() >= WAITING_BYTES_MAX;
     }
 
     /** An entry of the reply queue: one request, and its reply once that is known. */
@@ -377,7 +377,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         @Override
         public byte[] read(Supplier<byte[]> storeRead) {
             synchronized (this) { // a read that already timed out must not close the budget
-                if (reply != null || !(ignoresBudget || replyBudget.admits())) {
+                if (reply != null || !(ignoresBudget || replyBudget.admitOrClose())) {
                     return DEFERRED;
                 }
             }
@@ -402,7 +402,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         }
 
         private void setChargedBytes(int bytes) {
-            replyBudget.take(bytes - chargedBytes);
+            replyBudget.charge(bytes - chargedBytes);
             chargedBytes = bytes;
         }
 
@@ -411,13 +411,13 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             if (bytes == DEFERRED) {
                 defer();
             } else {
-                answer(bytes != null ? bytes : LogErrors.reply(failure));
+                answer(bytes != null ? bytes : LogErrors.replyToWrite(failure));
             }
             lanes.onEnded();
             scheduleDrain(channel);
         }
 
-        byte[] ready() {
+        byte[] requireReply() {
             byte[] bytes = reply;
             if (bytes == null) {
                 throw new IllegalStateException("the reply is not ready");

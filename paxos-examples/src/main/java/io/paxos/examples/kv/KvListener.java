@@ -55,7 +55,7 @@ final class KvListener implements AutoCloseable {
     private static final AttributeKey<Boolean> REFUSED = AttributeKey.valueOf(KvListener.class, "refused");
     private static final int THREADS = 2;
     private static final int ACCEPT_BACKLOG = 511;
-    private static final long CLOSE_MILLIS = 2_000;
+    private static final long CLOSE_TIMEOUT_MILLIS = 2_000;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
     private static final byte[] TOO_MANY_CLIENTS = RespReply.error("ERR max number of clients reached");
 
@@ -66,8 +66,8 @@ final class KvListener implements AutoCloseable {
     private final CommandTable table;
     private final KvLog log;
     private final int clientsMax;
-    private final AtomicInteger admitted = new AtomicInteger();
-    private final ChannelGroup ports = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final AtomicInteger admittedCount = new AtomicInteger();
+    private final ChannelGroup serverChannels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
     private InetSocketAddress address = new InetSocketAddress(0);
 
@@ -138,7 +138,7 @@ final class KvListener implements AutoCloseable {
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .handler(new Admission())
-                .childHandler(newClients());
+                .childHandler(clientInitializer());
         enableKeepalive(bootstrap);
         var bindResult = bootstrap.bind(address).awaitUninterruptibly();
         if (!bindResult.isSuccess()) {
@@ -147,7 +147,7 @@ final class KvListener implements AutoCloseable {
                             + describe(bindResult.cause(), address.getAddress()),
                     bindResult.cause());
         }
-        ports.add(bindResult.channel());
+        serverChannels.add(bindResult.channel());
         return (InetSocketAddress) bindResult.channel().localAddress();
     }
 
@@ -183,29 +183,29 @@ final class KvListener implements AutoCloseable {
      */
     @SuppressWarnings("FutureReturnValueIgnored") // addListener returns its own future
     private final class Admission extends ChannelInboundHandlerAdapter {
-        private int refused;
+        private int openRefusedCount;
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object accepted) {
             Channel client = (Channel) accepted;
-            boolean full = admitted.getAndUpdate(count -> Math.min(count + 1, clientsMax)) == clientsMax;
+            boolean full = admittedCount.getAndUpdate(count -> Math.min(count + 1, clientsMax)) == clientsMax;
             client.attr(REFUSED).set(full);
             ctx.fireChannelRead(client);
             if (full) {
                 countRefused(ctx, 1);
                 client.closeFuture().addListener(closed -> ctx.executor().execute(() -> countRefused(ctx, -1)));
             } else {
-                client.closeFuture().addListener(closed -> admitted.decrementAndGet());
+                client.closeFuture().addListener(closed -> admittedCount.decrementAndGet());
             }
         }
 
         private void countRefused(ChannelHandlerContext ctx, int delta) {
-            refused += delta;
-            ctx.channel().config().setAutoRead(refused < REFUSED_MAX);
+            openRefusedCount += delta;
+            ctx.channel().config().setAutoRead(openRefusedCount < REFUSED_MAX);
         }
     }
 
-    private ChannelHandler newClients() {
+    private ChannelHandler clientInitializer() {
         return new ChannelInitializer<Channel>() {
             @Override
             @SuppressWarnings("FutureReturnValueIgnored") // the refused client may have disconnected
@@ -223,7 +223,7 @@ final class KvListener implements AutoCloseable {
     }
 
     int connections() {
-        return admitted.get();
+        return admittedCount.get();
     }
 
     /** Estimates the size of the unanswered requests and unsent replies of all clients. */
@@ -241,14 +241,16 @@ final class KvListener implements AutoCloseable {
 
     /** Closes the port. Connected clients stay. */
     void stopAccepting() {
-        ports.close().awaitUninterruptibly(CLOSE_MILLIS);
+        serverChannels.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
     }
 
     /** Closes the port and all connections, within a few seconds. Ready replies are written first. */
     @Override
     public void close() {
         stopAccepting();
-        clients.close().awaitUninterruptibly(CLOSE_MILLIS);
-        eventLoops.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(CLOSE_MILLIS);
+        clients.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+        eventLoops
+                .shutdownGracefully(0, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
     }
 }

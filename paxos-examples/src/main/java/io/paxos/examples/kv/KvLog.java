@@ -47,7 +47,7 @@ interface KvLog {
     }
 
     /** Executes a command through the log, or returns the stored reply if it was executed before. */
-    CompletableFuture<byte[]> once(OnceCommand command);
+    CompletableFuture<byte[]> submitOnce(OnceCommand command);
 
     /**
      * Transfers leadership.

@@ -37,29 +37,29 @@ final class KvServer implements AutoCloseable {
     /**
      * The settings of a server.
      *
-     * @param data the node's directory; it is formatted if it is empty or absent
+     * @param dataDirectory the node's directory; it is formatted if it is empty or absent
      * @param directWrites whether the log may bypass the page cache
      * @param rejoin whether the directory replaces a lost one, so that the node follows without a vote
      * @param join whether the node waits to be added to a running cluster
-     * @param advertise the member address to announce; null for the entry in {@code cluster}
+     * @param advertisedAddress the member address to announce; null for the entry in {@code cluster}
      * @param host the address for clients
      * @param port the Redis port; 0 selects a free one
      * @param clientPort the port for {@code PaxosClient}; 0 disables it
      * @param timeout the maximum time until a command is answered
      * @param onceTimeout the idle time after which a {@code ONCE} name expires
      * @param valueBytesMax maximum length of a value, in bytes
-     * @param store maximum size of the store
+     * @param storeBound maximum size of the store
      */
     record Settings(
-            ClusterId name,
+            ClusterId clusterName,
             NodeId id,
             ClusterOption cluster,
             ProtocolOptions protocol,
-            Path data,
+            Path dataDirectory,
             boolean directWrites,
             boolean rejoin,
             boolean join,
-            ClusterOption.@Nullable Address advertise,
+            ClusterOption.@Nullable Address advertisedAddress,
             MemberAccess memberAccess,
             String host,
             int port,
@@ -67,7 +67,7 @@ final class KvServer implements AutoCloseable {
             Duration timeout,
             Duration onceTimeout,
             int valueBytesMax,
-            StoreBound store,
+            StoreBound storeBound,
             SnapshotSettings snapshots,
             String version) {}
 
@@ -75,11 +75,11 @@ final class KvServer implements AutoCloseable {
      * The settings for snapshots.
      *
      * @param everyBytes bytes of log between two snapshots; 0 disables periodic snapshots
-     * @param rate maximum bytes per second of a snapshot fetch; 0 means no limit
+     * @param fetchBytesPerSecond maximum bytes per second of a snapshot fetch; 0 means no limit
      * @param writePercent maximum share of time spent writing a snapshot
      * @param retainedBytes maximum bytes of log retained for a node that fetches a snapshot
      */
-    record SnapshotSettings(long everyBytes, long rate, int writePercent, long retainedBytes) {}
+    record SnapshotSettings(long everyBytes, long fetchBytesPerSecond, int writePercent, long retainedBytes) {}
 
     private final Settings settings;
     private final NettyTransport transport;
@@ -87,15 +87,15 @@ final class KvServer implements AutoCloseable {
     private final NodeLog log;
     private final InfoPage page;
     private final AtomicReference<@Nullable PaxosNode> node = new AtomicReference<>();
-    private final CompletableFuture<String> ended = new CompletableFuture<>();
+    private final CompletableFuture<String> endReason = new CompletableFuture<>();
     private @Nullable KvListener listener;
-    private @Nullable OnceSessions once;
+    private @Nullable OnceSessions onceSessions;
     private @Nullable NettyClientEndpoint endpoint;
     private @Nullable AdminServer admin;
 
     private KvServer(Settings settings, NettyTransport transport) {
         this.settings = settings;
-        this.log = new NodeLog(stateMachine, settings.store());
+        this.log = new NodeLog(stateMachine, settings.storeBound());
         this.transport = transport;
         this.page = new InfoPage(settings, node::get, log, stateMachine, transport);
     }
@@ -108,7 +108,7 @@ final class KvServer implements AutoCloseable {
      * @throws OperatorException if the directory or a TLS file cannot be used
      */
     static KvServer start(Settings settings, TlsOptions tls, AdminOptions admin) throws IOException, OperatorException {
-        boolean needsFormatting = isEmptyOrAbsent(settings.data());
+        boolean needsFormatting = isEmptyOrAbsent(settings.dataDirectory());
         NettyTransport transport = tls.build(transportOf(settings));
         KvServer server = new KvServer(settings, transport);
         try {
@@ -121,7 +121,8 @@ final class KvServer implements AutoCloseable {
         }
         tls.adviseIfUnprotected(transport);
         if (needsFormatting) {
-            LOG.info("{}: formatted {} for cluster {}", settings.id(), settings.data(), settings.name());
+            LOG.info(
+                    "{}: formatted {} for cluster {}", settings.id(), settings.dataDirectory(), settings.clusterName());
         }
         LOG.info(
                 "{}: clients connect to {}:{}",
@@ -135,7 +136,7 @@ final class KvServer implements AutoCloseable {
         try {
             NettyTransportBuilder builder =
                     NettyTransport.builder().peers(settings.cluster().toString());
-            ClusterOption.Address advertised = settings.advertise();
+            ClusterOption.Address advertised = settings.advertisedAddress();
             if (advertised != null) {
                 builder.advertise(advertised.host(), advertised.port());
                 if (!settings.cluster().addresses().containsKey(settings.id())) {
@@ -151,7 +152,7 @@ final class KvServer implements AutoCloseable {
     private void listen() throws IOException {
         CommandTable table = new CommandTable(
                 new HandshakeCommands(settings.version(), page::text),
-                new Saves(node::get, settings.data()),
+                new Saves(node::get, settings.dataDirectory()),
                 settings.valueBytesMax());
         RespLimits limits =
                 RespLimits.DEFAULT.withArgumentBytesMax(Math.max(settings.valueBytesMax(), KvCommand.KEY_BYTES_MAX));
@@ -162,11 +163,11 @@ final class KvServer implements AutoCloseable {
     private PaxosNode startNode() {
         PaxosNode startedNode = settings.protocol()
                 .applyTo(PaxosNode.builder())
-                .cluster(settings.name())
+                .cluster(settings.clusterName())
                 .node(settings.id())
                 .voters(settings.cluster().voters())
                 .learners(List.copyOf(settings.cluster().learners()))
-                .directory(settings.data())
+                .directory(settings.dataDirectory())
                 .directWrites(settings.directWrites())
                 .formatIfEmpty(true)
                 .rejoin(settings.rejoin())
@@ -174,13 +175,13 @@ final class KvServer implements AutoCloseable {
                 .transport(new FencedTransport(transport, stateMachine.keyspace()))
                 .stateMachine(stateMachine)
                 .snapshotEveryBytes(settings.snapshots().everyBytes())
-                .snapshotFetchBytesPerSecond(settings.snapshots().rate())
+                .snapshotFetchBytesPerSecond(settings.snapshots().fetchBytesPerSecond())
                 .snapshotWritePercentMax(settings.snapshots().writePercent())
                 .snapshotRetainedBytesMax(settings.snapshots().retainedBytes())
                 // No callback of this server blocks, so the node's own threads can complete the futures.
                 .completeInline()
                 .submitTimeout(settings.timeout())
-                .listener(new FailureListener(ended))
+                .listener(new FailureListener(endReason))
                 .start();
         node.set(startedNode);
         return startedNode;
@@ -190,12 +191,12 @@ final class KvServer implements AutoCloseable {
         OnceSessions sessions = new OnceSessions(
                 startedNode.clients(),
                 () -> startedNode.read(ReadLevel.LINEARIZABLE, stateMachine::storeBytes),
-                command -> settings.store().refusal(command, stateMachine.storeBytes()),
+                command -> settings.storeBound().refusal(command, stateMachine.storeBytes()),
                 settings.onceTimeout(),
                 settings.timeout());
-        once = sessions;
+        onceSessions = sessions;
         log.serveMembers(new MemberService(startedNode, settings));
-        log.started(startedNode, sessions, transport, settings.cluster());
+        log.startServing(startedNode, sessions, transport, settings.cluster());
         if (settings.clientPort() != 0) {
             NettyClientEndpoint newEndpoint = NettyClientEndpoint.on(settings.host(), settings.clientPort())
                     .gateway(startedNode.clients())
@@ -229,11 +230,11 @@ final class KvServer implements AutoCloseable {
 
     /** Waits for {@link #stop} or a failure of the node. Returns the failure's reason, or an empty string. */
     String awaitEnd() {
-        return ended.join();
+        return endReason.join();
     }
 
     void stop() {
-        ended.complete("");
+        endReason.complete("");
     }
 
     /**
@@ -257,9 +258,9 @@ final class KvServer implements AutoCloseable {
         } else {
             transport.close();
         }
-        if (once != null) {
-            once.close();
-            once = null;
+        if (onceSessions != null) {
+            onceSessions.close();
+            onceSessions = null;
         }
         if (listener != null) {
             listener.close();
@@ -286,10 +287,10 @@ final class KvServer implements AutoCloseable {
     }
 
     /** Ends the server when its node fails. */
-    private record FailureListener(CompletableFuture<String> ended) implements NodeListener {
+    private record FailureListener(CompletableFuture<String> endReason) implements NodeListener {
         @Override
         public void failed(String reason, @Nullable Throwable cause) {
-            ended.complete(reason);
+            endReason.complete(reason);
         }
     }
 }

@@ -36,7 +36,7 @@ final class KvStore {
                     + " KEYS and SCAN commands");
     private static final byte[] REPLY_OMITTED = RespReply.error("APPLIED reply omitted: EXEC returns at most 4 MiB");
     private static final byte[] OK = RespReply.status("OK");
-    private static final byte[] NULL = RespReply.bulk((byte[]) null);
+    private static final byte[] NULL_REPLY = RespReply.bulk((byte[]) null);
     private static final byte[] NOT_AN_INTEGER = RespReply.error("ERR value is not an integer or out of range");
     private static final byte[] OVERFLOW = RespReply.error("ERR increment or decrement would overflow");
 
@@ -65,8 +65,8 @@ final class KvStore {
         return switch (command.operation()) {
             case GET -> RespReply.bulk(keyspace.get(command.argument(0)));
             case SET -> set(command.argument(0), command.argument(1));
-            case SET_NX -> has(command.argument(0)) ? NULL : set(command.argument(0), command.argument(1));
-            case SET_XX -> has(command.argument(0)) ? set(command.argument(0), command.argument(1)) : NULL;
+            case SET_NX -> has(command.argument(0)) ? NULL_REPLY : set(command.argument(0), command.argument(1));
+            case SET_XX -> has(command.argument(0)) ? set(command.argument(0), command.argument(1)) : NULL_REPLY;
             case DEL -> delete(command.arguments());
             case EXISTS ->
                 RespReply.integer(command.arguments().stream().filter(this::has).count());
@@ -78,20 +78,20 @@ final class KvStore {
             case SET_WITH_OPTIONS ->
                 set(command.argument(0), command.argument(1), command.number(2), command.number(3));
             case MSET -> setMany(command.arguments());
-            case MSETNX -> flag(setManyIfAbsent(command.arguments()));
+            case MSETNX -> booleanReply(setManyIfAbsent(command.arguments()));
             case APPEND -> append(command.argument(0), command.argument(1), command.number(2));
             case GETDEL -> RespReply.bulk(keyspace.remove(command.argument(0)));
             case GETEX -> getAndExpire(command.argument(0), command.number(1), command.number(2));
-            case EXPIRE -> flag(expire(command.argument(0), command.number(1), command.number(2)));
-            case PERSIST -> flag(keyspace.persist(command.argument(0)));
+            case EXPIRE -> booleanReply(expire(command.argument(0), command.number(1), command.number(2)));
+            case PERSIST -> booleanReply(keyspace.removeDeadline(command.argument(0)));
             case TTL -> RespReply.integer(secondsLeft(command.argument(0), nowMillis));
             case PTTL -> RespReply.integer(millisLeft(command.argument(0), nowMillis));
             case STRLEN -> RespReply.integer(valueOrEmpty(command.argument(0)).length);
             case TYPE -> RespReply.status(has(command.argument(0)) ? "string" : "none");
             case KEYS -> keys(command.argument(0));
             case SCAN -> keyspace.scanIndex().page(command.number(0), command.number(1), command.argument(2));
-            case WATCH -> RespReply.integer(keyspace.watched().watch(command.arguments()));
-            case UNCHANGED -> flag(isUnchanged(command));
+            case WATCH -> RespReply.integer(keyspace.watchedKeys().watch(command.arguments()));
+            case UNCHANGED -> booleanReply(isUnchanged(command));
             case REPLY -> command.argument(0);
             case TRANSACTION, READ_TRANSACTION -> transact(command, nowMillis);
         };
@@ -132,7 +132,7 @@ final class KvStore {
     }
 
     private boolean isUnchanged(KvCommand condition) {
-        return keyspace.watched().isUnchanged(condition.argument(0), condition.number(1));
+        return keyspace.watchedKeys().isUnchanged(condition.argument(0), condition.number(1));
     }
 
     private boolean has(byte[] key) {
@@ -146,7 +146,7 @@ final class KvStore {
 
     private byte[] set(byte[] key, byte[] value) {
         keyspace.put(key, value);
-        keyspace.persist(key);
+        keyspace.removeDeadline(key);
         return OK;
     }
 
@@ -160,14 +160,14 @@ final class KvStore {
         if (WriteOption.GET.isIn(options)) {
             return RespReply.bulk(old);
         }
-        return refused ? NULL : OK;
+        return refused ? NULL_REPLY : OK;
     }
 
     private void updateDeadline(byte[] key, long options, long lifetimeMillis) {
         if (WriteOption.EXPIRES.isIn(options)) {
             keyspace.expireAfter(key, lifetimeMillis);
         } else if (!WriteOption.KEEPTTL.isIn(options)) {
-            keyspace.persist(key);
+            keyspace.removeDeadline(key);
         }
     }
 
@@ -303,7 +303,7 @@ final class KvStore {
         return RespReply.array(replies);
     }
 
-    private static byte[] flag(boolean value) {
+    private static byte[] booleanReply(boolean value) {
         return RespReply.integer(value ? 1 : 0);
     }
 }

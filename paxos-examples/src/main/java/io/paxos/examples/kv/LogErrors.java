@@ -26,13 +26,13 @@ final class LogErrors {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogErrors.class);
 
-    private static final String MAYBE = "outcome unknown, may have been applied";
+    private static final String OUTCOME_UNKNOWN = "outcome unknown, may have been applied";
 
     private LogErrors() {}
 
     /** Returns the reply to a failed read. A read has no effect, so the client may always repeat it. */
     static byte[] replyToRead(@Nullable Throwable failure) {
-        Throwable cause = unwrapped(failure);
+        Throwable cause = unwrap(failure);
         if (cause instanceof OverloadedException) {
             return RespReply.error("OVERLOADED too many reads are waiting: " + cause.getMessage());
         }
@@ -49,15 +49,15 @@ final class LogErrors {
         return RespReply.error("ERR the read failed: " + cause);
     }
 
-    private static @Nullable Throwable unwrapped(@Nullable Throwable failure) {
+    private static @Nullable Throwable unwrap(@Nullable Throwable failure) {
         return failure instanceof CompletionException wrapped && wrapped.getCause() != null
                 ? wrapped.getCause()
                 : failure;
     }
 
     /** Returns the reply to a failed write. */
-    static byte[] reply(@Nullable Throwable failure) {
-        Throwable cause = unwrapped(failure);
+    static byte[] replyToWrite(@Nullable Throwable failure) {
+        Throwable cause = unwrap(failure);
         if (cause instanceof NoLeaderException) {
             return RespReply.error("TRYAGAIN no leader, not applied: " + cause.getMessage());
         }
@@ -75,19 +75,19 @@ final class LogErrors {
                     "APPLIED the command took effect, but its reply is no longer stored; do not repeat it");
         }
         if (cause instanceof UnknownOutcomeException) {
-            return RespReply.error("UNKNOWN " + MAYBE + ": " + cause.getMessage());
+            return RespReply.error("UNKNOWN " + OUTCOME_UNKNOWN + ": " + cause.getMessage());
         }
         if (cause instanceof NodeClosedException) {
             return RespReply.error("CLOSING this node is closing, not applied: " + cause.getMessage());
         }
         if (cause instanceof NodeFailedException failed) {
             return RespReply.error((failed.mayHaveBeenApplied()
-                            ? "UNKNOWN this node failed, " + MAYBE
+                            ? "UNKNOWN this node failed, " + OUTCOME_UNKNOWN
                             : "FAILED this node failed, not applied")
                     + ": " + cause.getMessage());
         }
         LOG.error("a submission failed with an unexpected exception", cause);
         boolean mayBeApplied = !(cause instanceof PaxosException paxosFailure) || paxosFailure.mayHaveBeenApplied();
-        return RespReply.error((mayBeApplied ? "UNKNOWN " + MAYBE : "ERR not applied") + ": " + cause);
+        return RespReply.error((mayBeApplied ? "UNKNOWN " + OUTCOME_UNKNOWN : "ERR not applied") + ": " + cause);
     }
 }

@@ -41,13 +41,14 @@ final class MemberClient {
     record ChangeReport(ChangeEnd end, String text) {}
 
     private static final Pattern REFUSAL = Pattern.compile("-ERR (?:INVALID|STALE_VERSION) (.*)");
-    private static final Pattern PROGRESS = Pattern.compile("-UNKNOWN ([A-Z_]+) (.*) \\(repeat with BASE \\d+\\)");
+    private static final Pattern UNKNOWN_OUTCOME =
+            Pattern.compile("-UNKNOWN ([A-Z_]+) (.*) \\(repeat with BASE \\d+\\)");
 
     /** Reasons for a blocked change that usually persist until an operator acts. */
-    private static final Set<String> LASTING =
+    private static final Set<String> BLOCKING_REASONS =
             Set.of("NO_QUORUM", "UPGRADE_REQUIRED", "ALREADY_REMOVED", "STALE_VERSION");
 
-    private static final int LASTING_ATTEMPTS_MAX = 3;
+    private static final int BLOCKED_ATTEMPTS_MAX = 3;
     private static final Duration WAIT_DEFAULT = Duration.ofMinutes(10);
     private static final int ATTEMPT_MILLIS = 1_000;
     private static final int REPLY_TIMEOUT_MILLIS = 10_000;
@@ -113,17 +114,17 @@ final class MemberClient {
             if (refusal.matches()) {
                 return new ChangeReport(ChangeEnd.REFUSED, refusal.group(1));
             }
-            Matcher unknownOutcome = PROGRESS.matcher(reply);
+            Matcher unknownOutcome = UNKNOWN_OUTCOME.matcher(reply);
             String reason = unknownOutcome.matches() ? unknownOutcome.group(1) : "";
             String obstacle = reason.isEmpty() ? describeFailure(servers.get(0), reply) : unknownOutcome.group(2);
-            blockedAttempts = LASTING.contains(reason) ? blockedAttempts + 1 : 0;
+            blockedAttempts = BLOCKING_REASONS.contains(reason) ? blockedAttempts + 1 : 0;
             boolean declined = reply.startsWith("-NOPERM") || reply.startsWith("-CLOSING");
             mayBeSubmitted |= !declined;
             unusableServers = declined || reason.equals("NODE_REMOVED") ? unusableServers + 1 : 0;
             if (unusableServers == servers.size()) {
                 return new ChangeReport(mayBeSubmitted ? ChangeEnd.OPEN : ChangeEnd.NOT_SENT, obstacle);
             }
-            if (System.nanoTime() - deadline >= 0 || (wait == null && blockedAttempts == LASTING_ATTEMPTS_MAX)) {
+            if (System.nanoTime() - deadline >= 0 || (wait == null && blockedAttempts == BLOCKED_ATTEMPTS_MAX)) {
                 return new ChangeReport(
                         ChangeEnd.OPEN, obstacle + (reason.equals("NO_QUORUM") ? " (--force skips this check)" : ""));
             }

@@ -36,7 +36,7 @@ final class MemberService {
 
     private final PaxosNode node;
     private final KvServer.Settings settings;
-    private final AtomicReference<@Nullable MembershipChange> lastLogged = new AtomicReference<>();
+    private final AtomicReference<@Nullable MembershipChange> lastReportedChange = new AtomicReference<>();
 
     MemberService(PaxosNode node, KvServer.Settings settings) {
         this.node = node;
@@ -76,7 +76,7 @@ final class MemberService {
         Duration timeout = Collections.max(List.of(
                 request.timeoutOr(settings.timeout()),
                 settings.protocol().electionTimeoutMax().multipliedBy(2)));
-        if (!change.equals(lastLogged.getAndSet(change))) {
+        if (!change.equals(lastReportedChange.getAndSet(change))) {
             LOG.info("{}: {} requests a {}", settings.id(), connection.remoteAddress(), change);
         }
         return node.changeMembership(change, timeout).thenCompose(this::replyTo);

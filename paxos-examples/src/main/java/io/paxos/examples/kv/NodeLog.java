@@ -39,12 +39,17 @@ final class NodeLog implements KvLog, AutoCloseable {
             RespReply.error("UNKNOWN this node is reading its log; retry with the same number on any node");
 
     /** The parts that exist once the node runs. The node is loading until it has applied its startup commit index. */
-    private record Running(PaxosNode node, OnceSessions once, UpgradeGuard upgrade, ExpiryTicker expiry, long logEnd) {}
+    private record Running(
+            PaxosNode node,
+            OnceSessions onceSessions,
+            UpgradeGuard upgrade,
+            ExpiryTicker expiry,
+            long startupCommitIndex) {}
 
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("kv-timer", true));
     private final KvStateMachine stateMachine;
-    private final StoreBound bound;
+    private final StoreBound storeBound;
     private final LongAdder linearizableReads = new LongAdder();
     private final LongAdder localReads = new LongAdder();
     private final LongAdder boundedReads = new LongAdder();
@@ -54,9 +59,9 @@ final class NodeLog implements KvLog, AutoCloseable {
     private volatile @Nullable MemberService members;
     private volatile boolean loaded;
 
-    NodeLog(KvStateMachine stateMachine, StoreBound bound) {
+    NodeLog(KvStateMachine stateMachine, StoreBound storeBound) {
         this.stateMachine = stateMachine;
-        this.bound = bound;
+        this.storeBound = storeBound;
     }
 
     /**
@@ -64,7 +69,7 @@ final class NodeLog implements KvLog, AutoCloseable {
      *
      * @param transport the underlying transport, without the {@link FencedTransport} wrapper
      */
-    void started(PaxosNode node, OnceSessions once, Transport transport, ClusterOption cluster) {
+    void startServing(PaxosNode node, OnceSessions once, Transport transport, ClusterOption cluster) {
         ExpiryTicker expiry = new ExpiryTicker(
                 stateMachine.keyspace(),
                 () -> node.status().role() == NodeStatus.Role.LEADING,
@@ -100,7 +105,7 @@ final class NodeLog implements KvLog, AutoCloseable {
     /** Whether the node has not yet applied the log that it found at startup. */
     boolean isLoading() {
         Running current = running;
-        if (!loaded && current != null && current.node.status().applied() >= current.logEnd) {
+        if (!loaded && current != null && current.node.status().applied() >= current.startupCommitIndex) {
             loaded = true;
         }
         return !loaded;
@@ -118,19 +123,20 @@ final class NodeLog implements KvLog, AutoCloseable {
             return CompletableFuture.completedFuture(LogErrors.LOADING);
         }
         byte[] encoded = command.encode();
-        byte[] refusal = bound.refusal(encoded, stateMachine.storeBytes());
+        byte[] refusal = storeBound.refusal(encoded, stateMachine.storeBytes());
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
         CompletableFuture<byte[]> result = mayDelay(command.operation())
                 ? afterUpgradeCheck(current, () -> current.node.submit(encoded))
                 : current.node.submit(encoded);
-        return isLoading() ? result.exceptionally(LogErrors::reply).thenApply(this::explainLoading) : result;
+        return isLoading() ? result.exceptionally(LogErrors::replyToWrite).thenApply(this::explainLoading) : result;
     }
 
     private static CompletableFuture<byte[]> afterUpgradeCheck(
             Running current, Supplier<CompletableFuture<byte[]>> write) {
-        return current.upgrade.enable().thenCompose(refusal -> refusal.map(CompletableFuture::completedFuture)
+        return current.upgrade.enableExtendedOperations().thenCompose(refusal -> refusal.map(
+                        CompletableFuture::completedFuture)
                 .orElseGet(write));
     }
 
@@ -170,21 +176,21 @@ final class NodeLog implements KvLog, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<byte[]> once(OnceCommand command) {
+    public CompletableFuture<byte[]> submitOnce(OnceCommand command) {
         Running current = running;
         if (current == null) {
             return CompletableFuture.completedFuture(STARTING_ONCE);
         }
         if (!mayDelay(command.command().operation())) {
-            return current.once.submit(command);
+            return current.onceSessions.submit(command);
         }
         // Catch up first. On a lagging node, the UpgradeGuard could answer "not applied" although an earlier attempt
         // took effect through another node.
         return current.node
                 .read(ReadLevel.LINEARIZABLE, () -> mayDelay(command.command().operation()))
                 .thenCompose(needsUpgradeCheck -> needsUpgradeCheck.value()
-                        ? afterUpgradeCheck(current, () -> current.once.submit(command))
-                        : current.once.submit(command))
+                        ? afterUpgradeCheck(current, () -> current.onceSessions.submit(command))
+                        : current.onceSessions.submit(command))
                 .exceptionally(LogErrors::replyToRead);
     }
 

@@ -40,7 +40,7 @@ final class OnceErrors {
                 + " Start at 1 with a new name");
     }
 
-    static byte[] tooMany(OnceCommand command) {
+    static byte[] tooManyClients(OnceCommand command) {
         return RespReply.error("OVERLOADED too many clients use ONCE, sequence " + command.sequence()
                 + " is not applied. Use one name per client and a new number per request"
                 + "; idle names expire after --once-timeout-millis");

@@ -91,10 +91,10 @@ final class OnceSession implements SessionReceiver {
     private final SessionId id;
     private final long timeoutMillis;
     private final ClientGateway gateway;
-    private final Executor thread;
+    private final Executor ownerThread;
 
     /** Completes when this node has applied every command that any node has answered. */
-    private final Supplier<CompletableFuture<?>> upToDate;
+    private final Supplier<CompletableFuture<?>> catchUp;
 
     private final Admission admission;
     private final Quota quota;
@@ -111,22 +111,22 @@ final class OnceSession implements SessionReceiver {
     private long expectedSequence;
 
     private long sentNanos;
-    private boolean resend;
+    private boolean needsResend;
 
     OnceSession(
             OnceName name,
             long timeoutMillis,
             ClientGateway gateway,
-            Executor thread,
-            Supplier<CompletableFuture<?>> upToDate,
+            Executor ownerThread,
+            Supplier<CompletableFuture<?>> catchUp,
             Admission admission,
             Quota quota) {
         this.name = name;
         this.id = name.session();
         this.timeoutMillis = timeoutMillis;
         this.gateway = gateway;
-        this.thread = thread;
-        this.upToDate = upToDate;
+        this.ownerThread = ownerThread;
+        this.catchUp = catchUp;
         this.admission = admission;
         this.quota = quota;
     }
@@ -149,7 +149,7 @@ final class OnceSession implements SessionReceiver {
 
     // ---- requests of clients ----
 
-    void call(Call call) {
+    void onCall(Call call) {
         if (expectedSequence == 0) {
             awaitingAttach.add(call);
         } else {
@@ -173,17 +173,17 @@ final class OnceSession implements SessionReceiver {
             byte[] command = call.command.command().encode();
             byte[] refusal = admission.refusal(command);
             if (refusal == null && expectedSequence == OPENING && !isOpening() && !quota.reserve(this)) {
-                refusal = OnceErrors.tooMany(call.command);
+                refusal = OnceErrors.tooManyClients(call.command);
             }
             if (refusal == null) {
                 enqueue(call, command);
             } else if (caughtUp) {
                 call.reply.complete(refusal);
             } else {
-                bringUpToDate(call); // the command may have taken effect through another node
+                retryAfterCatchUp(call); // the command may have taken effect through another node
             }
         } else if (!caughtUp) {
-            bringUpToDate(call);
+            retryAfterCatchUp(call);
         } else {
             call.reply.complete(
                     expectedSequence == OPENING && !isOpening()
@@ -198,7 +198,7 @@ final class OnceSession implements SessionReceiver {
 
     private void enqueue(Call call, byte[] command) {
         if (expectedSequence == OPENING && !pending.containsKey(OPENING)) {
-            open();
+            enqueueOpening();
         }
         long sequence = call.sequence();
         Pending entry = new Pending(
@@ -211,10 +211,10 @@ final class OnceSession implements SessionReceiver {
         }
     }
 
-    private void bringUpToDate(Call call) {
+    private void retryAfterCatchUp(Call call) {
         awaitingCatchUp.add(call);
-        var unused = upToDate.get()
-                .whenComplete((nothing, failure) -> thread.execute(() -> {
+        var unused = catchUp.get()
+                .whenComplete((nothing, failure) -> ownerThread.execute(() -> {
                     if (!awaitingCatchUp.remove(call)) {
                         return; // already answered
                     }
@@ -237,7 +237,7 @@ final class OnceSession implements SessionReceiver {
 
     // ---- commands to the log ----
 
-    private void open() {
+    private void enqueueOpening() {
         SessionOpening opening =
                 SessionOpening.at(gateway.agreedTimeMillis(), name.nonceHigh(), name.nonceLow(), timeoutMillis);
         pending.put(
@@ -255,7 +255,7 @@ final class OnceSession implements SessionReceiver {
         }
         if (!commands.isEmpty()) {
             sentNanos = System.nanoTime();
-            resend = !gateway.submit(commands);
+            needsResend = !gateway.submit(commands);
         }
     }
 
@@ -270,7 +270,7 @@ final class OnceSession implements SessionReceiver {
         if (pending.size() == 1 && pending.containsKey(OPENING)) {
             pending.clear(); // no call needs the session any more
         }
-        if (!pending.isEmpty() && (resend || nowNanos - sentNanos > RESEND_NANOS)) {
+        if (!pending.isEmpty() && (needsResend || nowNanos - sentNanos > RESEND_NANOS)) {
             send(pending.firstKey());
         }
     }
@@ -283,12 +283,12 @@ final class OnceSession implements SessionReceiver {
 
     @Override
     public void attached(long reportedSequence, List<SessionResult> cached) {
-        thread.execute(() -> {
+        ownerThread.execute(() -> {
             expectedSequence = reportedSequence;
             answers.clear();
             cached.forEach(result -> answers.put(result.sequence(), result));
             if (expectedSequence == OPENING && !pending.isEmpty() && !pending.containsKey(OPENING)) {
-                fail(OnceErrors::expiredWithUnknownOutcome);
+                failPending(OnceErrors::expiredWithUnknownOutcome);
             }
             for (Pending each :
                     List.copyOf(pending.headMap(expectedSequence, false).values())) {
@@ -306,19 +306,19 @@ final class OnceSession implements SessionReceiver {
 
     @Override
     public void results(List<SessionResult> results) {
-        thread.execute(() -> results.forEach(this::result));
+        ownerThread.execute(() -> results.forEach(this::onResult));
     }
 
-    private void result(SessionResult result) {
+    private void onResult(SessionResult result) {
         switch (result.status()) {
-            case APPLIED, RESULT_GONE -> applied(result);
-            case EXPIRED -> expired(result.sequence());
-            case REFUSED_TOO_MANY_SESSIONS -> notOpened(OnceErrors::tooMany);
-            case COLLISION, REFUSED_OUT_OF_RANGE -> notOpened(OnceErrors::notOpened);
+            case APPLIED, RESULT_GONE -> onApplied(result);
+            case EXPIRED -> onExpired(result.sequence());
+            case REFUSED_TOO_MANY_SESSIONS -> onOpeningRefused(OnceErrors::tooManyClients);
+            case COLLISION, REFUSED_OUT_OF_RANGE -> onOpeningRefused(OnceErrors::notOpened);
         }
     }
 
-    private void applied(SessionResult result) {
+    private void onApplied(SessionResult result) {
         long sequence = result.sequence();
         expectedSequence = Math.max(expectedSequence, sequence + 1);
         answers.putIfAbsent(sequence, result);
@@ -333,27 +333,27 @@ final class OnceSession implements SessionReceiver {
     }
 
     /** Handles an {@code EXPIRED} result. An expired opening is sent again, and other commands fail. */
-    private void expired(long sequence) {
+    private void onExpired(long sequence) {
         if (sequence == OPENING) {
             if (expectedSequence == OPENING && pending.containsKey(OPENING)) {
-                open();
+                enqueueOpening();
                 send(OPENING);
             }
         } else if (!pending.containsKey(OPENING)) {
             expectedSequence = OPENING;
             answers.clear();
-            fail(OnceErrors::expired);
+            failPending(OnceErrors::expired);
         }
     }
 
     /** Fails the pending calls, unless another node has opened the session first. */
-    private void notOpened(Function<OnceCommand, byte[]> errorReply) {
+    private void onOpeningRefused(Function<OnceCommand, byte[]> errorReply) {
         if (expectedSequence == OPENING && pending.containsKey(OPENING)) {
-            fail(errorReply);
+            failPending(errorReply);
         }
     }
 
-    private void fail(Function<OnceCommand, byte[]> errorReply) {
+    private void failPending(Function<OnceCommand, byte[]> errorReply) {
         List<Pending> all = List.copyOf(pending.values());
         pending.clear();
         all.forEach(each -> each.calls.forEach(call -> call.reply.complete(errorReply.apply(call.command))));
@@ -362,7 +362,7 @@ final class OnceSession implements SessionReceiver {
     /** Resends the pending commands from the missing sequence on, if that sequence is among them. */
     @Override
     public void gap(long missingSequence) {
-        thread.execute(() -> {
+        ownerThread.execute(() -> {
             if (pending.containsKey(missingSequence)) {
                 send(missingSequence);
             }
@@ -371,14 +371,14 @@ final class OnceSession implements SessionReceiver {
 
     @Override
     public void refused(long firstSequence, Refusal reason) {
-        thread.execute(() -> resend = true);
+        ownerThread.execute(() -> needsResend = true);
     }
 
     @Override
     public void ended(String reason) {
-        thread.execute(() -> {
+        ownerThread.execute(() -> {
             expectedSequence = 0;
-            fail(OnceErrors::unknown);
+            failPending(OnceErrors::unknown);
             awaitingAttach.addAll(awaitingCatchUp);
             awaitingCatchUp.clear();
             awaitingAttach.forEach(call -> call.reply.complete(OnceErrors.unknown(call.command)));

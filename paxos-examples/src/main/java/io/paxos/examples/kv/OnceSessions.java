@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 final class OnceSessions implements AutoCloseable {
 
     /** Soft limit of the sessions attached to this node. At the limit, idle sessions are detached for new ones. */
-    static final int CLIENTS_MAX = 10_000;
+    static final int ATTACHED_SESSIONS_MAX = 10_000;
 
     /**
      * Size of the replicated session table at which new client names are refused. This leaves a quarter of the table
@@ -83,7 +83,7 @@ final class OnceSessions implements AutoCloseable {
         OnceSession.Call call = new OnceSession.Call(command, System.nanoTime() + commandTimeoutNanos, reply);
         try {
             thread.execute(() -> {
-                sessionOf(command.client()).call(call);
+                sessionOf(command.client()).onCall(call);
                 keepTicking();
             });
         } catch (RejectedExecutionException closed) {
@@ -128,7 +128,7 @@ final class OnceSessions implements AutoCloseable {
 
     private void detachIdle() {
         Iterator<OnceSession> oldest = sessions.values().iterator();
-        while (sessions.size() >= CLIENTS_MAX && oldest.hasNext()) {
+        while (sessions.size() >= ATTACHED_SESSIONS_MAX && oldest.hasNext()) {
             OnceSession session = oldest.next();
             if (session.isIdle()) {
                 session.detach();

@@ -46,7 +46,7 @@ final class OptionParser {
         }
 
         private long positiveLifetimeMillis(byte[] argument, String command) throws InvalidArgumentException {
-            long time = integer(argument);
+            long time = parseInteger(argument);
             if (time <= 0) {
                 throw invalidTime(command);
             }
@@ -63,7 +63,8 @@ final class OptionParser {
         if (arguments.size() == 2) {
             return new KvCommand(Operation.SET, arguments);
         }
-        Parsed options = options("set", arguments.subList(2, arguments.size()), Set.of("NX", "XX", "GET", "KEEPTTL"));
+        Parsed options =
+                parseOptions("set", arguments.subList(2, arguments.size()), Set.of("NX", "XX", "GET", "KEEPTTL"));
         if (options.bits == WriteOption.NX.bit() || options.bits == WriteOption.XX.bit()) {
             Operation operation = WriteOption.NX.isIn(options.bits) ? Operation.SET_NX : Operation.SET_XX;
             return new KvCommand(operation, arguments.subList(0, 2));
@@ -91,12 +92,12 @@ final class OptionParser {
         if (arguments.size() == 1) {
             return new KvCommand(Operation.GET, arguments);
         }
-        Parsed options = options("getex", arguments.subList(1, arguments.size()), Set.of("PERSIST"));
+        Parsed options = parseOptions("getex", arguments.subList(1, arguments.size()), Set.of("PERSIST"));
         return KvCommand.of(Operation.GETEX, arguments.get(0), bytesOf(options.bits), bytesOf(options.lifetimeMillis));
     }
 
     /** Parses a time option and the allowed flags. An option may repeat, but it may not contradict another one. */
-    private static Parsed options(String command, List<byte[]> words, Set<String> flags)
+    private static Parsed parseOptions(String command, List<byte[]> words, Set<String> flags)
             throws InvalidArgumentException {
         long bits = 0;
         String deadlineOption = "";
@@ -143,12 +144,12 @@ final class OptionParser {
         if (WriteOption.GT.isIn(bits) && WriteOption.LT.isIn(bits)) {
             throw new InvalidArgumentException("ERR GT and LT options at the same time are not compatible");
         }
-        long lifetime = format.lifetimeMillis(integer(arguments.get(1)), command);
+        long lifetime = format.lifetimeMillis(parseInteger(arguments.get(1)), command);
         return KvCommand.of(Operation.EXPIRE, arguments.get(0), bytesOf(bits), bytesOf(lifetime));
     }
 
     static KvCommand decrementBy(List<byte[]> arguments) throws InvalidArgumentException {
-        long decrement = integer(arguments.get(1));
+        long decrement = parseInteger(arguments.get(1));
         if (decrement == Long.MIN_VALUE) {
             throw new InvalidArgumentException("ERR decrement would overflow");
         }
@@ -157,14 +158,14 @@ final class OptionParser {
 
     /** Parses {@code SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]}. */
     static KvCommand scan(List<byte[]> arguments) throws InvalidArgumentException {
-        long cursor = cursor(arguments.get(0));
+        long cursor = parseCursor(arguments.get(0));
         long count = SCAN_COUNT_DEFAULT;
         byte[] pattern = {'*'};
         boolean includesStrings = true;
         for (int i = 1; i < arguments.size(); i += 2) {
             switch (i + 1 < arguments.size() ? keyword(arguments.get(i)) : "") {
-                case "MATCH" -> pattern = pattern(arguments.get(i + 1));
-                case "COUNT" -> count = integer(arguments.get(i + 1));
+                case "MATCH" -> pattern = checkPattern(arguments.get(i + 1));
+                case "COUNT" -> count = parseInteger(arguments.get(i + 1));
                 case "TYPE" -> includesStrings = keyword(arguments.get(i + 1)).equals("STRING");
                 default -> throw InvalidArgumentException.syntax();
             }
@@ -177,7 +178,7 @@ final class OptionParser {
                 : KvCommand.of(Operation.REPLY, ScanIndex.reply(0, List.of()));
     }
 
-    private static long cursor(byte[] argument) throws InvalidArgumentException {
+    private static long parseCursor(byte[] argument) throws InvalidArgumentException {
         try {
             long cursor = Long.parseUnsignedLong(text(argument));
             return cursor < 0 ? Long.MAX_VALUE : cursor;
@@ -186,7 +187,7 @@ final class OptionParser {
         }
     }
 
-    static byte[] pattern(byte[] argument) throws InvalidArgumentException {
+    static byte[] checkPattern(byte[] argument) throws InvalidArgumentException {
         if (argument.length > KeyPattern.BYTES_MAX) {
             throw new InvalidArgumentException(
                     "ERR pattern is too large: " + argument.length + " bytes, the limit is " + KeyPattern.BYTES_MAX);
@@ -194,7 +195,7 @@ final class OptionParser {
         return argument;
     }
 
-    static long integer(byte[] argument) throws InvalidArgumentException {
+    static long parseInteger(byte[] argument) throws InvalidArgumentException {
         return Decimal.parse(text(argument))
                 .orElseThrow(() -> new InvalidArgumentException("ERR value is not an integer or out of range"));
     }

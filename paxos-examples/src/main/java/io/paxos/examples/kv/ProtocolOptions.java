@@ -114,13 +114,15 @@ public final class ProtocolOptions {
      * timeout is at least two heartbeat intervals.
      */
     public Timing timing(Timing defaults) {
-        long interval = heartbeat == null ? defaults.heartbeatMillis() : millis("--heartbeat", heartbeat);
+        long interval = heartbeat == null ? defaults.heartbeatMillis() : parseMillis("--heartbeat", heartbeat);
         long min = defaults.electionTimeoutMinMillis();
         long max = defaults.electionTimeoutMaxMillis();
         if (electionTimeout != null) {
             String[] bounds = electionTimeout.split(",", 2);
-            min = millis("--election-timeout", bounds[0]);
-            max = bounds.length == 2 ? millis("--election-timeout", bounds[1]) : Math.min(MILLIS_MAX, min + min / 2);
+            min = parseMillis("--election-timeout", bounds[0]);
+            max = bounds.length == 2
+                    ? parseMillis("--election-timeout", bounds[1])
+                    : Math.min(MILLIS_MAX, min + min / 2);
         }
         if (min < 3 * interval) {
             throw new IllegalArgumentException((electionTimeout == null ? "--heartbeat" : "--election-timeout")
@@ -164,7 +166,7 @@ public final class ProtocolOptions {
         return arguments;
     }
 
-    private static long millis(String option, String text) {
+    private static long parseMillis(String option, String text) {
         Matcher time = TIME.matcher(text);
         if (!time.matches()) {
             throw new IllegalArgumentException(option + ": '" + text + "' is not a time such as 500ms or 2s");

@@ -24,7 +24,7 @@ final class ReplyBudget {
     }
 
     /** Returns whether another reply fits. If not, it closes the budget. */
-    boolean admits() {
+    boolean admitOrClose() {
         if (!closed && bytes.get() >= bytesMax) {
             closed = true;
         }
@@ -32,7 +32,7 @@ final class ReplyBudget {
     }
 
     /** Charges bytes to the budget. A negative number releases bytes. */
-    void take(long delta) {
+    void charge(long delta) {
         bytes.addAndGet(delta);
     }
 

@@ -25,7 +25,7 @@ final class RequestLanes {
 
     private final ArrayDeque<Queued> queue = new ArrayDeque<>();
     private final AtomicInteger inFlight = new AtomicInteger();
-    private Object lane = "none";
+    private Object currentLane = "none";
 
     /** The current maximum number of requests in flight. */
     private int inFlightMax = IN_FLIGHT_LIMIT;
@@ -44,7 +44,7 @@ final class RequestLanes {
      */
     void requeue(List<Runnable> requests) {
         for (int i = requests.size() - 1; i >= 0; i--) {
-            queue.addFirst(new Queued(lane, requests.get(i)));
+            queue.addFirst(new Queued(currentLane, requests.get(i)));
         }
         inFlightMax = 0; // the next start raises it to 1
         startedAtThisLimit = 0;
@@ -61,9 +61,9 @@ final class RequestLanes {
      * @param startAllowed no request starts while this returns false
      */
     void startReady(BooleanSupplier startAllowed) {
-        for (Queued next = queue.peek(); next != null && mayBegin(next.lane, startAllowed); next = queue.peek()) {
+        for (Queued next = queue.peek(); next != null && tryAdmit(next.lane, startAllowed); next = queue.peek()) {
             queue.remove();
-            lane = next.lane;
+            currentLane = next.lane;
             inFlight.incrementAndGet();
             next.request.run();
         }
@@ -76,9 +76,9 @@ final class RequestLanes {
      * makes {@code startAllowed} false and then lowers the count. With the checks reversed, this method could see the
      * old permission and the new count. The next request would then overtake the deferred read.
      */
-    private boolean mayBegin(Object nextLane, BooleanSupplier startAllowed) {
+    private boolean tryAdmit(Object nextLane, BooleanSupplier startAllowed) {
         int count = inFlight.get();
-        if (!(count == 0 || (nextLane.equals(lane) && count < inFlightMax)) || !startAllowed.getAsBoolean()) {
+        if (!(count == 0 || (nextLane.equals(currentLane) && count < inFlightMax)) || !startAllowed.getAsBoolean()) {
             return false;
         }
         if (++startedAtThisLimit > inFlightMax) {

@@ -21,7 +21,8 @@ final class Saves {
 
     private static final byte[] STARTED = RespReply.status("Background saving started");
     private static final byte[] IN_PROGRESS = RespReply.error("ERR Background save already in progress");
-    private static final byte[] NOTHING = RespReply.error("ERR nothing to save: this node has applied nothing yet");
+    private static final byte[] NOTHING_TO_SAVE =
+            RespReply.error("ERR nothing to save: this node has applied nothing yet");
 
     private final Supplier<@Nullable PaxosNode> node;
     private final Path data;
@@ -38,14 +39,14 @@ final class Saves {
     }
 
     /** Answers {@code BGSAVE}, which starts a snapshot on this node only. */
-    byte[] begin() {
+    byte[] answerBgsave() {
         PaxosNode runningNode = node.get();
         if (runningNode == null) {
             return LogErrors.LOADING;
         }
         NodeStatus status = runningNode.status();
         if (status.isTakingSnapshot() || status.applied() == 0) {
-            return status.isTakingSnapshot() ? IN_PROGRESS : NOTHING;
+            return status.isTakingSnapshot() ? IN_PROGRESS : NOTHING_TO_SAVE;
         }
         var unused = runningNode.snapshot().whenComplete((slot, failure) -> {
             if (failure != null) {
@@ -56,7 +57,7 @@ final class Saves {
     }
 
     /** Answers {@code LASTSAVE}: the Unix time in seconds of this node's newest snapshot, or 0. */
-    byte[] last() {
+    byte[] answerLastsave() {
         long newest = 0;
         try (DirectoryStream<Path> snapshots = Files.newDirectoryStream(data, "*.snap")) {
             for (Path each : snapshots) {

@@ -226,7 +226,7 @@ final class ServerCommand implements Callable<Integer> {
     KvServer start() throws IOException, OperatorException {
         checkRanges();
         StoreBound store = storeBytesMax == null ? StoreBound.ofThisHeap() : new StoreBound(storeBytesMax);
-        require("--store-bytes-max", store.bytesMax(), 1, BYTES_LIMIT);
+        requireInRange("--store-bytes-max", store.bytesMax(), 1, BYTES_LIMIT);
         ClusterOption members = withLearners();
         // A member that was added later is not listed in --cluster. For such a node, --rejoin implies --join.
         join |= rejoin && advertise != null && !members.addresses().containsKey(id);
@@ -256,19 +256,19 @@ final class ServerCommand implements Callable<Integer> {
 
     private void checkRanges() {
         tls.validate(spec.commandLine());
-        require("--port", port, 1, 65_535);
-        require("--client-port", clientPort, 0, 65_535);
-        require(
+        requireInRange("--port", port, 1, 65_535);
+        requireInRange("--client-port", clientPort, 0, 65_535);
+        requireInRange(
                 "--once-timeout-millis",
                 onceTimeoutMillis,
                 SessionOpening.TIMEOUT_MILLIS_MIN,
                 SessionOpening.TIMEOUT_MILLIS_MAX);
-        require("--timeout-millis", timeoutMillis, 1, 86_400_000);
-        require("--value-bytes-max", valueBytesMax, 1, VALUE_BYTES_LIMIT);
-        require("--snapshot-every", snapshotEvery, 0, BYTES_LIMIT);
-        require("--snapshot-rate", snapshotRate, 0, BYTES_LIMIT);
-        require("--snapshot-write-percent", snapshotWritePercent, 1, 100);
-        require("--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);
+        requireInRange("--timeout-millis", timeoutMillis, 1, 86_400_000);
+        requireInRange("--value-bytes-max", valueBytesMax, 1, VALUE_BYTES_LIMIT);
+        requireInRange("--snapshot-every", snapshotEvery, 0, BYTES_LIMIT);
+        requireInRange("--snapshot-rate", snapshotRate, 0, BYTES_LIMIT);
+        requireInRange("--snapshot-write-percent", snapshotWritePercent, 1, 100);
+        requireInRange("--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);
     }
 
     private void checkProtocol(ClusterOption members, boolean founding) {
@@ -333,7 +333,7 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    private void require(String option, long value, long min, long max) {
+    private void requireInRange(String option, long value, long min, long max) {
         if (value < min || value > max) {
             throw invalidOption(option, value + " is outside the allowed range " + min + ".." + max);
         }

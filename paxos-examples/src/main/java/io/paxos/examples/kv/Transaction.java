@@ -36,7 +36,7 @@ final class Transaction {
     private List<Action.Watch> watches = new ArrayList<>();
     private boolean open;
     private boolean failed;
-    private boolean writes;
+    private boolean hasWrites;
 
     /** The number of queued commands and watched keys. */
     private int parts;
@@ -55,7 +55,7 @@ final class Transaction {
     Action intercept(byte[] name, Action requested) {
         Action action = requested;
         if (requested instanceof Action.Control control) {
-            action = control(control);
+            action = onControl(control);
         } else if (requested instanceof Action.Watch watch) {
             action = open ? error("ERR WATCH inside MULTI is not allowed") : watch(watch);
         } else if (open) {
@@ -67,10 +67,10 @@ final class Transaction {
         return action;
     }
 
-    private Action control(Action.Control control) {
+    private Action onControl(Action.Control control) {
         return switch (control) {
             case MULTI -> open ? error("ERR MULTI calls can not be nested") : begin();
-            case EXEC -> open ? resetAfter(execute()) : error("ERR EXEC without MULTI");
+            case EXEC -> open ? resetAfter(buildExecAction()) : error("ERR EXEC without MULTI");
             case DISCARD -> open ? resetAfter(OK) : error("ERR DISCARD without MULTI");
             case UNWATCH -> open ? queue(OK) : resetAfter(OK);
         };
@@ -83,7 +83,7 @@ final class Transaction {
 
     private Action watch(Action.Watch watch) {
         for (byte[] key : watch.command().arguments()) {
-            if (!reserve(condition(key, WatchedKeys.NO_TICKET))) {
+            if (!reserve(encodeUnchangedCheck(key, WatchedKeys.NO_TICKET))) {
                 return TOO_LARGE;
             }
         }
@@ -111,7 +111,7 @@ final class Transaction {
                 return TOO_LARGE;
             }
             commands.add(encoded);
-            writes |= !command.operation().isRead();
+            hasWrites |= !command.operation().isRead();
         }
         return QUEUED;
     }
@@ -125,7 +125,7 @@ final class Transaction {
         return true;
     }
 
-    private Action execute() {
+    private Action buildExecAction() {
         if (failed) {
             return error("EXECABORT Transaction discarded because of previous errors.");
         }
@@ -133,27 +133,28 @@ final class Transaction {
             return answer(RespReply.array(List.of()));
         }
         if (watches.isEmpty()) {
-            return writes
+            return hasWrites
                     ? new Action.Submit(new KvCommand(Operation.TRANSACTION, commands))
                     : new Action.Read(new KvCommand(Operation.READ_TRANSACTION, commands));
         }
         List<Action.Watch> conditions = watches;
         List<byte[]> queued = commands;
-        return new Action.Commit(() -> conditional(conditions, queued), bytes + ReplyReservation.bytesForParts(queued));
+        return new Action.Commit(
+                () -> buildWatchedTransaction(conditions, queued), bytes + ReplyReservation.bytesForParts(queued));
     }
 
-    private static KvCommand conditional(List<Action.Watch> watches, List<byte[]> commands) {
+    private static KvCommand buildWatchedTransaction(List<Action.Watch> watches, List<byte[]> commands) {
         List<byte[]> all = new ArrayList<>();
         for (Action.Watch watch : watches) {
             for (byte[] key : watch.command().arguments()) {
-                all.add(condition(key, watch.ticket().get()));
+                all.add(encodeUnchangedCheck(key, watch.ticket().get()));
             }
         }
         all.addAll(commands);
         return new KvCommand(Operation.TRANSACTION, all);
     }
 
-    private static byte[] condition(byte[] key, long ticket) {
+    private static byte[] encodeUnchangedCheck(byte[] key, long ticket) {
         return KvCommand.of(Operation.UNCHANGED, key, KvCommand.bytesOf(ticket)).encode();
     }
 
@@ -174,7 +175,7 @@ final class Transaction {
         watches = new ArrayList<>();
         open = false;
         failed = false;
-        writes = false;
+        hasWrites = false;
         parts = 0;
         bytes = 0;
         return action;

@@ -31,14 +31,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Third, once the store is marked, each node takes a snapshot. The old release refuses to start from that snapshot.
  *
- * <p>Any thread may call {@link #enable}. One timer thread calls {@link #poll}.
+ * <p>Any thread may call {@link #enableExtendedOperations}. One timer thread calls {@link #poll}.
  */
 final class UpgradeGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeGuard.class);
 
     /** Time for running members to connect to a node that has just started. */
-    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long CONNECT_GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** Time between repeated warnings, and between attempts to take the snapshot. */
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -54,7 +54,7 @@ final class UpgradeGuard {
     private final long startedNanos = System.nanoTime();
 
     /** Whether each member could apply extended operations when it was last reachable. */
-    private final Map<NodeId, Boolean> upgraded = new ConcurrentHashMap<>();
+    private final Map<NodeId, Boolean> upgradedByMember = new ConcurrentHashMap<>();
 
     private List<NodeId> polledMembers = List.of();
     private long refreshDueNanos = startedNanos;
@@ -68,11 +68,11 @@ final class UpgradeGuard {
         this.machine = machine;
         this.transport = transport;
         this.cluster = cluster;
-        upgraded.put(self, true);
+        upgradedByMember.put(self, true);
     }
 
     /** Marks the store as extended if that is safe. The future completes with an error reply, or empty on success. */
-    CompletableFuture<Optional<byte[]>> enable() {
+    CompletableFuture<Optional<byte[]>> enableExtendedOperations() {
         MembershipStatus membership = node.status().membership();
         List<NodeId> members = nodesOf(membership);
         List<NodeId> outdated = findOutdated(members);
@@ -81,15 +81,16 @@ final class UpgradeGuard {
                     + " run an older release without this command. Upgrade them first. If they are lost, restart "
                     + self));
         }
-        List<NodeId> unseen =
-                members.stream().filter(member -> !upgraded.containsKey(member)).toList();
-        if (!unseen.isEmpty() && System.nanoTime() - startedNanos < CONNECT_NANOS) {
+        List<NodeId> unseen = members.stream()
+                .filter(member -> !upgradedByMember.containsKey(member))
+                .toList();
+        if (!unseen.isEmpty() && System.nanoTime() - startedNanos < CONNECT_GRACE_NANOS) {
             return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS))
-                    .thenCompose(ignored -> enable());
+                    .thenCompose(ignored -> enableExtendedOperations());
         }
         // A quorum must remain even if all unseen members turn out to be old and are isolated.
         List<NodeId> voters = membership.version() == 0 ? cluster.voters() : membership.voters();
-        long seenVoters = voters.stream().filter(upgraded::containsKey).count();
+        long seenVoters = voters.stream().filter(upgradedByMember::containsKey).count();
         if (!ProtocolOptions.hasBothQuorums(membership.quorums(), seenVoters, voters.size())) {
             return CompletableFuture.completedFuture(refusal("TRYAGAIN not applied: " + unseen + " are unreachable"));
         }
@@ -116,10 +117,10 @@ final class UpgradeGuard {
             if (!member.equals(self) && transport.isReachable(member)) {
                 int version = transport.frameVersion(member);
                 if (transport.isReachable(member)) { // the connection may have closed meanwhile
-                    upgraded.put(member, version >= FencedTransport.EXTENDED_FRAME_VERSION);
+                    upgradedByMember.put(member, version >= FencedTransport.EXTENDED_FRAME_VERSION);
                 }
             }
-            if (!upgraded.getOrDefault(member, true)) {
+            if (!upgradedByMember.getOrDefault(member, true)) {
                 outdated.add(member);
             }
         }
@@ -131,7 +132,7 @@ final class UpgradeGuard {
         if (nowNanos - refreshDueNanos >= 0) {
             refreshDueNanos = nowNanos + REFRESH_NANOS;
             polledMembers = nodesOf(node.status().membership());
-            upgraded.keySet().removeIf(member -> !member.equals(self) && !polledMembers.contains(member));
+            upgradedByMember.keySet().removeIf(member -> !member.equals(self) && !polledMembers.contains(member));
         }
         List<NodeId> outdated = findOutdated(polledMembers);
         if (!machine.keyspace().isExtended()) {

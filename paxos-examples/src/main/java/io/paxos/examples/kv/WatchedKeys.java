@@ -41,7 +41,7 @@ final class WatchedKeys {
         for (byte[] key : keys) {
             if (tickets.get(key) == null) {
                 tickets.put(key, ticket);
-                bytes += Keyspace.cost(key, ticket);
+                bytes += Keyspace.entryBytes(key, ticket);
             }
         }
         return lastTicket;
@@ -50,7 +50,7 @@ final class WatchedKeys {
     void onChange(byte[] key) {
         byte[] ticket = tickets.remove(key);
         if (ticket != null) {
-            bytes -= Keyspace.cost(key, ticket);
+            bytes -= Keyspace.entryBytes(key, ticket);
         }
     }
 
@@ -72,7 +72,7 @@ final class WatchedKeys {
         WatchedKeys watched = new WatchedKeys();
         watched.lastTicket = in.readLong();
         MapCodec.read(in, watched.tickets, Long.BYTES, Long.BYTES);
-        watched.tickets.forEach((key, ticket) -> watched.bytes += Keyspace.cost(key, ticket));
+        watched.tickets.forEach((key, ticket) -> watched.bytes += Keyspace.entryBytes(key, ticket));
         return watched;
     }
 }

@@ -14,10 +14,10 @@ import java.io.UncheckedIOException;
  * @param kind the outcome
  * @param owner the current holder; empty if there is none
  * @param token the holder's token, or {@link FencingToken#NONE}
- * @param leftMillis the remaining lease at the time of the last applied command. It is 0 if there is no holder, and in
- *     every answer to {@link LockCommand#watch}
+ * @param remainingMillis the remaining lease at the time of the last applied command. It is 0 if there is no holder,
+ *     and in every answer to {@link LockCommand#watch}
  */
-record LockAnswer(Kind kind, String owner, FencingToken token, long leftMillis) {
+record LockAnswer(Kind kind, String owner, FencingToken token, long remainingMillis) {
 
     /** The outcomes. The codes are part of the format and must never be reused. */
     enum Kind {
@@ -59,7 +59,7 @@ record LockAnswer(Kind kind, String owner, FencingToken token, long leftMillis) 
             out.writeUTF(owner);
             out.writeLong(token.slot());
             out.writeInt(token.index());
-            out.writeLong(leftMillis);
+            out.writeLong(remainingMillis);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }

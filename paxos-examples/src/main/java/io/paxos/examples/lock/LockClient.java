@@ -81,7 +81,7 @@ public final class LockClient implements AutoCloseable {
     private boolean awaitFree(String name, LockAnswer holder, long deadlineNanos) throws InterruptedException {
         // The cluster's clock advances only with commands, so queries may never show the lease as expired. Estimate its
         // end with the local clock.
-        long leftMillis = holder.leftMillis();
+        long leftMillis = holder.remainingMillis();
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(leftMillis);
         while (System.nanoTime() - deadlineNanos < 0) {
             long untilEndMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
@@ -94,10 +94,10 @@ public final class LockClient implements AutoCloseable {
             if (!now.token().equals(holder.token())) {
                 return true;
             }
-            if (now.leftMillis() > leftMillis) {
-                endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(now.leftMillis()); // renewed
+            if (now.remainingMillis() > leftMillis) {
+                endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(now.remainingMillis()); // renewed
             }
-            leftMillis = now.leftMillis();
+            leftMillis = now.remainingMillis();
         }
         return false;
     }

@@ -64,7 +64,7 @@ public final class LockTable implements StateMachine {
             if (command.isWatch()) {
                 return watchedState(command.name());
             }
-            answer = look(command.name());
+            answer = describeLock(command.name());
         } catch (IllegalArgumentException malformed) {
             answer = LockAnswer.withoutHolder(LockAnswer.Kind.NO_COMMAND);
         }
@@ -93,7 +93,7 @@ public final class LockTable implements StateMachine {
             case ACQUIRE -> acquire(command, newToken);
             case RENEW -> renew(command);
             case RELEASE -> release(command);
-            case LOOK -> look(command.name());
+            case LOOK -> describeLock(command.name());
         };
     }
 
@@ -133,7 +133,7 @@ public final class LockTable implements StateMachine {
         return LockAnswer.withoutHolder(LockAnswer.Kind.GRANTED);
     }
 
-    private LockAnswer look(String name) {
+    private LockAnswer describeLock(String name) {
         Held held = unexpiredLock(name);
         return held == null ? LockAnswer.withoutHolder(LockAnswer.Kind.NOT_HELD) : answer(LockAnswer.Kind.HELD, held);
     }

@@ -51,7 +51,7 @@ final class WatchCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     private String lastLine = "";
-    private long lines;
+    private long printedLines;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -87,7 +87,7 @@ final class WatchCommand implements Callable<Integer> {
                 LockAnswer holder = updates.poll(CHECK_MILLIS, TimeUnit.MILLISECONDS);
                 if (holder != null) {
                     print(describe(holder));
-                    if (holder.kind() == LockAnswer.Kind.HELD && holder.leftMillis() == 0 && !isDone()) {
+                    if (holder.kind() == LockAnswer.Kind.HELD && holder.remainingMillis() == 0 && !isDone()) {
                         holder = client.holder(name); // the pushed answer omits the remaining lease
                     }
                 } else if (watch.ended().isDone()) {
@@ -101,7 +101,7 @@ final class WatchCommand implements Callable<Integer> {
                 }
                 if (holder != null) {
                     held = holder.kind() == LockAnswer.Kind.HELD;
-                    leaseEndNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(holder.leftMillis());
+                    leaseEndNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(holder.remainingMillis());
                 }
             }
         }
@@ -125,11 +125,11 @@ final class WatchCommand implements Callable<Integer> {
             out.println(TerminalText.printable(line));
             out.flush();
             lastLine = line;
-            lines++;
+            printedLines++;
         }
     }
 
     private boolean isDone() {
-        return changes != 0 && lines >= changes;
+        return changes != 0 && printedLines >= changes;
     }
 }

@@ -17,7 +17,7 @@ final class ComparedSeeds {
     private final Output output;
     private final ProtocolComparison comparison;
     private final List<PaxosVariant> variants;
-    private volatile long passed;
+    private volatile long passedSeeds;
 
     ComparedSeeds(ComparisonFlags flags, RunOptions run, Output output) throws BadFlagException {
         this.flags = flags;
@@ -32,7 +32,8 @@ final class ComparedSeeds {
      * {@code count} is 1.
      */
     Finding run(long firstSeed, long count) throws BadFlagException {
-        InterruptSummary summary = new InterruptSummary(output.out(), () -> passed + " of " + count + " seeds passed");
+        InterruptSummary summary =
+                new InterruptSummary(output.out(), () -> passedSeeds + " of " + count + " seeds passed");
         try {
             for (long offset = 0; offset < count; offset++) {
                 long seed = firstSeed + offset;
@@ -45,7 +46,7 @@ final class ComparedSeeds {
                     print(report, seed);
                     return report.isGood() ? Finding.GOOD : Finding.VIOLATION;
                 }
-                passed = offset + 1;
+                passedSeeds = offset + 1;
             }
             output.out().println("verdict: every property held in " + count + " seeds of " + variants);
             return Finding.GOOD;
@@ -58,7 +59,7 @@ final class ComparedSeeds {
     private void print(ComparisonReport report, long seed) {
         report.lines().forEach(output.out()::println);
         if (output.file() != null || !report.isGood()) {
-            Path target = output.target(seed);
+            Path target = output.reportPath(seed);
             report.writeTo(target);
             output.out().println("report:  " + target.toAbsolutePath().normalize());
         }

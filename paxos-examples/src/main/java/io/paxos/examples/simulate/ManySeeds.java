@@ -32,9 +32,9 @@ final class ManySeeds {
     private final long count;
     private final int threads;
 
-    private final AtomicLong finished = new AtomicLong();
+    private final AtomicLong finishedCount = new AtomicLong();
     private final Object lock = new Object();
-    private final TreeSet<Long> running = new TreeSet<>();
+    private final TreeSet<Long> runningOffsets = new TreeSet<>();
 
     /** The next seed to run, as an offset from {@link #firstSeed}. */
     private long nextOffset;
@@ -80,7 +80,7 @@ final class ManySeeds {
                 long seed = firstSeed + lowestFailedOffset;
                 return "seed " + seed + " " + describeFailure() + " | replay: " + flags.replayLine(seed, options);
             }
-            long done = running.isEmpty() ? nextOffset : running.first();
+            long done = runningOffsets.isEmpty() ? nextOffset : runningOffsets.first();
             return done + " of " + count + " seeds from " + firstSeed + ": " + (done == 0 ? "no result yet" : verdict())
                     + (done == count
                             ? ""
@@ -111,10 +111,10 @@ final class ManySeeds {
             while (worker.isAlive()) {
                 worker.join(PROGRESS_MILLIS);
                 if (System.nanoTime() - reportedNanos > TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS)) {
-                    long done = finished.get();
+                    long done = finishedCount.get();
                     output.err()
                             .println(done + " of " + count + " seeds"
-                                    + (done == 0 ? "" : ", " + rate(done, System.nanoTime() - startNanos)));
+                                    + (done == 0 ? "" : ", " + formatRate(done, System.nanoTime() - startNanos)));
                     output.err().flush();
                     reportedNanos = System.nanoTime();
                 }
@@ -128,7 +128,7 @@ final class ManySeeds {
         }
         output.out()
                 .println(count + " seeds from " + firstSeed + ": " + verdict() + "; "
-                        + rate(count, System.nanoTime() - startNanos) + " on " + threads
+                        + formatRate(count, System.nanoTime() - startNanos) + " on " + threads
                         + (threads == 1 ? " thread" : " threads"));
         output.out().flush();
         return undecided.isEmpty() ? Finding.GOOD : Finding.UNDECIDED;
@@ -142,23 +142,23 @@ final class ManySeeds {
                     return;
                 }
                 offset = nextOffset++;
-                running.add(offset);
+                runningOffsets.add(offset);
             }
             try {
                 SimulationResult result = simulation.run(firstSeed + offset);
                 if (result.isUndecided()) {
                     undecided(offset, result);
                 } else if (!result.isGood()) {
-                    failed(offset, result, null);
+                    recordFailure(offset, result, null);
                 }
             } catch (RuntimeException | Error e) {
                 // An exception also counts as a failure of this seed, which reproduces the exception.
-                failed(offset, null, e);
+                recordFailure(offset, null, e);
             }
             synchronized (lock) {
-                running.remove(offset);
+                runningOffsets.remove(offset);
             }
-            finished.incrementAndGet();
+            finishedCount.incrementAndGet();
         }
     }
 
@@ -173,7 +173,7 @@ final class ManySeeds {
         }
     }
 
-    private void failed(long offset, @Nullable SimulationResult result, @Nullable Throwable thrown) {
+    private void recordFailure(long offset, @Nullable SimulationResult result, @Nullable Throwable thrown) {
         synchronized (lock) {
             if (offset < lowestFailedOffset) {
                 lowestFailedOffset = offset;
@@ -184,7 +184,7 @@ final class ManySeeds {
     }
 
     /** Formats a rate with at least two significant digits, so that slow seeds do not show as 0. */
-    static String rate(long seeds, long nanos) {
+    static String formatRate(long seeds, long nanos) {
         double perSecond = seeds * 1e9 / Math.max(1, nanos);
         String number = perSecond >= 10
                 ? Long.toString(Math.round(perSecond))
@@ -204,7 +204,7 @@ final class ManySeeds {
                 Reduction.Reduced reduced = Reduction.of(simulation, options, failure, Reduction.RUNS_MAX_DEFAULT);
                 String replay = flags.replayLine(reduced.result().seed(), reduced.options());
                 line += " | reduced: " + replay;
-                RunReport page = output.record(
+                RunReport page = output.rerunForReport(
                                 simulation, reduced.options(), reduced.result().seed())
                         .withReplay(replay)
                         .reducedFrom(seed, flags.replayLine(seed, options));

@@ -36,7 +36,7 @@ final class OneSeed {
     }
 
     Finding run(long seed) {
-        Recording recording = output.recording();
+        Recording recording = output.newRecording();
         Progress progress = new Progress(options.safetyMillis());
         String replay = flags.replayLine(seed, options);
         InterruptSummary summary = new InterruptSummary(

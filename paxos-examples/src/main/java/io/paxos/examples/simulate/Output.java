@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  */
 record Output(PrintWriter out, PrintWriter err, @Nullable Path file, int eventsMax, RunReport.@Nullable Part part) {
 
-    Recording recording() {
+    Recording newRecording() {
         return new Recording(eventsMax);
     }
 
     /** Runs a seed again and returns its report. */
-    RunReport record(Simulation<?, ?, ?> simulation, SimulationOptions options, long seed) {
-        Recording recording = recording();
+    RunReport rerunForReport(Simulation<?, ?, ?> simulation, SimulationOptions options, long seed) {
+        Recording recording = newRecording();
         SimulationResult result =
                 simulation.with(options).alsoJudging(() -> List.of(recording)).run(seed);
         return RunReport.of(result, recording, options);
@@ -37,13 +37,13 @@ record Output(PrintWriter out, PrintWriter err, @Nullable Path file, int eventsM
 
     /** Writes a report and returns its absolute path. */
     Path write(RunReport page, long seed) {
-        Path target = target(seed);
+        Path target = reportPath(seed);
         (part == null ? page : page.showing(part)).writeTo(target);
         return target.toAbsolutePath().normalize();
     }
 
     /** Returns the path of the report: the one that the user gave, or otherwise {@code simulation-SEED.html}. */
-    Path target(long seed) {
+    Path reportPath(long seed) {
         return file == null ? Path.of("simulation-" + seed + ".html") : file;
     }
 }

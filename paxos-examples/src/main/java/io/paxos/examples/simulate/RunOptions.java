@@ -31,9 +31,9 @@ import picocli.CommandLine.Option;
 final class RunOptions {
 
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
-    private static final Pattern SPLIT = Pattern.compile("([^-:]+)-([^-:]+):(.+)");
-    private static final int KEYS = 4;
-    private static final int NODES_WITH_QUORUMS = 5;
+    private static final Pattern PARTITION = Pattern.compile("([^-:]+)-([^-:]+):(.+)");
+    private static final int KEYS_DEFAULT = 4;
+    private static final int NODES_DEFAULT_WITH_QUORUMS = 5;
     private static final long DURATION_MILLIS_MAX = 86_400_000;
     private static final long CHECK_STEPS_MAX = 1_000_000_000_000L;
 
@@ -134,7 +134,9 @@ final class RunOptions {
     SimulationOptions toOptions() throws BadFlagException {
         SimulationOptions defaults = SimulationOptions.DEFAULT;
         return toOptions(
-                protocol.hasQuorums() ? defaults.withNodes(NODES_WITH_QUORUMS, NODES_WITH_QUORUMS) : defaults,
+                protocol.hasQuorums()
+                        ? defaults.withNodes(NODES_DEFAULT_WITH_QUORUMS, NODES_DEFAULT_WITH_QUORUMS)
+                        : defaults,
                 EnumSet.allOf(FaultClass.class));
     }
 
@@ -146,12 +148,12 @@ final class RunOptions {
     SimulationOptions toOptions(SimulationOptions defaults, Set<FaultClass> drawable) throws BadFlagException {
         try {
             String[] range = (nodes == null ? defaults.nodesMin() + "-" + defaults.nodesMax() : nodes).split("-", 2);
-            int min = number("--nodes", range[0], 1, SimulationOptions.NODES_MOST);
-            int max = range.length == 1 ? min : number("--nodes", range[1], min, SimulationOptions.NODES_MOST);
+            int min = parseNumber("--nodes", range[0], 1, SimulationOptions.NODES_MOST);
+            int max = range.length == 1 ? min : parseNumber("--nodes", range[1], min, SimulationOptions.NODES_MOST);
             IntStream.rangeClosed(min, max).forEach(protocol::quorums);
             SimulationOptions options =
                     withTiming(defaults).withNodes(min, max).withFaults(faultPlan(max, defaults.faults(), drawable));
-            long millis = duration == null ? options.safetyMillis() : millis("--duration", duration);
+            long millis = duration == null ? options.safetyMillis() : parseMillis("--duration", duration);
             if (millis > DURATION_MILLIS_MAX) {
                 throw new BadFlagException("--duration: " + duration + " is outside the allowed range 0ms..24h");
             }
@@ -228,7 +230,7 @@ final class RunOptions {
         }
         List<Split> splits = new ArrayList<>();
         for (String each : partitions) {
-            splits.add(split(each, nodesMax));
+            splits.add(parsePartition(each, nodesMax));
         }
         return plan.withSplits(splits);
     }
@@ -251,8 +253,8 @@ final class RunOptions {
         return plan;
     }
 
-    private static Split split(String text, int nodesMax) throws BadFlagException {
-        Matcher matcher = SPLIT.matcher(text);
+    private static Split parsePartition(String text, int nodesMax) throws BadFlagException {
+        Matcher matcher = PARTITION.matcher(text);
         if (!matcher.matches()) {
             throw new BadFlagException("--partition: '" + text + "' is not of the form 1s-2s:n1,n2/n3,n4,n5");
         }
@@ -268,8 +270,8 @@ final class RunOptions {
             }
             parts.add(members);
         }
-        long from = millis("--partition", matcher.group(1));
-        long until = millis("--partition", matcher.group(2));
+        long from = parseMillis("--partition", matcher.group(1));
+        long until = parseMillis("--partition", matcher.group(2));
         try {
             return new Split(from, until, parts);
         } catch (IllegalArgumentException e) {
@@ -285,7 +287,7 @@ final class RunOptions {
         }
     }
 
-    private static int number(String flag, String text, int min, int max) throws BadFlagException {
+    private static int parseNumber(String flag, String text, int min, int max) throws BadFlagException {
         if (!text.matches("\\d{1,9}")) {
             throw new BadFlagException(flag + ": '" + text + "' is not a number");
         }
@@ -296,7 +298,7 @@ final class RunOptions {
         return number;
     }
 
-    private static long millis(String flag, String text) throws BadFlagException {
+    private static long parseMillis(String flag, String text) throws BadFlagException {
         Matcher matcher = DURATION.matcher(text);
         if (!matcher.matches()) {
             throw new BadFlagException(flag + ": '" + text + "' is not a time such as 500ms, 3s, 10m or 1h");
@@ -344,7 +346,7 @@ final class RunOptions {
         if (keys != null && (keys < 1 || keys > 1_000)) {
             throw new BadFlagException("--keys: " + keys + " is outside the allowed range 1..1000");
         }
-        return keys == null ? KEYS : keys;
+        return keys == null ? KEYS_DEFAULT : keys;
     }
 
     /** Returns the command that runs a seed with these options and the chosen workload. */

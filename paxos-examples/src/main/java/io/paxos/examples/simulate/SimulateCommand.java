@@ -104,8 +104,8 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private Finding runOne(Output output) throws RunOptions.BadFlagException {
-        refuse("--from", from);
-        refuse("--threads", threads);
+        rejectWithoutSeeds("--from", from);
+        rejectWithoutSeeds("--threads", threads);
         if (comparison.isRequested()) {
             return compare(output, seed == null ? 1 : seed, 1);
         }
@@ -117,14 +117,14 @@ public final class SimulateCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--seed and --seeds: use only one of them");
         }
         long count = seeds == null ? 0 : seeds;
-        require("--seeds", count, 1, Long.MAX_VALUE / 2);
+        requireInRange("--seeds", count, 1, Long.MAX_VALUE / 2);
         long firstSeed = from == null ? 1 : from;
-        require("--from", firstSeed, Long.MIN_VALUE / 2, Long.MAX_VALUE / 2);
+        requireInRange("--from", firstSeed, Long.MIN_VALUE / 2, Long.MAX_VALUE / 2);
         if (comparison.isRequested()) {
             return compare(output, firstSeed, count);
         }
         int workers = threads == null ? Runtime.getRuntime().availableProcessors() : threads;
-        require("--threads", workers, 1, 256);
+        requireInRange("--threads", workers, 1, 256);
         return new ManySeeds(run, run.simulation(), run.toOptions(), output, firstSeed, count, workers).run();
     }
 
@@ -137,14 +137,14 @@ public final class SimulateCommand implements Callable<Integer> {
         return new ComparedSeeds(comparison, run, output).run(firstSeed, count);
     }
 
-    private void refuse(String flag, @Nullable Object value) {
+    private void rejectWithoutSeeds(String flag, @Nullable Object value) {
         if (value != null) {
             throw new ParameterException(spec.commandLine(), flag + ": only with --seeds");
         }
     }
 
     private int checkedEvents() {
-        require("--events", events, 1, 1_000_000);
+        requireInRange("--events", events, 1, 1_000_000);
         return events;
     }
 
@@ -160,7 +160,7 @@ public final class SimulateCommand implements Callable<Integer> {
         };
     }
 
-    private void require(String flag, long value, long min, long max) {
+    private void requireInRange(String flag, long value, long min, long max) {
         if (value < min || value > max) {
             throw new ParameterException(
                     spec.commandLine(), flag + ": " + value + " is outside the allowed range " + min + ".." + max);

@@ -44,7 +44,7 @@ class BenchCleanupTest {
         for (int rows = 1; rows <= 2; rows++) {
             try (TsvFile tsv = new TsvFile(home.resolve(rows + "/result.tsv"))) {
                 for (int row = 0; row < rows; row++) {
-                    tsv.row(List.of("cell"));
+                    tsv.writeRow(List.of("cell"));
                 }
                 tsv.deleteIfWithoutResults();
             }

@@ -24,19 +24,20 @@ class BenchFlagsTest {
         LoadPlan plan = LoadPlan.of(options());
         assertEquals(12, plan.loads().size());
         assertEquals(
-                LoadSpec.closed(Operation.WRITE, 16, 1, 2_000, 8_000),
+                LoadSpec.closedLoop(Operation.WRITE, 16, 1, 2_000, 8_000),
                 plan.loads().get(0));
         assertEquals(
-                LoadSpec.closed(Operation.WRITE, 16, 16, 2_000, 8_000),
+                LoadSpec.closedLoop(Operation.WRITE, 16, 16, 2_000, 8_000),
                 plan.loads().get(1));
         assertEquals(
-                LoadSpec.closed(Operation.WRITE, 4_096, 4_096, 2_000, 8_000),
+                LoadSpec.closedLoop(Operation.WRITE, 4_096, 4_096, 2_000, 8_000),
                 plan.loads().get(11));
         assertEquals(4_096, plan.inFlightMax());
         assertEquals(4_096 * (4_096 + 128), plan.inFlightBytesMax());
         assertEquals(60_000 + 12 * 10_000, plan.millisMax());
         assertEquals(
-                LoadSpec.closed(Operation.WRITE, 256, 1, 0, 2_000), plan.lowConcurrencyWarmUp(Operation.WRITE, 2_000));
+                LoadSpec.closedLoop(Operation.WRITE, 256, 1, 0, 2_000),
+                plan.lowConcurrencyWarmUp(Operation.WRITE, 2_000));
     }
 
     @Test
@@ -44,8 +45,8 @@ class BenchFlagsTest {
         BenchOptions options = options("--reads", "--size", "16,256", "--outstanding", "1,64", "--seconds", "1");
         List<LoadSpec> loads = LoadPlan.of(options).loads();
         assertEquals(6, loads.size());
-        assertEquals(LoadSpec.closed(Operation.READ, 8, 1, 500, 1_000), loads.get(4));
-        assertEquals(LoadSpec.closed(Operation.READ, 8, 64, 500, 1_000), loads.get(5));
+        assertEquals(LoadSpec.closedLoop(Operation.READ, 8, 1, 500, 1_000), loads.get(4));
+        assertEquals(LoadSpec.closedLoop(Operation.READ, 8, 64, 500, 1_000), loads.get(5));
     }
 
     @Test
@@ -54,8 +55,8 @@ class BenchFlagsTest {
                 LoadPlan.of(options("--rate", "100,2000", "--size", "16")).loads();
         assertEquals(
                 List.of(
-                        LoadSpec.open(Operation.WRITE, 16, 100, 2_000, 8_000),
-                        LoadSpec.open(Operation.WRITE, 16, 2_000, 2_000, 8_000)),
+                        LoadSpec.openLoop(Operation.WRITE, 16, 100, 2_000, 8_000),
+                        LoadSpec.openLoop(Operation.WRITE, 16, 2_000, 2_000, 8_000)),
                 loads);
     }
 
@@ -79,8 +80,8 @@ class BenchFlagsTest {
 
     @Test
     void filledLogsAreNotTrimmedBySnapshots() throws Exception {
-        assertEquals(64L << 20, options().snapshotEvery());
-        assertEquals(0, options("--prefill", "100,200").snapshotEvery());
+        assertEquals(64L << 20, options().snapshotEveryBytes());
+        assertEquals(0, options("--prefill", "100,200").snapshotEveryBytes());
         assertEquals(
                 List.of(100L, 200L),
                 LoadPlan.of(options("--prefill", "100,200")).prefills());
@@ -97,8 +98,8 @@ class BenchFlagsTest {
 
     @Test
     void resultsHaveTheTimeInTheirNameUnlessTheyAreNamed() throws Exception {
-        assertTrue(options().out().toString().matches("paxos-bench-\\d{8}-\\d{6}"));
-        assertEquals(Path.of("here/it"), options("--out", "here/it").out());
+        assertTrue(options().outputPrefix().toString().matches("paxos-bench-\\d{8}-\\d{6}"));
+        assertEquals(Path.of("here/it"), options("--out", "here/it").outputPrefix());
     }
 
     @ParameterizedTest

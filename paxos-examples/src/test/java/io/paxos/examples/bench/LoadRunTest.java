@@ -23,13 +23,13 @@ class LoadRunTest {
 
     private static final LoadWatcher NOBODY = new LoadWatcher() {
         @Override
-        public void begun() {}
+        public void onMeasurementStart() {}
 
         @Override
         public void onProgress(long operations, long nanos) {}
 
         @Override
-        public void ended() {}
+        public void onMeasurementEnd() {}
     };
 
     /** Answers most writes synchronously, which must not cause deep recursion. Another thread answers the others. */
@@ -48,9 +48,9 @@ class LoadRunTest {
                 assertTrue(commands.add(ByteBuffer.wrap(command.clone())), "sent twice");
             }
             if (number % IN_A_ROW == 0) {
-                later.execute(() -> completion.done(null));
+                later.execute(() -> completion.complete(null));
             } else {
-                completion.done(null);
+                completion.complete(null);
             }
         }
 
@@ -61,21 +61,21 @@ class LoadRunTest {
 
         @Override
         public void read(Completion completion) {
-            completion.done("no reads here");
+            completion.complete("no reads here");
         }
     }
 
     @Test
     void closedLoopCountsWhatIsAnsweredInTheSpan() {
         LoadCounters counters = new LoadCounters(false);
-        counters.answered(0, 5);
-        counters.measure(1_000, 500);
-        counters.answered(900, 999);
-        counters.answered(900, 1_000);
-        counters.answered(1_400, 1_499);
-        counters.answered(1_400, 1_500);
-        assertEquals(2, counters.counted());
-        Histogram latencies = counters.latencies();
+        counters.onAnswer(0, 5);
+        counters.startMeasurement(1_000, 500);
+        counters.onAnswer(900, 999);
+        counters.onAnswer(900, 1_000);
+        counters.onAnswer(1_400, 1_499);
+        counters.onAnswer(1_400, 1_500);
+        assertEquals(2, counters.measuredOperations());
+        Histogram latencies = counters.takeLatencies();
         assertEquals(2, latencies.getTotalCount());
         assertEquals(99, latencies.getMinNonZeroValue());
         assertEquals(100, latencies.getMaxValue());
@@ -84,12 +84,12 @@ class LoadRunTest {
     @Test
     void openLoopCountsWhatWasDueInTheSpanHoweverLateItsAnswerIs() {
         LoadCounters counters = new LoadCounters(true);
-        counters.measure(1_000, 500);
-        counters.answered(999, 1_200);
-        counters.answered(1_000, 1_200);
-        counters.answered(1_499, 3_499);
-        counters.answered(1_500, 1_501);
-        Histogram latencies = counters.latencies();
+        counters.startMeasurement(1_000, 500);
+        counters.onAnswer(999, 1_200);
+        counters.onAnswer(1_000, 1_200);
+        counters.onAnswer(1_499, 3_499);
+        counters.onAnswer(1_500, 1_501);
+        Histogram latencies = counters.takeLatencies();
         assertEquals(2, latencies.getTotalCount());
         assertEquals(200, latencies.getMinNonZeroValue());
         assertTrue(latencies.valuesAreEquivalent(2_000, latencies.getMaxValue()));
@@ -99,7 +99,7 @@ class LoadRunTest {
     void failuresBeforeTheSpanAreForgotten() {
         LoadCounters counters = new LoadCounters(false);
         counters.failed("before");
-        counters.measure(1_000, 500);
+        counters.startMeasurement(1_000, 500);
         assertEquals(0, counters.failures());
         counters.failed("in the span");
         assertEquals(1, counters.failures());
@@ -109,20 +109,22 @@ class LoadRunTest {
     @Test
     void dueTimesNeitherDriftNorOverflow() {
         long second = TimeUnit.SECONDS.toNanos(1);
-        assertEquals(0, OpenLoop.dueNanos(0, 3));
-        assertEquals(333_333_333, OpenLoop.dueNanos(1, 3));
-        assertEquals(second, OpenLoop.dueNanos(3, 3));
-        assertEquals(100_000 * second, OpenLoop.dueNanos(1_000_000_000_000L, 10_000_000));
+        assertEquals(0, OpenLoop.sendOffsetNanos(0, 3));
+        assertEquals(333_333_333, OpenLoop.sendOffsetNanos(1, 3));
+        assertEquals(second, OpenLoop.sendOffsetNanos(3, 3));
+        assertEquals(100_000 * second, OpenLoop.sendOffsetNanos(1_000_000_000_000L, 10_000_000));
     }
 
     @Test
     void bothLoopsRunAgainstATargetThatAnswersAtOnce() throws Exception {
         try (Immediate target = new Immediate()) {
-            LoadResult closed = LoadRun.run(target, LoadSpec.closed(Operation.WRITE, 16, 3, 0, SPAN_MILLIS), NOBODY);
+            LoadResult closed =
+                    LoadRun.run(target, LoadSpec.closedLoop(Operation.WRITE, 16, 3, 0, SPAN_MILLIS), NOBODY);
             assertEquals(0, closed.failures());
             assertEquals(TimeUnit.MILLISECONDS.toNanos(SPAN_MILLIS), closed.nanos());
             assertTrue(closed.operations() > 0);
-            LoadResult open = LoadRun.run(target, LoadSpec.open(Operation.WRITE, 16, 1_000, 0, SPAN_MILLIS), NOBODY);
+            LoadResult open =
+                    LoadRun.run(target, LoadSpec.openLoop(Operation.WRITE, 16, 1_000, 0, SPAN_MILLIS), NOBODY);
             assertEquals(0, open.failures());
             // One operation is due per millisecond, so the measured time bounds their number.
             assertTrue(open.operations() > 0 && open.operations() <= SPAN_MILLIS, open.operations() + " operations");
@@ -132,7 +134,7 @@ class LoadRunTest {
     @Test
     void failedOperationsAreCountedAndSaid() throws Exception {
         try (Immediate target = new Immediate()) {
-            LoadResult result = LoadRun.run(target, LoadSpec.closed(Operation.READ, 8, 1, 0, SPAN_MILLIS), NOBODY);
+            LoadResult result = LoadRun.run(target, LoadSpec.closedLoop(Operation.READ, 8, 1, 0, SPAN_MILLIS), NOBODY);
             assertEquals(0, result.operations());
             assertTrue(result.failures() > 0);
             assertEquals("no reads here", result.lastFailure());
@@ -153,7 +155,7 @@ class LoadRunTest {
         assertEquals(7, read.failures());
         assertEquals("none in time", read.lastFailure());
         assertEquals(4, read.operations());
-        assertEquals(2.0, read.perSecond());
+        assertEquals(2.0, read.operationsPerSecond());
         assertEquals(result.percentileMicros(50), read.percentileMicros(50));
         assertEquals(result.maxMicros(), read.maxMicros());
         assertThrows(IllegalArgumentException.class, () -> LoadResult.parse("1 2 AAAA none"));
@@ -162,10 +164,10 @@ class LoadRunTest {
 
     @Test
     void loadsTravelAsOneWord() {
-        LoadSpec closed = LoadSpec.closed(Operation.READ, 8, 64, 100, 2_000);
+        LoadSpec closed = LoadSpec.closedLoop(Operation.READ, 8, 64, 100, 2_000);
         assertEquals("read:8:64:0:100:2000", closed.encode());
         assertEquals(closed, LoadSpec.parse(closed.encode()));
-        LoadSpec open = LoadSpec.open(Operation.WRITE, 256, 5_000, 0, 2_000);
+        LoadSpec open = LoadSpec.openLoop(Operation.WRITE, 256, 5_000, 0, 2_000);
         assertEquals(open, LoadSpec.parse(open.encode()));
         assertEquals("write 256 B at 5000/s", open.title());
         assertThrows(IllegalArgumentException.class, () -> LoadSpec.parse("write:1:2"));
@@ -175,21 +177,21 @@ class LoadRunTest {
     @Test
     void longestTimeWithoutAnAnswerEndsTheFailOver() {
         Gaps gaps = new Gaps();
-        gaps.answered(1);
+        gaps.onAnswer(1);
         long milli = TimeUnit.MILLISECONDS.toNanos(1);
-        gaps.watch(1_000 * milli);
+        gaps.startObservation(1_000 * milli);
         // Answers in flight still arrive after the kill. A gap follows, and then the new leader answers.
-        gaps.answered(1_002 * milli);
-        gaps.answered(1_020 * milli);
-        assertEquals(false, gaps.isOver(1_040 * milli));
-        assertEquals(false, gaps.isOver(1_600 * milli));
-        gaps.answered(1_420 * milli);
+        gaps.onAnswer(1_002 * milli);
+        gaps.onAnswer(1_020 * milli);
+        assertEquals(false, gaps.isOutageOver(1_040 * milli));
+        assertEquals(false, gaps.isOutageOver(1_600 * milli));
+        gaps.onAnswer(1_420 * milli);
         for (int at = 1_421; at < 1_920; at += 7) {
-            gaps.answered(at * milli);
-            assertEquals(false, gaps.isOver(at * milli));
+            gaps.onAnswer(at * milli);
+            assertEquals(false, gaps.isOutageOver(at * milli));
         }
-        gaps.answered(1_920 * milli);
-        assertEquals(true, gaps.isOver(1_921 * milli));
-        assertEquals(420 * milli, gaps.untilAnsweredNanos());
+        gaps.onAnswer(1_920 * milli);
+        assertEquals(true, gaps.isOutageOver(1_921 * milli));
+        assertEquals(420 * milli, gaps.outageNanos());
     }
 }

@@ -20,8 +20,8 @@ import org.xml.sax.InputSource;
 /** Tests how results are computed and formatted as a table, a TSV file and an HTML page. */
 class ResultsTest {
 
-    private static final LoadSpec ALONE = LoadSpec.closed(Operation.WRITE, 256, 1, 0, 1_000);
-    private static final LoadSpec MANY = LoadSpec.closed(Operation.WRITE, 256, 64, 0, 1_000);
+    private static final LoadSpec ALONE = LoadSpec.closedLoop(Operation.WRITE, 256, 1, 0, 1_000);
+    private static final LoadSpec MANY = LoadSpec.closedLoop(Operation.WRITE, 256, 64, 0, 1_000);
 
     /** Three rounds of two loads. */
     private static List<Measurement> rounds() {
@@ -83,14 +83,14 @@ class ResultsTest {
         assertEquals("-", row.get(header.indexOf("p50_over_limit")));
         assertEquals("190.05", row.get(header.indexOf("limit_us")));
         List<String> open =
-                ResultTsv.row(Samples.measurement(1, 0, LoadSpec.open(Operation.READ, 8, 500, 0, 1_000), 500, 60));
+                ResultTsv.row(Samples.measurement(1, 0, LoadSpec.openLoop(Operation.READ, 8, 500, 0, 1_000), 500, 60));
         assertEquals(List.of("1", "client", "read", "8", "-", "500"), open.subList(0, 6));
     }
 
     @Test
     void pageIsWellFormedAndNeedsNothingFromOutside() throws Exception {
         ResultPage page = new ResultPage(List.of("a <fact> & another"), Samples.limits());
-        page.loads(rounds(), 3);
+        page.setLoadResults(rounds(), 3);
         String html = page.html();
         Document document = parse(html);
         assertEquals(6, document.getElementsByTagName("figure").getLength());
@@ -107,7 +107,7 @@ class ResultsTest {
     void pagesOfKillsAndSoaksAreWellFormedToo() throws Exception {
         ResultPage kills = new ResultPage(List.of(), Samples.limits());
         List<FailOver> all = List.of(new FailOver(1, "n1", "n2", 400), new FailOver(2, "n2", "n1", 500));
-        kills.kills(all, FailOverRun.summary(all));
+        kills.setKillResults(all, FailOverRun.summary(all));
         assertEquals(2, parse(kills.html()).getElementsByTagName("rect").getLength());
         assertEquals(
                 List.of(
@@ -116,7 +116,7 @@ class ResultsTest {
 
         ResultPage soak = new ResultPage(List.of(), Samples.limits());
         List<SoakMinute> minutes = List.of(minute(1, 40), minute(2, 50), minute(3, 41));
-        soak.soak(minutes, SoakRun.summary(minutes));
+        soak.setSoakResults(minutes, SoakRun.summary(minutes));
         assertEquals(3, parse(soak.html()).getElementsByTagName("figure").getLength());
         assertTrue(soak.html().contains("n1 heap in use 40.0"));
         assertEquals(
@@ -157,7 +157,7 @@ class ResultsTest {
         assertEquals(
                 List.of(
                         "write 256 B 64 outstanding: with 10,000,123 commands in the log 97.0 % of the throughput with 1,000"),
-                ResultTable.growth(Medians.groups(List.of(few, other, many))));
+                ResultTable.describeLogGrowth(Medians.groups(List.of(few, other, many))));
     }
 
     @Test
@@ -206,12 +206,12 @@ class ResultsTest {
         assertEquals(20, costs.leaderMicros());
         assertEquals(20, costs.followerMicros());
         assertEquals(5, costs.clientMicros());
-        assertEquals(65, costs.allMicros());
+        assertEquals(65, costs.totalMicros());
         assertEquals(2.0, costs.deviceFactor());
         assertEquals(4.0, costs.processFactor());
         Costs inside = Costs.between(before, after, 1, false, 100, 0);
         assertTrue(Double.isNaN(inside.clientMicros()) && Double.isNaN(inside.deviceFactor()));
-        assertEquals(60, inside.allMicros());
+        assertEquals(60, inside.totalMicros());
     }
 
     /** Returns a usage sample of three nodes and this process. The values scale with the arguments. */
@@ -235,7 +235,7 @@ class ResultsTest {
             for (String tag : List.of("en-US", "tr-TR", "ar-EG")) {
                 Locale.setDefault(Locale.forLanguageTag(tag));
                 ResultPage page = new ResultPage(List.of(), Samples.limits());
-                page.loads(all, 3);
+                page.setLoadResults(all, 3);
                 outputs.add(ResultTable.lines(all, 3, Samples.limits()) + page.html() + ResultTsv.row(all.get(1)));
             }
         } finally {
@@ -246,6 +246,6 @@ class ResultsTest {
         String output = outputs.iterator().next();
         assertTrue(output.contains("write+tls"), output);
         assertTrue(output.contains("TLS has 75.0 % of the plain throughput; p50 300 us instead of 200 us"), output);
-        assertEquals(List.of(), ResultTable.growth(Medians.groups(all)));
+        assertEquals(List.of(), ResultTable.describeLogGrowth(Medians.groups(all)));
     }
 }

@@ -43,6 +43,6 @@ final class Samples {
                 costs,
                 false,
                 PathLimit.of(spec.operation(), LoadPlace.CLIENT, 3).micros(limits()),
-                limits().forcesTogetherPerSecond());
+                limits().concurrentForcesPerSecond());
     }
 }

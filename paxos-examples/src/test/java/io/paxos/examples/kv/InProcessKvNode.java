@@ -54,7 +54,7 @@ final class InProcessKvNode implements AutoCloseable {
                 any -> null,
                 Duration.ofHours(1),
                 timeout);
-        log.started(node, once, transport, cluster);
+        log.startServing(node, once, transport, cluster);
         listener = KvListener.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), RespLimits.DEFAULT, table(), log);
     }

@@ -74,7 +74,7 @@ class KvConnectionTest {
         }
 
         @Override
-        public CompletableFuture<byte[]> once(OnceCommand command) {
+        public CompletableFuture<byte[]> submitOnce(OnceCommand command) {
             KvCommand asked = command.command();
             return ask("once " + command.client() + " " + command.sequence(), asked, () -> store.execute(asked));
         }

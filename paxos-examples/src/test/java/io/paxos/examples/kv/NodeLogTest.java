@@ -164,6 +164,6 @@ class NodeLogTest {
     void writeWhoseResultIsLostIsReportedAsApplied() {
         ResultGoneException gone =
                 assertThrows(ResultGoneException.class, new Outcome.DoneResultGone(Optional.empty())::resultOrThrow);
-        assertTrue(OptionParser.text(LogErrors.reply(gone)).startsWith("-APPLIED the command took effect"));
+        assertTrue(OptionParser.text(LogErrors.replyToWrite(gone)).startsWith("-APPLIED the command took effect"));
     }
 }

@@ -90,7 +90,7 @@ class OnceSessionTest {
     private CompletableFuture<byte[]> call(long sequence) {
         KvCommand command = KvCommand.of(KvCommand.Operation.DEL, "k".getBytes(StandardCharsets.US_ASCII));
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        session.call(new OnceSession.Call(new OnceCommand("c", sequence, command), Long.MAX_VALUE, reply));
+        session.onCall(new OnceSession.Call(new OnceCommand("c", sequence, command), Long.MAX_VALUE, reply));
         return reply;
     }
 

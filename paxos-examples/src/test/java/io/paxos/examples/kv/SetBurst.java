@@ -57,7 +57,7 @@ final class SetBurst {
         }
 
         @Override
-        public CompletableFuture<byte[]> once(OnceCommand command) {
+        public CompletableFuture<byte[]> submitOnce(OnceCommand command) {
             throw new IllegalStateException("unexpected ONCE command");
         }
 

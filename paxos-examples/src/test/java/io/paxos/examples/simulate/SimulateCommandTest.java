@@ -162,9 +162,9 @@ class SimulateCommandTest {
 
     @Test
     void slowRatesHaveDecimals() {
-        assertEquals("0.33 seeds/s", ManySeeds.rate(1, 3_000_000_000L));
-        assertEquals("0.0017 seeds/s", ManySeeds.rate(1, 600_000_000_000L));
-        assertEquals("125 seeds/s", ManySeeds.rate(250, 2_000_000_000L));
+        assertEquals("0.33 seeds/s", ManySeeds.formatRate(1, 3_000_000_000L));
+        assertEquals("0.0017 seeds/s", ManySeeds.formatRate(1, 600_000_000_000L));
+        assertEquals("125 seeds/s", ManySeeds.formatRate(250, 2_000_000_000L));
     }
 
     @Test

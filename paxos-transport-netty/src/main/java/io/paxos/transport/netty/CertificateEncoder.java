@@ -63,7 +63,7 @@ final class CertificateEncoder {
     byte[] encodeMember(String subject, List<String> names, PublicKey key, Instant from, Instant until)
             throws GeneralSecurityException {
         byte[][] encodedNames =
-                names.stream().map(CertificateEncoder::generalName).toArray(byte[][]::new);
+                names.stream().map(CertificateEncoder::encodeGeneralName).toArray(byte[][]::new);
         byte[] alternativeNames = der(SEQUENCE, SUBJECT_ALT_NAME, der(OCTET_STRING, der(SEQUENCE, encodedNames)));
         byte[] usages = der(SEQUENCE, EXTENDED_KEY_USAGE, der(OCTET_STRING, der(SEQUENCE, SERVER_AUTH, CLIENT_AUTH)));
         return encode(subject, key, from, until, alternativeNames, usages);
@@ -77,7 +77,7 @@ final class CertificateEncoder {
                 der(INTEGER, new BigInteger(SERIAL_BITS, new SecureRandom()).toByteArray()),
                 ECDSA_WITH_SHA256,
                 new X500Principal("CN=" + issuer).getEncoded(),
-                der(SEQUENCE, time(from), time(until)),
+                der(SEQUENCE, encodeTime(from), encodeTime(until)),
                 new X500Principal("CN=" + subject).getEncoded(),
                 key.getEncoded(),
                 der(EXPLICIT | 3, der(SEQUENCE, extensions)));
@@ -87,7 +87,7 @@ final class CertificateEncoder {
         return der(SEQUENCE, content, ECDSA_WITH_SHA256, der(BIT_STRING, new byte[] {0}, signature.sign()));
     }
 
-    private static byte[] generalName(String name) {
+    private static byte[] encodeGeneralName(String name) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(name);
         if (address != null) {
             return der(IMPLICIT | CertificateNames.IP_ADDRESS, address);
@@ -96,7 +96,7 @@ final class CertificateEncoder {
         return der(IMPLICIT | tag, name.getBytes(StandardCharsets.US_ASCII));
     }
 
-    private static byte[] time(Instant instant) {
+    private static byte[] encodeTime(Instant instant) {
         String text = TIME.format(instant);
         return instant.atZone(ZoneOffset.UTC).getYear() <= LAST_UTC_TIME_YEAR
                 ? der(UTC_TIME, text.substring(2).getBytes(StandardCharsets.US_ASCII))

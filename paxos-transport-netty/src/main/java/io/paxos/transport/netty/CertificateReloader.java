@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class CertificateReloader {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
 
-    private static final Duration EXPIRY_NOTICE = Duration.ofDays(14);
+    private static final Duration EXPIRY_WARNING_LEAD_TIME = Duration.ofDays(14);
     private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
     /** Reasons why a peer with the same CA file refuses this node's certificate. */
@@ -155,7 +155,7 @@ final class CertificateReloader {
     private void warnOfExpiry() {
         Instant now = settings.clock().instant();
         Duration timeLeft = Duration.between(now, current.expiry());
-        if (timeLeft.compareTo(EXPIRY_NOTICE) > 0 || now.isBefore(nextExpiryWarning)) {
+        if (timeLeft.compareTo(EXPIRY_WARNING_LEAD_TIME) > 0 || now.isBefore(nextExpiryWarning)) {
             return;
         }
         nextExpiryWarning = now.plus(WARNING_INTERVAL);

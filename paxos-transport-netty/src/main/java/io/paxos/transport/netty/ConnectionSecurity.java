@@ -20,7 +20,7 @@ public enum ConnectionSecurity {
     }
 
     /** Combines the states of the two directions. */
-    ConnectionSecurity and(ConnectionSecurity other) {
+    ConnectionSecurity combineWith(ConnectionSecurity other) {
         return this == NOT_CONNECTED || other == PLAIN ? other : this;
     }
 }

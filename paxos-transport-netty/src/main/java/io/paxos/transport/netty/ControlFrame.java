@@ -76,7 +76,7 @@ sealed interface ControlFrame {
         }
 
         /** Returns the evidence that the refused process runs on a copied data directory, or null for other reasons. */
-        CopyRefusal.@Nullable Why whyCopy() {
+        CopyRefusal.@Nullable Why copyEvidence() {
             if (this == OLD_BOOT) {
                 return CopyRefusal.Why.NEWER_BOOT;
             }

@@ -70,7 +70,7 @@ record HandshakeInfo(
                 frameBytesMax);
     }
 
-    HandshakeInfo to(NodeId node, Announcement announced) {
+    HandshakeInfo addressedTo(NodeId node, Announcement announced) {
         return new HandshakeInfo(
                 cluster, self, boot, run, node, group, wireVersionMin, wireVersionMax, frameBytesMax, announced);
     }

@@ -76,10 +76,10 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private @Nullable Future<?> receiptTimer;
 
     /** Length of the current frame, or 0 until its header is complete. */
-    private int arrivingLength;
+    private int frameLength;
 
     /** Decoded frames of the current socket read. The receiver gets them in one call. */
-    private List<Frame> arrived = new ArrayList<>();
+    private List<Frame> decodedFrames = new ArrayList<>();
 
     private volatile long lastReadNanos = System.nanoTime();
     private volatile boolean active;
@@ -210,7 +210,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         ControlFrame.Refusal refusal = local.registry().admit(hello, this);
         if (refusal != null && refusal.isExpectedBy(hello.announcement())) {
             if (local.registry().noteJoiner(claimed)) {
-                LOG.info("{}: {} at {} waits to be added as a member", local.name(), claimed, remote);
+                LOG.info("{}: {} at {} waits to be added as a member", local.nodeName(), claimed, remote);
             }
             sendRefusal(ctx, refusal);
             return;
@@ -222,7 +222,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         peer = hello;
         state = State.IDENTIFIED;
         local.metrics().connectionsAccepted.increment();
-        LOG.debug("{}: {} is connected from {}", local.name(), hello, remote);
+        LOG.debug("{}: {} is connected from {}", local.nodeName(), hello, remote);
         HandshakeInfo welcome = local.greetingFor(hello.self().node());
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(new ControlFrame.Welcome(welcome))));
         listener.onPeerConnected(
@@ -249,7 +249,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     }
 
     private void decodeFrame(ChannelHandlerContext ctx, ByteBuf in) {
-        if (arrivingLength == 0) {
+        if (frameLength == 0) {
             if (in.readableBytes() >= MAGIC_BYTES && in.getInt(in.readerIndex()) == ControlCodec.MAGIC) {
                 decodeProbe(ctx, in);
                 return;
@@ -257,18 +257,18 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             if (in.readableBytes() < FrameCodec.HEADER_BYTES) {
                 return;
             }
-            arrivingLength = FrameCodec.lengthOf(
+            frameLength = FrameCodec.lengthOf(
                     in.internalNioBuffer(in.readerIndex(), FrameCodec.HEADER_BYTES),
                     local.limits().frameBytesMax());
         }
-        int length = arrivingLength;
+        int length = frameLength;
         if (in.readableBytes() < length) {
             return;
         }
         ByteBuffer bytes = in.internalNioBuffer(in.readerIndex(), length);
         Frame frame = FrameCodec.hasKnownKind(bytes) ? FrameCodec.decode(bytes) : null;
         in.skipBytes(length);
-        arrivingLength = 0;
+        frameLength = 0;
         if (frame == null) {
             // Skip unknown message kinds, because the protocol tolerates loss. Closing the connection would cut this
             // node off from peers that run a newer release.
@@ -285,21 +285,21 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         }
         local.metrics().framesReceived.increment();
         local.metrics().bytesReceived.add(length);
-        arrived.add(frame);
+        decodedFrames.add(frame);
     }
 
     private void deliver(ChannelHandlerContext ctx) {
-        if (arrived.isEmpty()) {
+        if (decodedFrames.isEmpty()) {
             return;
         }
-        List<Frame> frames = arrived;
-        arrived = new ArrayList<>(frames.size());
+        List<Frame> frames = decodedFrames;
+        decodedFrames = new ArrayList<>(frames.size());
         try {
             local.receiver().receive(frames);
         } catch (Throwable thrown) { // includes errors, because the event loop serves other connections too
             LOG.error(
                     "{}: the receiver failed on {} frames from {}; closing that connection",
-                    local.name(),
+                    local.nodeName(),
                     frames.size(),
                     frames.get(0).sender(),
                     thrown);
@@ -339,7 +339,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         }
         if (!(reason instanceof MalformedFrameException)) {
             // Usually a connection reset.
-            LOG.debug("{}: the connection from {} failed", local.name(), remote, reason);
+            LOG.debug("{}: the connection from {} failed", local.nodeName(), remote, reason);
             close(ctx);
         } else if (state == State.IDENTIFIED) {
             closeMisbehaving(ctx, "a malformed frame, " + reason.getMessage());
@@ -393,7 +393,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         }
         HandshakeInfo closedPeer = peer;
         if (closedPeer != null) {
-            local.registry().leave(closedPeer.self().node(), this);
+            local.registry().onConnectionClosed(closedPeer.self().node(), this);
             listener.onPeerDisconnected(closedPeer);
         }
         super.channelInactive(ctx);

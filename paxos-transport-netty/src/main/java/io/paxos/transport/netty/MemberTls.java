@@ -66,8 +66,9 @@ final class MemberTls {
                 0,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(tasksMax),
-                EventLoops.daemons("paxos-" + node + "-tls"));
-        this.reloads = new ScheduledThreadPoolExecutor(1, EventLoops.daemons("paxos-" + node + "-tls-reload"));
+                EventLoops.daemonThreadFactory("paxos-" + node + "-tls"));
+        this.reloads =
+                new ScheduledThreadPoolExecutor(1, EventLoops.daemonThreadFactory("paxos-" + node + "-tls-reload"));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // reload logs its failures, and close cancels it

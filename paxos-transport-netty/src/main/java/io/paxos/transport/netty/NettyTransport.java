@@ -84,7 +84,11 @@ public final class NettyTransport implements Transport {
 
     /** The resources of a started transport. */
     private record Running(
-            TransportContext local, PeerLinks links, Channel server, ChannelGroup accepted, EventLoopGroup group) {}
+            TransportContext local,
+            PeerLinks links,
+            Channel server,
+            ChannelGroup acceptedChannels,
+            EventLoopGroup group) {}
 
     NettyTransport(TransportSettings settings) {
         this.settings = settings;
@@ -105,7 +109,7 @@ public final class NettyTransport implements Transport {
         EventLoopGroup sharedGroup = settings.eventLoopGroup();
         EventLoopGroup group = sharedGroup != null
                 ? sharedGroup
-                : EventLoops.of(
+                : EventLoops.newGroup(
                         settings.limits().ioThreads(),
                         "paxos-" + node + "-io",
                         settings.sockets().ioHandlers());
@@ -130,7 +134,7 @@ public final class NettyTransport implements Transport {
             release(current);
             return;
         }
-        warnIfOpenToOthers((InetSocketAddress) server.localAddress());
+        warnIfUnprotected((InetSocketAddress) server.localAddress());
         applyMembers();
         server.config().setAutoRead(true);
     }
@@ -219,7 +223,7 @@ public final class NettyTransport implements Transport {
         return binding.channel();
     }
 
-    void warnIfOpenToOthers(InetSocketAddress address) {
+    void warnIfUnprotected(InetSocketAddress address) {
         if (address.getAddress().isLoopbackAddress()) {
             return;
         }
@@ -330,7 +334,7 @@ public final class NettyTransport implements Transport {
         OutboundLink link = linkTo(peer);
         return current == null || link == null
                 ? ConnectionSecurity.NOT_CONNECTED
-                : link.security().and(current.local().registry().security(peer));
+                : link.security().combineWith(current.local().registry().security(peer));
     }
 
     @Override
@@ -393,12 +397,12 @@ public final class NettyTransport implements Transport {
 
     private void release(Running current) {
         current.server().close();
-        current.accepted().close();
+        current.acceptedChannels().close();
         shutDown(current.local(), current.group(), current.links());
         if (settings.eventLoopGroup() != null && !EventLoops.isOnLoopOf(current.group())) {
             // The application's event loops continue, so wait for the sockets themselves.
             EventLoops.awaitClosed(List.of(current.server()), CLOSE_SECONDS_MAX);
-            EventLoops.awaitClosed(current.accepted(), CLOSE_SECONDS_MAX);
+            EventLoops.awaitClosed(current.acceptedChannels(), CLOSE_SECONDS_MAX);
             EventLoops.awaitSelect(current.server(), CLOSE_SECONDS_MAX);
         }
     }

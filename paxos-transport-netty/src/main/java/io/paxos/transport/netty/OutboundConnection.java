@@ -54,21 +54,21 @@ final class OutboundConnection extends ByteToMessageDecoder {
     }
 
     private final TransportContext local;
-    private final NodeId wanted;
+    private final NodeId peer;
     private final Owner owner;
     private State state = State.AUTHENTICATING;
     private String closeReason = "the other end closed the connection";
 
     /** Whether TLS is the likely cause if the connection closes at this point. */
-    private boolean tlsPending;
+    private boolean tlsMayBeRejected;
 
-    private Announcement announced = Announcement.NONE;
+    private Announcement sentAnnouncement = Announcement.NONE;
     private long createdNanos;
     private @Nullable Future<?> timeout;
 
-    OutboundConnection(TransportContext local, NodeId wanted, Owner owner) {
+    OutboundConnection(TransportContext local, NodeId peer, Owner owner) {
         this.local = local;
-        this.wanted = wanted;
+        this.peer = peer;
         this.owner = owner;
     }
 
@@ -81,8 +81,8 @@ final class OutboundConnection extends ByteToMessageDecoder {
     public void channelActive(ChannelHandlerContext ctx) throws Exception {
         int millis = local.limits().helloTimeoutMillis();
         timeout = ctx.executor().schedule(() -> onTimeout(ctx, millis), millis, TimeUnit.MILLISECONDS);
-        tlsPending = ConnectionSecurity.of(ctx.channel()) == ConnectionSecurity.TLS;
-        if (tlsPending) {
+        tlsMayBeRejected = ConnectionSecurity.of(ctx.channel()) == ConnectionSecurity.TLS;
+        if (tlsMayBeRejected) {
             ctx.flush(); // sends the first handshake message, which the engine has prepared
         } else {
             sendHello(ctx);
@@ -110,15 +110,15 @@ final class OutboundConnection extends ByteToMessageDecoder {
     }
 
     private void sendHello(ChannelHandlerContext ctx) {
-        String failure = local.authenticate(ctx.channel(), wanted);
+        String failure = local.authenticate(ctx.channel(), peer);
         if (failure != null) {
             local.metrics().hellosRefused.increment();
             close(ctx, failure);
             return;
         }
         state = State.HELLO_SENT;
-        HandshakeInfo greeting = local.greetingFor(wanted);
-        announced = greeting.announcement();
+        HandshakeInfo greeting = local.greetingFor(peer);
+        sentAnnouncement = greeting.announcement();
         ControlFrame hello = new ControlFrame.Hello(greeting);
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(hello)));
     }
@@ -142,9 +142,9 @@ final class OutboundConnection extends ByteToMessageDecoder {
     }
 
     private void onWelcome(ChannelHandlerContext ctx, HandshakeInfo answer) {
-        tlsPending = false;
+        tlsMayBeRejected = false;
         ControlFrame.Refusal refusal = local.registry()
-                .verify(answer, wanted, String.valueOf(ctx.channel().remoteAddress()));
+                .verify(answer, peer, String.valueOf(ctx.channel().remoteAddress()));
         if (refusal != null) {
             closeRefused(ctx, refusal.text());
             return;
@@ -156,20 +156,20 @@ final class OutboundConnection extends ByteToMessageDecoder {
 
     private void onRefusal(ChannelHandlerContext ctx, ControlFrame.Refusal refusal) {
         if (refusal.reason() == ControlFrame.Reason.NOT_AUTHENTICATED) {
-            closeRefused(ctx, wanted + " refused the certificate of this node; its log has the reason");
+            closeRefused(ctx, peer + " refused the certificate of this node; its log has the reason");
             return;
         }
-        tlsPending = false;
-        if (refusal.isExpectedBy(announced)) {
+        tlsMayBeRejected = false;
+        if (refusal.isExpectedBy(sentAnnouncement)) {
             local.metrics().hellosRefused.increment();
             close(ctx, "it admits this node once the node is added as a member");
             return;
         }
-        closeRefused(ctx, "refused by " + wanted + " (" + refusal.reason() + "): " + refusal.text());
-        CopyRefusal.Why why = refusal.reason().whyCopy();
+        closeRefused(ctx, "refused by " + peer + " (" + refusal.reason() + "): " + refusal.text());
+        CopyRefusal.Why why = refusal.reason().copyEvidence();
         // This refusal can stop the local node, so ignore it if it comes from a removed or unknown node.
-        if (why != null && local.directory().activePeers().contains(wanted)) {
-            local.receiver().refusedAsCopy(new CopyRefusal(wanted, why, refusal.text()));
+        if (why != null && local.directory().activePeers().contains(peer)) {
+            local.receiver().refusedAsCopy(new CopyRefusal(peer, why, refusal.text()));
         }
     }
 
@@ -177,7 +177,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
         local.metrics().hellosRefused.increment();
         local.warn(
                 RateLimitedLog.Kind.REFUSED,
-                "cannot connect to " + wanted + " at " + ctx.channel().remoteAddress() + ": " + reason);
+                "cannot connect to " + peer + " at " + ctx.channel().remoteAddress() + ": " + reason);
         close(ctx, reason);
     }
 
@@ -208,6 +208,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
         // A rejection of TLS can cause a fallback to plain TCP, but a slow handshake must not. The peer closes the
         // connection in both cases. A close therefore counts as a rejection only if it comes before the hello timeout.
         long ageMillis = TimeUnit.NANOSECONDS.toMillis(ctx.executor().ticker().nanoTime() - createdNanos);
-        owner.onClosed(closeReason, tlsPending && ageMillis < local.limits().helloTimeoutMillis());
+        owner.onClosed(
+                closeReason, tlsMayBeRejected && ageMillis < local.limits().helloTimeoutMillis());
     }
 }

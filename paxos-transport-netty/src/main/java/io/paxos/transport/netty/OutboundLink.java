@@ -145,7 +145,7 @@ final class OutboundLink implements PeerConnector.Listener {
             });
         } catch (RejectedExecutionException shutDown) {
             queuedFlushes.decrementAndGet();
-            LOG.debug("{}: the event loop of {} is shut down", local.name(), peer);
+            LOG.debug("{}: the event loop of {} is shut down", local.nodeName(), peer);
             drop(frames);
         }
     }
@@ -255,7 +255,7 @@ final class OutboundLink implements PeerConnector.Listener {
 
     private void writeNext(Channel channel, SendQueue sendQueue) {
         if (!sendQueue.isEmpty()) {
-            for (Outgoing frame : sendQueue.next()) {
+            for (Outgoing frame : sendQueue.takeWritable()) {
                 write(channel, List.of(frame), frame.bytes(), sendQueue, frame.bytes());
             }
         }
@@ -282,7 +282,7 @@ final class OutboundLink implements PeerConnector.Listener {
             // Netty reports exhausted direct memory as OutOfMemoryError. Treat it like a full budget.
             LOG.error(
                     "{}: dropped {} frames for {} that could not be encoded",
-                    local.name(),
+                    local.nodeName(),
                     frames.size(),
                     peer,
                     failed);
@@ -353,8 +353,8 @@ final class OutboundLink implements PeerConnector.Listener {
     @Override
     public void onDisconnected() {
         open = null;
-        drop(values.clear());
-        drop(bulk.clear());
+        drop(values.takeAll());
+        drop(bulk.takeAll());
         values = new SendQueue(VALUES_IN_SOCKET_BYTES_MAX);
         bulk = new SendQueue(BULK_IN_SOCKET_BYTES_MAX);
     }

@@ -29,8 +29,8 @@ final class PeerAddresses {
     private final NodeId peer;
     private final Set<Address> tried = new HashSet<>();
     private @Nullable Address preferred;
-    private @Nullable Address announced;
-    private @Nullable Address behindProxy;
+    private @Nullable Address announcedAddress;
+    private @Nullable Address addressBehindProxy;
 
     PeerAddresses(PeerDirectory directory, NodeId peer) {
         this.directory = directory;
@@ -38,18 +38,18 @@ final class PeerAddresses {
     }
 
     void onAnnounced(@Nullable Address address) {
-        if (announced != null && !announced.equals(address)) {
+        if (announcedAddress != null && !announcedAddress.equals(address)) {
             preferred = address;
         }
-        announced = address;
+        announcedAddress = address;
     }
 
     /** Records that {@code usedAddress} led to the peer, and that the peer announced {@code welcomeAddress}. */
     void onConnected(Address usedAddress, @Nullable Address welcomeAddress) {
         preferred = usedAddress;
-        announced = welcomeAddress;
+        announcedAddress = welcomeAddress;
         if (usedAddress.equals(directory.configuredAddress(peer))) {
-            behindProxy = usedAddress.equals(welcomeAddress) ? null : welcomeAddress;
+            addressBehindProxy = usedAddress.equals(welcomeAddress) ? null : welcomeAddress;
         }
     }
 
@@ -60,8 +60,9 @@ final class PeerAddresses {
     /** Returns the next address, or null at the end of the round. */
     @Nullable
     Address next() {
-        List<Address> untried = Stream.of(directory.configuredAddress(peer), announced, directory.addressInLog(peer))
-                .filter(address -> address != null && !address.equals(behindProxy) && !tried.contains(address))
+        List<Address> untried = Stream.of(
+                        directory.configuredAddress(peer), announcedAddress, directory.addressInLog(peer))
+                .filter(address -> address != null && !address.equals(addressBehindProxy) && !tried.contains(address))
                 .toList();
         if (untried.isEmpty()) {
             return null;

@@ -78,7 +78,7 @@ final class PeerConnector implements OutboundConnection.Owner {
     private final PeerAddresses addresses;
     private final EventLoop loop;
     private final Executor resolver;
-    private final NameLookup names;
+    private final NameLookup nameLookup;
     private final Listener listener;
     private final ReconnectBackoff backoff;
 
@@ -91,9 +91,9 @@ final class PeerConnector implements OutboundConnection.Owner {
     private State state = State.WAITING;
     private @Nullable Address address;
     private @Nullable HandshakeInfo welcome;
-    private @Nullable InetAddress lastWorking;
+    private @Nullable InetAddress lastWorkingIp;
     private @Nullable Channel channel;
-    private @Nullable Future<?> retry;
+    private @Nullable Future<?> retryTimer;
 
     /** Why TLS failed at the current address, or null. */
     private @Nullable String tlsFailure;
@@ -107,14 +107,14 @@ final class PeerConnector implements OutboundConnection.Owner {
             NodeId peer,
             EventLoop loop,
             Executor resolver,
-            NameLookup names,
+            NameLookup nameLookup,
             Listener listener) {
         this.local = local;
         this.peer = peer;
         this.addresses = new PeerAddresses(local.directory(), peer);
         this.loop = loop;
         this.resolver = resolver;
-        this.names = names;
+        this.nameLookup = nameLookup;
         this.listener = listener;
         TransportLimits limits = local.limits();
         this.backoff = new ReconnectBackoff(
@@ -173,21 +173,21 @@ final class PeerConnector implements OutboundConnection.Owner {
 
     private void resolve(Address next) {
         address = next;
-        runOffLoop(() -> List.of(names.addressesOf(next.host())), this::onResolved);
+        runOffLoop(() -> List.of(nameLookup.addressesOf(next.host())), this::onResolved);
     }
 
     private void onResolved(List<InetAddress> resolved) {
         for (InetAddress candidate : resolved) {
-            if (candidate.equals(lastWorking)) {
+            if (candidate.equals(lastWorkingIp)) {
                 candidates.addFirst(candidate);
             } else {
                 candidates.addLast(candidate);
             }
         }
-        tryNextAddress();
+        tryNextCandidate();
     }
 
-    private void tryNextAddress() {
+    private void tryNextCandidate() {
         MemberTls tls = local.tls();
         if (tls == null) {
             connect(null);
@@ -211,7 +211,7 @@ final class PeerConnector implements OutboundConnection.Owner {
                 }
             });
         } catch (RejectedExecutionException shutDown) {
-            LOG.debug("{}: closed while connecting to {}", local.name(), peer);
+            LOG.debug("{}: closed while connecting to {}", local.nodeName(), peer);
         } catch (Throwable noThread) {
             onFailure(noThread);
         }
@@ -266,15 +266,15 @@ final class PeerConnector implements OutboundConnection.Owner {
         welcome = answer;
         addresses.onConnected(
                 Objects.requireNonNull(address), answer.announcement().usableAddress(openChannel.remoteAddress()));
-        lastWorking = candidates.getFirst();
+        lastWorkingIp = candidates.getFirst();
         candidates.clear();
         local.metrics().connectionsOpened.increment();
         if (tlsFailure != null) {
-            LOG.warn("{}: {} did not accept TLS ({}); connected in plain TCP", local.name(), peer, tlsFailure);
+            LOG.warn("{}: {} did not accept TLS ({}); connected in plain TCP", local.nodeName(), peer, tlsFailure);
         }
         LOG.info(
                 "{}: connected to {} at {} ({}, frame version {})",
-                local.name(),
+                local.nodeName(),
                 answer,
                 address,
                 ConnectionSecurity.of(openChannel) == ConnectionSecurity.TLS ? "TLS" : "plain TCP",
@@ -307,12 +307,12 @@ final class PeerConnector implements OutboundConnection.Owner {
         if (tlsFailureToLog != null && state == State.CONNECTING) {
             warnings.warn(
                     RateLimitedLog.Kind.REFUSED,
-                    local.name() + ": TLS with " + peer + " at " + address + " failed: " + tlsFailureToLog);
+                    local.nodeName() + ": TLS with " + peer + " at " + address + " failed: " + tlsFailureToLog);
         }
         tlsFailure = null;
         candidates.pollFirst();
         if (!candidates.isEmpty()) {
-            tryNextAddress();
+            tryNextCandidate();
             return;
         }
         Address next = state == State.CONNECTING ? addresses.next() : null;
@@ -329,22 +329,22 @@ final class PeerConnector implements OutboundConnection.Owner {
             backoff.reset(); // only after a lasting connection; otherwise the pauses keep growing
         }
         if (outageLogged) {
-            LOG.debug("{}: {} at {} is still unreachable: {}", local.name(), peer, address, reason);
+            LOG.debug("{}: {} at {} is still unreachable: {}", local.nodeName(), peer, address, reason);
         } else {
             outageLogged = true;
-            LOG.info("{}: {} at {} is unreachable, trying again: {}", local.name(), peer, address, reason);
+            LOG.info("{}: {} at {} is unreachable, trying again: {}", local.nodeName(), peer, address, reason);
         }
         state = State.WAITING;
         try {
-            retry = loop.schedule(this::beginRound, backoff.nextMillis(), TimeUnit.MILLISECONDS);
+            retryTimer = loop.schedule(this::beginRound, backoff.nextMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException shutDown) {
-            LOG.debug("{}: the event loop of {} is shut down", local.name(), peer);
+            LOG.debug("{}: the event loop of {} is shut down", local.nodeName(), peer);
         }
     }
 
     private void cancelRetry() {
-        if (retry != null) {
-            retry.cancel(false);
+        if (retryTimer != null) {
+            retryTimer.cancel(false);
         }
     }
 }

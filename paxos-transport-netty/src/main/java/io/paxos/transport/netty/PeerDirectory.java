@@ -27,22 +27,22 @@ import org.jspecify.annotations.Nullable;
 final class PeerDirectory {
 
     private final NodeId self;
-    private final Map<NodeId, Address> configured;
+    private final Map<NodeId, Address> configuredAddresses;
     private final boolean joining;
-    private volatile Map<NodeId, Peer> listed = Map.of();
+    private volatile Map<NodeId, Peer> peersInLog = Map.of();
     private volatile @Nullable Address ownAddress;
 
     /** @param joining whether this node was started to join an existing cluster, which must first add it as a member */
-    PeerDirectory(NodeId self, Map<NodeId, Address> configured, boolean joining) {
+    PeerDirectory(NodeId self, Map<NodeId, Address> configuredAddresses, boolean joining) {
         this.self = self;
-        this.configured = configured;
+        this.configuredAddresses = configuredAddresses;
         this.joining = joining;
     }
 
     void update(List<Peer> members) {
         Map<NodeId, Peer> byNode = new TreeMap<>();
         members.forEach(peer -> byNode.merge(peer.node(), peer, (first, second) -> second.removed() ? first : second));
-        listed = byNode;
+        peersInLog = byNode;
     }
 
     /** Sets the address that this node announces, unless other nodes could not parse it. */
@@ -51,26 +51,26 @@ final class PeerDirectory {
     }
 
     Announcement announcement() {
-        if (listed.containsKey(self)) {
+        if (peersInLog.containsKey(self)) {
             return new Announcement(SenderStatus.LISTED, ownAddress);
         }
         return new Announcement(joining ? SenderStatus.JOINING : SenderStatus.UNSTATED, ownAddress);
     }
 
     boolean isKnown(NodeId node) {
-        return !node.equals(self) && (configured.containsKey(node) || listed.containsKey(node));
+        return !node.equals(self) && (configuredAddresses.containsKey(node) || peersInLog.containsKey(node));
     }
 
     /** Returns whether the log lists the node as a voter with this incarnation (the identity of its data directory). */
     boolean isVoter(MemberId member) {
-        Peer peer = listed.get(member.node());
+        Peer peer = peersInLog.get(member.node());
         return peer != null && !peer.removed() && peer.incarnation().equals(member.incarnation());
     }
 
     /** Returns a new set of the peers to which this node always keeps a connection. */
     Set<NodeId> activePeers() {
-        Set<NodeId> peers = new TreeSet<>(configured.keySet());
-        for (Peer peer : listed.values()) {
+        Set<NodeId> peers = new TreeSet<>(configuredAddresses.keySet());
+        for (Peer peer : peersInLog.values()) {
             if (peer.removed()) {
                 peers.remove(peer.node());
             } else {
@@ -83,12 +83,12 @@ final class PeerDirectory {
 
     @Nullable
     Address configuredAddress(NodeId node) {
-        return configured.get(node);
+        return configuredAddresses.get(node);
     }
 
     @Nullable
     Address addressInLog(NodeId node) {
-        Peer peer = listed.get(node);
+        Peer peer = peersInLog.get(node);
         return peer == null ? null : Address.parseOrNull(peer.address());
     }
 }

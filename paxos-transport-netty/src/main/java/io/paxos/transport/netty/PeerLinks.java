@@ -43,7 +43,7 @@ final class PeerLinks implements InboundConnection.PeerListener {
                 RESOLVER_IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                EventLoops.daemons("paxos-" + local.name() + "-resolve"));
+                EventLoops.daemonThreadFactory("paxos-" + local.nodeName() + "-resolve"));
         resolver.allowCoreThreadTimeOut(true);
     }
 

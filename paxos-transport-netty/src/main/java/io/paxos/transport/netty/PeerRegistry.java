@@ -71,13 +71,13 @@ final class PeerRegistry {
         }
     }
 
-    private final HandshakeInfo self;
+    private final HandshakeInfo ownGreeting;
     private final PeerDirectory directory;
     private final Map<NodeId, Registration> registrations = new TreeMap<>();
     private final Set<NodeId> reportedJoiners = new TreeSet<>();
 
-    PeerRegistry(HandshakeInfo self, PeerDirectory directory) {
-        this.self = self;
+    PeerRegistry(HandshakeInfo ownGreeting, PeerDirectory directory) {
+        this.ownGreeting = ownGreeting;
         this.directory = directory;
     }
 
@@ -86,7 +86,7 @@ final class PeerRegistry {
     Refusal admit(HandshakeInfo hello, AdmittedConnection newcomer) {
         NodeId node = hello.self().node();
         boolean claimsMembership = hello.announcement().status() == Announcement.SenderStatus.LISTED
-                && !node.equals(self.self().node());
+                && !node.equals(ownGreeting.self().node());
         Refusal refusal = refusalIfIncompatible(hello, claimsMembership || directory.isKnown(node));
         if (refusal != null) {
             return refusal;
@@ -115,7 +115,7 @@ final class PeerRegistry {
      */
     @Nullable
     Refusal verify(HandshakeInfo answer, NodeId expectedNode, String remoteAddress) {
-        if (!answer.self().node().equals(expectedNode) && answer.cluster().equals(self.cluster())) {
+        if (!answer.self().node().equals(expectedNode) && answer.cluster().equals(ownGreeting.cluster())) {
             return new Refusal(Reason.WRONG_NODE, "wanted " + expectedNode + ", but " + answer.self() + " answered");
         }
         Refusal refusal = refusalIfIncompatible(answer, true);
@@ -129,7 +129,7 @@ final class PeerRegistry {
     }
 
     /** Records that the connection closed. The peer's identity stays registered. */
-    void leave(NodeId node, AdmittedConnection connection) {
+    void onConnectionClosed(NodeId node, AdmittedConnection connection) {
         synchronized (registrations) {
             registrations.computeIfPresent(
                     node,
@@ -179,34 +179,37 @@ final class PeerRegistry {
     }
 
     private @Nullable Refusal refusalIfIncompatible(HandshakeInfo theirs, boolean isPeer) {
-        if (!theirs.cluster().equals(self.cluster())) {
+        if (!theirs.cluster().equals(ownGreeting.cluster())) {
             return new Refusal(
                     Reason.OTHER_CLUSTER,
-                    "cluster " + theirs.cluster() + " of " + theirs.self() + " is not cluster " + self.cluster()
-                            + " of " + self.self());
+                    "cluster " + theirs.cluster() + " of " + theirs.self() + " is not cluster " + ownGreeting.cluster()
+                            + " of " + ownGreeting.self());
         }
-        if (!theirs.other().equals(self.self().node())) {
+        if (!theirs.other().equals(ownGreeting.self().node())) {
             return new Refusal(
-                    Reason.WRONG_NODE, theirs.self() + " wants " + theirs.other() + ", but this is " + self.self());
+                    Reason.WRONG_NODE,
+                    theirs.self() + " wants " + theirs.other() + ", but this is " + ownGreeting.self());
         }
         if (!isPeer) {
             return new Refusal(
                     Reason.UNKNOWN_NODE,
-                    theirs.self() + " is not among the peers of " + self.self() + ", which are "
+                    theirs.self() + " is not among the peers of " + ownGreeting.self() + ", which are "
                             + directory.activePeers());
         }
-        if (theirs.group() != self.group()) {
+        if (theirs.group() != ownGreeting.group()) {
             return new Refusal(
                     Reason.OTHER_GROUP,
-                    "group " + theirs.group() + " of " + theirs.self() + " is not group " + self.group() + " of "
-                            + self.self());
+                    "group " + theirs.group() + " of " + theirs.self() + " is not group " + ownGreeting.group() + " of "
+                            + ownGreeting.self());
         }
-        if (theirs.wireVersionMin() > self.wireVersionMax() || theirs.wireVersionMax() < self.wireVersionMin()) {
+        if (theirs.wireVersionMin() > ownGreeting.wireVersionMax()
+                || theirs.wireVersionMax() < ownGreeting.wireVersionMin()) {
             return new Refusal(
                     Reason.WIRE_VERSION,
                     theirs.self() + " reads frames of versions " + theirs.wireVersionMin() + ".."
-                            + theirs.wireVersionMax() + ", " + self.self() + " of " + self.wireVersionMin() + ".."
-                            + self.wireVersionMax());
+                            + theirs.wireVersionMax() + ", " + ownGreeting.self() + " of "
+                            + ownGreeting.wireVersionMin() + ".."
+                            + ownGreeting.wireVersionMax());
         }
         return null;
     }
@@ -219,7 +222,7 @@ final class PeerRegistry {
                 ? null
                 : new Refusal(
                         Reason.UNKNOWN_NODE,
-                        self.self() + " is already connected to " + unknownNodes + " unknown nodes");
+                        ownGreeting.self() + " is already connected to " + unknownNodes + " unknown nodes");
     }
 
     private @Nullable Refusal refusalIfConflicting(HandshakeInfo hello, String from, Registration known) {

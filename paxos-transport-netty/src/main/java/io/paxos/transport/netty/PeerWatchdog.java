@@ -32,7 +32,7 @@ final class PeerWatchdog {
     private final Channel channel;
     private final boolean peerReadsProbes;
     private boolean wroteSinceCheck;
-    private boolean unconfirmed;
+    private boolean awaitingReceipt;
     private long unconfirmedSinceNanos;
 
     PeerWatchdog(TransportContext local, NodeId peer, Channel channel, int frameVersion) {
@@ -52,20 +52,20 @@ final class PeerWatchdog {
 
     void onWrite() {
         wroteSinceCheck = true;
-        if (!unconfirmed) {
-            unconfirmed = true;
+        if (!awaitingReceipt) {
+            awaitingReceipt = true;
             unconfirmedSinceNanos = System.nanoTime();
         }
     }
 
     void onReceipt() {
-        unconfirmed = false;
+        awaitingReceipt = false;
     }
 
     private void check() {
         long silentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - unconfirmedSinceNanos);
-        if (unconfirmed && silentMillis >= local.limits().deadPeerMillis()) {
-            LOG.info("{}: {} confirmed nothing for {} ms; reconnecting", local.name(), peer, silentMillis);
+        if (awaitingReceipt && silentMillis >= local.limits().deadPeerMillis()) {
+            LOG.info("{}: {} confirmed nothing for {} ms; reconnecting", local.nodeName(), peer, silentMillis);
             channel.close();
         } else if (peerReadsProbes && !wroteSinceCheck) {
             onWrite();

@@ -49,7 +49,7 @@ final class SendQueue {
     /**
      * Removes and returns the frames that fit into the channel. The caller must call {@link #onWriteFinished} for each.
      */
-    List<OutboundLink.Outgoing> next() {
+    List<OutboundLink.Outgoing> takeWritable() {
         List<OutboundLink.Outgoing> frames = new ArrayList<>();
         for (OutboundLink.Outgoing first = waiting.peek();
                 first != null && hasCapacityFor(first);
@@ -67,7 +67,7 @@ final class SendQueue {
     }
 
     /** Removes and returns all queued frames. */
-    List<OutboundLink.Outgoing> clear() {
+    List<OutboundLink.Outgoing> takeAll() {
         List<OutboundLink.Outgoing> frames = List.copyOf(waiting);
         waiting.clear();
         return frames;

@@ -32,18 +32,18 @@ record TransportContext(
         Sockets sockets,
         @Nullable MemberTls tls) {
 
-    String name() {
+    String nodeName() {
         return greeting.self().node().toString();
     }
 
     /** Returns the content of a {@link ControlFrame.Hello} or {@link ControlFrame.Welcome} for the peer. */
     HandshakeInfo greetingFor(NodeId peer) {
-        return greeting.to(peer, directory.announcement());
+        return greeting.addressedTo(peer, directory.announcement());
     }
 
     /** Logs a rate-limited warning that begins with this node's name. */
     void warn(RateLimitedLog.Kind kind, String text) {
-        warnings.warn(kind, name() + ": " + text);
+        warnings.warn(kind, nodeName() + ": " + text);
     }
 
     boolean requiresTls() {

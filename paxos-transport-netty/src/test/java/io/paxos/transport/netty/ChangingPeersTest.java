@@ -228,8 +228,8 @@ class ChangingPeersTest {
         byte[] refusal = ControlCodec.encode(new ControlFrame.Refusal(ControlFrame.Reason.OLD_BOOT, "untrue"));
         try (FakePeer peer = new FakePeer(hello -> refusal).listening();
                 RawConnection inbound = RawConnection.to(node.localAddress().getPort(), null)) {
-            inbound.exchange(hello(
-                    greeting(2, 1).to(N1, new Announcement(SenderStatus.LISTED, new Address(HOST, peer.port())))));
+            inbound.exchange(hello(greeting(2, 1)
+                    .addressedTo(N1, new Announcement(SenderStatus.LISTED, new Address(HOST, peer.port())))));
             until("two refusals", () -> node.counters().hellosRefused() >= 2);
             assertEquals(List.of(), refusals);
             node.members(List.of(new Peer(N2, Incarnation.NONE, "", false)));
@@ -240,7 +240,8 @@ class ChangingPeersTest {
     private static boolean isWelcomed(Started node, int sender, List<RawConnection> open) throws IOException {
         RawConnection connection = RawConnection.to(node.port(), null);
         open.add(connection);
-        return connection.exchange(hello(greeting(sender, 1).to(N1, new Announcement(SenderStatus.LISTED, null))))
+        return connection.exchange(
+                        hello(greeting(sender, 1).addressedTo(N1, new Announcement(SenderStatus.LISTED, null))))
                 instanceof ControlFrame.Welcome;
     }
 

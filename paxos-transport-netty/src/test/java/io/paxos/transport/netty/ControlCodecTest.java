@@ -141,8 +141,8 @@ class ControlCodecTest {
 
     @Test
     void announcementFollowsTheClusterName() {
-        ControlFrame hello = new ControlFrame.Hello(
-                GREETING.to(new NodeId(1), new Announcement(Announcement.SenderStatus.LISTED, new Address("kv", 71))));
+        ControlFrame hello = new ControlFrame.Hello(GREETING.addressedTo(
+                new NodeId(1), new Announcement(Announcement.SenderStatus.LISTED, new Address("kv", 71))));
         byte[] encoded = ControlCodec.encode(hello);
         assertEquals(
                 "06" + "6f7264657273" + "02" + "05" + "6b763a3731",

@@ -502,10 +502,10 @@ class NettySocketsTest {
     @Test
     void onlyAnAddressThatOthersCanReachIsWarnedAbout() {
         InetSocketAddress reachable = new InetSocketAddress("10.1.2.3", 7001);
-        builder().build().warnIfOpenToOthers(new InetSocketAddress(InetAddress.getLoopbackAddress(), 7001));
-        builder().tlsMode(TlsMode.OFF).build().warnIfOpenToOthers(reachable);
+        builder().build().warnIfUnprotected(new InetSocketAddress(InetAddress.getLoopbackAddress(), 7001));
+        builder().tlsMode(TlsMode.OFF).build().warnIfUnprotected(reachable);
         assertEquals(List.of(), lines(log));
-        builder().build().warnIfOpenToOthers(reachable);
+        builder().build().warnIfUnprotected(reachable);
         assertEquals(
                 List.of("bind: 10.1.2.3 can be reached by others, and members are not authenticated; set tls, or"
                         + " tlsMode OFF on a trusted network"),

@@ -110,7 +110,7 @@ class PeerConnectionTest {
         };
         InetAddress[] addresses = {InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), InetAddress.getLoopbackAddress()
         };
-        var loops = EventLoops.of(1, "connector", Sockets.NIO.ioHandlers());
+        var loops = EventLoops.newGroup(1, "connector", Sockets.NIO.ioHandlers());
         try (FakePeer peer = peer(() -> 1)) {
             Address address = new Address("two-addresses", peer.port());
             TransportContext local = Fixtures.local(

@@ -104,7 +104,7 @@ class PeerRegistryTest {
         assertRefused(Reason.OLD_BOOT, why, from(member(2), 4, RUN));
         second.alive = false;
         assertRefused(Reason.OLD_BOOT, why, from(member(2), 4, RUN));
-        registry.leave(N2, second);
+        registry.onConnectionClosed(N2, second);
         assertRefused(Reason.OLD_BOOT, why, from(member(2), 4, RUN));
         assertFalse(second.displaced);
     }
@@ -117,7 +117,7 @@ class PeerRegistryTest {
         assertNull(registry.admit(from(member(2), 4, RUN), second));
         assertTrue(first.displaced);
 
-        registry.leave(N2, first);
+        registry.onConnectionClosed(N2, first);
         assertRefused(
                 Reason.SAME_BOOT_TWICE,
                 "n2/2222 is at /10.0.0.2:4711 with boot 4, with which another process is connected from /10.0.0.2:4711",
@@ -131,7 +131,7 @@ class PeerRegistryTest {
         assertRefused(Reason.SAME_BOOT_TWICE, null, from(member(2), 4, OTHER_RUN));
         first.alive = false;
         assertRefused(Reason.SAME_BOOT_TWICE, null, from(member(2), 4, OTHER_RUN));
-        registry.leave(N2, first);
+        registry.onConnectionClosed(N2, first);
         assertRefused(
                 Reason.SAME_BOOT_TWICE,
                 "n2/2222 is at /10.0.0.2:4711 with boot 4, with which another process was connected from"
@@ -161,7 +161,7 @@ class PeerRegistryTest {
         assertNull(registry.admit(from(member(2), 4, RUN), second));
         assertNull(registry.admit(from(member(3), 1, RUN), third));
         assertFalse(second.displaced);
-        registry.leave(N3, second);
+        registry.onConnectionClosed(N3, second);
         assertRefused(Reason.SAME_BOOT_TWICE, null, from(member(3), 1, OTHER_RUN));
     }
 

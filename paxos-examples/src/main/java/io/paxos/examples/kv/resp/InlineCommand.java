@@ -20,7 +20,7 @@ final class InlineCommand {
     }
 
     private final byte[] line;
-    private int at;
+    private int position;
 
     private InlineCommand(byte[] line) {
         this.line = line;
@@ -31,25 +31,25 @@ final class InlineCommand {
         InlineCommand command = new InlineCommand(line);
         List<byte[]> words = new ArrayList<>();
         while (command.skipBlanks()) {
-            words.add(command.word());
+            words.add(command.readWord());
         }
         return words;
     }
 
     private boolean skipBlanks() {
-        while (at < line.length && isBlank(line[at])) {
-            at++;
+        while (position < line.length && isBlank(line[position])) {
+            position++;
         }
-        return at < line.length;
+        return position < line.length;
     }
 
-    private byte[] word() throws UnbalancedQuotesException {
+    private byte[] readWord() throws UnbalancedQuotesException {
         ByteArrayOutputStream word = new ByteArrayOutputStream();
-        while (at < line.length && !isBlank(line[at])) {
-            byte b = line[at++];
+        while (position < line.length && !isBlank(line[position])) {
+            byte b = line[position++];
             if (b == '"' || b == '\'') {
-                quoted(b, word);
-                if (at < line.length && !isBlank(line[at])) {
+                readQuoted(b, word);
+                if (position < line.length && !isBlank(line[position])) {
                     throw new UnbalancedQuotesException();
                 }
             } else {
@@ -59,23 +59,23 @@ final class InlineCommand {
         return word.toByteArray();
     }
 
-    private void quoted(byte quote, ByteArrayOutputStream word) throws UnbalancedQuotesException {
-        while (at < line.length) {
-            byte b = line[at++];
+    private void readQuoted(byte quote, ByteArrayOutputStream word) throws UnbalancedQuotesException {
+        while (position < line.length) {
+            byte b = line[position++];
             if (b == quote) {
                 return;
             }
-            boolean escapes = b == '\\' && at < line.length && (quote == '"' || line[at] == '\'');
-            word.write(escapes ? escaped() : b);
+            boolean escapes = b == '\\' && position < line.length && (quote == '"' || line[position] == '\'');
+            word.write(escapes ? readEscape() : b);
         }
         throw new UnbalancedQuotesException();
     }
 
-    private int escaped() {
-        byte b = line[at++];
-        if (b == 'x' && at + 1 < line.length && isHex(line[at]) && isHex(line[at + 1])) {
-            int value = Character.digit(line[at], 16) * 16 + Character.digit(line[at + 1], 16);
-            at += 2;
+    private int readEscape() {
+        byte b = line[position++];
+        if (b == 'x' && position + 1 < line.length && isHex(line[position]) && isHex(line[position + 1])) {
+            int value = Character.digit(line[position], 16) * 16 + Character.digit(line[position + 1], 16);
+            position += 2;
             return value;
         }
         return switch (b) {

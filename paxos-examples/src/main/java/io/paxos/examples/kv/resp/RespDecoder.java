@@ -47,7 +47,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
     private State state = State.START;
 
     /** How many bytes of the current line are known to contain no LF. The next search continues after them. */
-    private int searched;
+    private int searchedBytes;
 
     private int argumentsMissing;
     private boolean nameIsNext;
@@ -159,7 +159,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
             state = State.BULK_LENGTH;
             return true;
         }
-        out.add(refusal.isEmpty() ? new RespRequest.Call(arguments) : refused(refusal, name));
+        out.add(refusal.isEmpty() ? new RespRequest.Call(arguments) : refusedRequest(refusal, name));
         arguments = new ArrayList<>();
         refusal = "";
         state = State.START;
@@ -176,7 +176,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
         byte[] line = new byte[carriageReturn ? length - 1 : length];
         in.readBytes(line);
         in.readerIndex(end + 1);
-        searched = 0;
+        searchedBytes = 0;
         List<byte[]> words;
         try {
             words = InlineCommand.split(line);
@@ -184,7 +184,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
             return failProtocol(out, "unbalanced quotes in request");
         }
         if (words.size() > limits.argumentsMax()) {
-            out.add(refused(
+            out.add(refusedRequest(
                     "ERR too many arguments: " + words.size() + ", the limit is " + limits.argumentsMax(),
                     words.get(0)));
         } else if (!words.isEmpty()) {
@@ -197,8 +197,8 @@ public final class RespDecoder extends ByteToMessageDecoder {
     private int findLineFeed(ByteBuf in, int max) {
         int start = in.readerIndex();
         int length = Math.min(in.readableBytes(), max + 2);
-        int end = in.indexOf(start + Math.min(searched, length), start + length, (byte) '\n');
-        searched = end < 0 ? length : 0;
+        int end = in.indexOf(start + Math.min(searchedBytes, length), start + length, (byte) '\n');
+        searchedBytes = end < 0 ? length : 0;
         return end;
     }
 
@@ -226,7 +226,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
         }
     }
 
-    private static RespRequest refused(String error, byte[] command) {
+    private static RespRequest refusedRequest(String error, byte[] command) {
         return new RespRequest.Refused(error, new String(command, StandardCharsets.ISO_8859_1));
     }
 
@@ -238,7 +238,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
     }
 
     /** Returns the number of buffered bytes, without the complete arguments. Tests use it. */
-    int bytesKept() {
+    int bufferedBytes() {
         return actualReadableBytes();
     }
 

@@ -24,10 +24,10 @@ public record RespLimits(int argumentsMax, int argumentBytesMax, int requestByte
     static final int ANNOUNCED_BYTES_MAX = 512 << 20;
 
     public RespLimits {
-        require("argumentsMax", argumentsMax, ANNOUNCED_ARGUMENTS_MAX);
-        require("argumentBytesMax", argumentBytesMax, ANNOUNCED_BYTES_MAX);
-        require("requestBytesMax", requestBytesMax, ANNOUNCED_BYTES_MAX);
-        require("inlineBytesMax", inlineBytesMax, 1 << 20);
+        requireInRange("argumentsMax", argumentsMax, ANNOUNCED_ARGUMENTS_MAX);
+        requireInRange("argumentBytesMax", argumentBytesMax, ANNOUNCED_BYTES_MAX);
+        requireInRange("requestBytesMax", requestBytesMax, ANNOUNCED_BYTES_MAX);
+        requireInRange("inlineBytesMax", inlineBytesMax, 1 << 20);
     }
 
     /** Returns these limits with another maximum length of one argument. */
@@ -35,7 +35,7 @@ public record RespLimits(int argumentsMax, int argumentBytesMax, int requestByte
         return new RespLimits(argumentsMax, argumentBytesMax, requestBytesMax, inlineBytesMax);
     }
 
-    private static void require(String field, int value, int max) {
+    private static void requireInRange(String field, int value, int max) {
         if (value < 1 || value > max) {
             throw new IllegalArgumentException(field + ": " + value + " is outside the allowed range 1.." + max);
         }

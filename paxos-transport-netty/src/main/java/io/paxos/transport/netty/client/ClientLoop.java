@@ -50,7 +50,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     private static final int IDLE_TICK_MILLIS = 50;
     private static final int RESOLVERS_MAX = 4;
 
-    private static final ReadAnswer CLOSED =
+    private static final ReadAnswer CLOSED_ANSWER =
             new ReadAnswer(0, ReadStatus.CLOSED, 0, -1, "the client is closed".getBytes(StandardCharsets.US_ASCII));
 
     private final ClientSettings settings;
@@ -62,7 +62,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     private final InFlightLimiter limiter;
 
     // Shared with other threads.
-    private final Queue<Object> submitted = new ConcurrentLinkedQueue<>();
+    private final Queue<Object> submittedRequests = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean wakeUpPending = new AtomicBoolean();
     private volatile Optional<NodeId> leader = Optional.empty();
     private volatile boolean ended;
@@ -83,7 +83,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     ClientLoop(ClientSettings settings) {
         this.settings = settings;
-        this.group = EventLoops.of(1, settings.name(), settings.sockets().ioHandlers());
+        this.group = EventLoops.newGroup(1, settings.name(), settings.sockets().ioHandlers());
         this.loop = group.next();
         this.resolver = new ThreadPoolExecutor(
                 RESOLVERS_MAX,
@@ -91,13 +91,16 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
                 2,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                EventLoops.daemons(settings.name() + "-resolve"));
+                EventLoops.daemonThreadFactory(settings.name() + "-resolve"));
         resolver.allowCoreThreadTimeOut(true);
         this.completer = new FutureCompleter(settings.name(), settings.executor());
         this.limiter = new InFlightLimiter(settings);
         this.handshakes = new HandshakeExecutor(settings.name());
         this.reads = new RemoteReads(
-                this, settings.budget(2 * settings.readsMax()), settings.answerMillis(), settings.retryMillisMin());
+                this,
+                settings.newRetryBudget(2 * settings.readsMax()),
+                settings.answerMillis(),
+                settings.retryMillisMin());
         this.selector = new NodeSelector(settings.answerMillis(), ClientSettings::randomBelow);
         this.router = new SessionRouter(settings, links, selector);
         this.session = router.session();
@@ -120,7 +123,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         }
         links.add(link);
         unsentReads.add(new ArrayList<>());
-        selector.add();
+        selector.addNode();
         reads.addNode();
     }
 
@@ -136,7 +139,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
      * QueryWatch} is queued when it begins, and again when it ends.
      */
     void submit(Object request) {
-        submitted.add(request);
+        submittedRequests.add(request);
         if (wakeUpPending.compareAndSet(false, true)) {
             wake();
         }
@@ -158,7 +161,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     private void wake() {
         try {
             loop.execute(() -> {
-                drain();
+                drainSubmitted();
                 runIteration();
             });
         } catch (RejectedExecutionException closing) {
@@ -167,13 +170,13 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     }
 
     private void refuseSubmitted() {
-        for (Object next = submitted.poll(); next != null; next = submitted.poll()) {
+        for (Object next = submittedRequests.poll(); next != null; next = submittedRequests.poll()) {
             if (next instanceof PendingCommand command) {
                 command.complete(ClientRefusals.CLOSED);
             } else if (next instanceof OutcomeQuery query) {
                 query.completeAsUnknown();
             } else if (next instanceof PendingRead read) {
-                complete(read, CLOSED);
+                complete(read, CLOSED_ANSWER);
             } else if (next instanceof ReadyWaiter waiter) {
                 waiter.onClosed();
             } else if (next instanceof QueryWatch watch && !watch.isClosed()) {
@@ -197,7 +200,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     CompletableFuture<Void> close(Duration timeout) {
         try {
             loop.execute(() -> {
-                drain();
+                drainSubmitted();
                 session.close();
                 closeDeadlineMillis = Math.min(closeDeadlineMillis, settings.nowMillis() + timeout.toMillis());
                 runIteration();
@@ -209,7 +212,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     }
 
     /** Returns whether the caller runs on the event loop, and therefore must not wait for it. */
-    boolean isCurrent() {
+    boolean isOnEventLoop() {
         return loop.inEventLoop();
     }
 
@@ -222,12 +225,12 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     // ---- the event loop ---------------------------------------------------------------------------------------------
 
-    private void drain() {
+    private void drainSubmitted() {
         wakeUpPending.set(false);
         if (ended) {
             return;
         }
-        for (Object next = submitted.poll(); next != null; next = submitted.poll()) {
+        for (Object next = submittedRequests.poll(); next != null; next = submittedRequests.poll()) {
             if (next instanceof PendingCommand command) {
                 session.submit(command);
             } else if (next instanceof OutcomeQuery query) {
@@ -252,10 +255,10 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
                 links.get(i).tick(now);
             }
             discovery.tick(now);
-            noteLeader();
+            recordLeaderSeen();
             session.tick(now);
             reads.tick(now);
-            drain(); // a failed iteration may have left requests in the queue
+            drainSubmitted(); // a failed iteration may have left requests in the queue
             runIteration();
         } catch (Throwable thrown) { // even after an OutOfMemoryError, deadlines must still be checked
             LOG.warn("{}: unexpected error in the event loop; continuing", settings.name(), thrown);
@@ -291,7 +294,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     private void end() {
         session.abandon();
-        reads.abandon(CLOSED);
+        reads.abandon(CLOSED_ANSWER);
         watches.abandon();
         readyWaiters.forEach(ReadyWaiter::onClosed);
         completer.close();
@@ -318,7 +321,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
             return;
         }
         unsentReads.set(link, new ArrayList<>());
-        FramePacker.reads(requests, links.get(link).limits().frameBytesMax(), links.get(link)::send);
+        FramePacker.packReads(requests, links.get(link).limits().frameBytesMax(), links.get(link)::send);
     }
 
     // ---- events of the connections ----------------------------------------------------------------------------------
@@ -352,7 +355,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     @Override
     public void onOpened(int link, ClientMessage.Welcome welcome) {
-        selector.opened(link, welcome.node(), welcome.leader().node());
+        selector.onOpened(link, welcome.node(), welcome.leader().node());
         reads.opened(link, welcome.readsMax(), FramePacker.queryBytesMax(welcome.frameBytesMax()));
         updateLeader();
         discovery.follow(welcome.leader());
@@ -360,7 +363,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     @Override
     public void onClosed(int link) {
-        selector.closed(link);
+        selector.onClosed(link);
         reads.closed(link, settings.nowMillis());
         unsentReads.get(link).clear();
         router.onClosed(link);
@@ -395,18 +398,18 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         // sends those too. Setting the flag keeps submit() from scheduling another iteration for them.
         wakeUpPending.set(true);
         completer.flush();
-        drain();
+        drainSubmitted();
         runIteration();
     }
 
-    private void noteLeader() {
+    private void recordLeaderSeen() {
         if (selector.isLeaderKnown()) {
             cluster.onLeaderKnown(settings.nowMillis());
         }
     }
 
     private void updateLeader() {
-        noteLeader();
+        recordLeaderSeen();
         int leaderIndex = selector.leader();
         reads.leader(leaderIndex);
         leader = leaderIndex == NONE
@@ -433,10 +436,10 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     @Override
     public void complete(PendingRead read, ReadAnswer answer) {
         limiter.releaseRead();
-        completer.add(read.withAnswer(answer.equals(PendingRead.UNANSWERED) ? unanswered() : answer));
+        completer.add(read.withAnswer(answer.equals(PendingRead.UNANSWERED) ? timeoutAnswer() : answer));
     }
 
-    private ReadAnswer unanswered() {
+    private ReadAnswer timeoutAnswer() {
         String text = "no node answered in time: " + router.describeAddresses();
         return new ReadAnswer(0, ReadStatus.NO_LEADER, 0, -1, text.getBytes(StandardCharsets.US_ASCII));
     }

@@ -71,7 +71,7 @@ record ClientSettings(
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
-    ReconnectBackoff reconnectPause() {
+    ReconnectBackoff newReconnectBackoff() {
         return new ReconnectBackoff(retryMillisMin, retryMillisMax, ClientSettings::randomBelow);
     }
 
@@ -79,7 +79,7 @@ record ClientSettings(
         return ThreadLocalRandom.current().nextLong(bound);
     }
 
-    RetryBudget budget(int capacity) {
+    RetryBudget newRetryBudget(int capacity) {
         return new RetryBudget(capacity, RETRIES_PER_ANSWER, retriesPerSecond, nowMillis());
     }
 

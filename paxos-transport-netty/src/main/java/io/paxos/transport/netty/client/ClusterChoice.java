@@ -16,9 +16,9 @@ final class ClusterChoice {
 
     static final int LEADERLESS_MILLIS_MIN = 10_000;
 
-    private static final int FORMER_MAX = 16;
+    private static final int FORMER_CLUSTERS_MAX = 16;
 
-    private final Deque<String> former = new ArrayDeque<>();
+    private final Deque<String> formerClusters = new ArrayDeque<>();
     private String current = "";
     private boolean hadLeader;
     private long leaderSeenMillis;
@@ -36,15 +36,15 @@ final class ClusterChoice {
 
     /** Returns whether the client may change to another cluster that has a leader. */
     boolean mayChangeTo(String name, long nowMillis) {
-        return !former.contains(name) && (!hadLeader || nowMillis - leaderSeenMillis >= LEADERLESS_MILLIS_MIN);
+        return !formerClusters.contains(name) && (!hadLeader || nowMillis - leaderSeenMillis >= LEADERLESS_MILLIS_MIN);
     }
 
     void changeTo(String name) {
         if (hadLeader) {
-            former.add(current);
+            formerClusters.add(current);
         }
-        if (former.size() > FORMER_MAX) {
-            former.remove();
+        if (formerClusters.size() > FORMER_CLUSTERS_MAX) {
+            formerClusters.remove();
         }
         current = name;
         hadLeader = false;

@@ -14,7 +14,7 @@ final class FutureCompleter {
     private static final Logger LOG = LoggerFactory.getLogger(FutureCompleter.class);
 
     private final CallbackDispatcher dispatcher;
-    private final List<Runnable> collected = new ArrayList<>();
+    private final List<Runnable> pendingCompletions = new ArrayList<>();
     private volatile boolean closed;
 
     FutureCompleter(String name, @Nullable Executor executor) {
@@ -27,13 +27,13 @@ final class FutureCompleter {
         if (closed) {
             dispatcher.execute(completion);
         } else {
-            collected.add(completion);
+            pendingCompletions.add(completion);
         }
     }
 
     void flush() {
-        dispatcher.executeAll(collected);
-        collected.clear();
+        dispatcher.executeAll(pendingCompletions);
+        pendingCompletions.clear();
     }
 
     /** Returns whether blocked callbacks occupy almost all threads. The client must then refuse new requests. */

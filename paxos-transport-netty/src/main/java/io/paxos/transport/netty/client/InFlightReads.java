@@ -19,51 +19,51 @@ final class InFlightReads {
     private long[] ids = new long[CAPACITY_MIN];
 
     /** A stack of the unused indexes. */
-    private int[] free = new int[CAPACITY_MIN];
+    private int[] freeIndexes = new int[CAPACITY_MIN];
 
-    private int used;
+    private int allocatedCount;
     private int freeCount;
-    private long issued;
+    private long idCounter;
 
     /** Adds a read, and returns its id, which is positive. */
     long add(PendingRead read) {
-        int index = freeCount > 0 ? free[--freeCount] : newIndex();
-        long id = ++issued << INDEX_BITS | index;
+        int index = freeCount > 0 ? freeIndexes[--freeCount] : newIndex();
+        long id = ++idCounter << INDEX_BITS | index;
         reads[index] = read;
         ids[index] = id;
         return id;
     }
 
     private int newIndex() {
-        if (used == reads.length) {
-            if (used == CAPACITY_MAX) {
+        if (allocatedCount == reads.length) {
+            if (allocatedCount == CAPACITY_MAX) {
                 throw new IllegalStateException("more than " + CAPACITY_MAX + " reads are open");
             }
-            reads = Arrays.copyOf(reads, 2 * used);
-            ids = Arrays.copyOf(ids, 2 * used);
-            free = Arrays.copyOf(free, 2 * used);
+            reads = Arrays.copyOf(reads, 2 * allocatedCount);
+            ids = Arrays.copyOf(ids, 2 * allocatedCount);
+            freeIndexes = Arrays.copyOf(freeIndexes, 2 * allocatedCount);
         }
-        return used++;
+        return allocatedCount++;
     }
 
     /** Removes and returns the read with this id. Returns null if there is none. */
     @Nullable
     PendingRead remove(long id) {
         int index = (int) (id & CAPACITY_MAX - 1);
-        return id > 0 && index < used && ids[index] == id ? removeAt(index) : null;
+        return id > 0 && index < allocatedCount && ids[index] == id ? removeAt(index) : null;
     }
 
     private @Nullable PendingRead removeAt(int index) {
         PendingRead read = reads[index];
         reads[index] = null;
         ids[index] = 0;
-        free[freeCount++] = index;
+        freeIndexes[freeCount++] = index;
         return read;
     }
 
     /** Removes the matching reads, and passes each one to the consumer. */
     void removeIf(Predicate<PendingRead> filter, Consumer<PendingRead> consumer) {
-        for (int index = 0; index < used; index++) {
+        for (int index = 0; index < allocatedCount; index++) {
             PendingRead read = reads[index];
             if (read != null && filter.test(read)) {
                 removeAt(index);
@@ -73,6 +73,6 @@ final class InFlightReads {
     }
 
     boolean isEmpty() {
-        return freeCount == used;
+        return freeCount == allocatedCount;
     }
 }

@@ -45,13 +45,13 @@ final class LeaderDiscovery {
             NodeConnection link = links.get(i);
             boolean dead =
                     nowMillis - link.lastOpenMillis() > settings.connectTimeoutMillis() + 2L * settings.silenceMillis();
-            if (dead && !link.isOpen() && !link.isClosed() && !isReported(link)) {
+            if (dead && !link.isOpen() && !link.isClosed() && !isReportedAsLeader(link)) {
                 link.close();
             }
         }
     }
 
-    private boolean isReported(NodeConnection link) {
+    private boolean isReportedAsLeader(NodeConnection link) {
         return links.stream().anyMatch(other -> other.isOpen() && link.isAt(other.reportedLeader()));
     }
 
@@ -82,7 +82,7 @@ final class LeaderDiscovery {
         }
         return IntStream.range(configuredCount, links.size())
                 .boxed()
-                .filter(index -> !links.get(index).isOpen() && !isReported(links.get(index)))
+                .filter(index -> !links.get(index).isOpen() && !isReportedAsLeader(links.get(index)))
                 .min(Comparator.comparingLong(index -> links.get(index).lastOpenMillis()))
                 .orElse(NodeSelector.NONE);
     }

@@ -62,7 +62,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
 
     private final EndpointContext context;
     private final @Nullable EventLoopGroup ownGroup;
-    private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+    private final ChannelGroup acceptedChannels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final HandshakeExecutor handshakes;
     private final Channel server;
     private final Runnable stopWatchingLeader;
@@ -81,8 +81,9 @@ public final class NettyClientEndpoint implements AutoCloseable {
         context = new EndpointContext(
                 gateway, limits, new TreeMap<>(addresses), new RateLimitedLog(LOG, System::nanoTime));
         handshakes = new HandshakeExecutor(threadName);
-        EventLoopGroup group =
-                sharedGroup != null ? sharedGroup : EventLoops.of(limits.ioThreads(), threadName, sockets.ioHandlers());
+        EventLoopGroup group = sharedGroup != null
+                ? sharedGroup
+                : EventLoops.newGroup(limits.ioThreads(), threadName, sockets.ioHandlers());
         ownGroup = sharedGroup == null ? group : null;
         try {
             server = bind(address, sockets, group, tls);
@@ -92,7 +93,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
             }
             throw failed;
         }
-        warnIfOpenToOthers(context, localAddress(), tls);
+        warnIfUnprotected(context, localAddress(), tls);
         Address boundAddress = new Address(
                 address.isWildcard() ? "0.0.0.0" : address.host(),
                 localAddress().getPort());
@@ -128,7 +129,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        accepted.add(channel);
+                        acceptedChannels.add(channel);
                         if (context.isClosed() || channel.eventLoop().isShuttingDown()) {
                             // The endpoint was closed between accepting this connection and registering it.
                             ChannelFuture unused = channel.close();
@@ -152,7 +153,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         return binding.channel();
     }
 
-    private static void warnIfOpenToOthers(
+    private static void warnIfUnprotected(
             EndpointContext context, InetSocketAddress address, @Nullable TlsFactory tls) {
         if (tls == null && !address.getAddress().isLoopbackAddress()) {
             LOG.warn(
@@ -186,11 +187,11 @@ public final class NettyClientEndpoint implements AutoCloseable {
         stopWatchingLeader.run();
         stallChecks.cancel(false);
         server.close();
-        accepted.forEach(NettyClientEndpoint::sendClosing);
+        acceptedChannels.forEach(NettyClientEndpoint::sendClosing);
         EventLoops.awaitClosed(List.of(server), CLOSE_SECONDS_MAX);
-        if (!EventLoops.awaitClosed(accepted, CLOSE_SECONDS_MAX)) {
-            accepted.close();
-            EventLoops.awaitClosed(accepted, CLOSE_SECONDS_MAX);
+        if (!EventLoops.awaitClosed(acceptedChannels, CLOSE_SECONDS_MAX)) {
+            acceptedChannels.close();
+            EventLoops.awaitClosed(acceptedChannels, CLOSE_SECONDS_MAX);
         }
         handshakes.shutDown();
         EventLoopGroup loops = ownGroup;

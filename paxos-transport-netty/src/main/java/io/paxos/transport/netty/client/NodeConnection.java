@@ -109,7 +109,7 @@ final class NodeConnection {
     private long lastReceivedMillis;
     private long lastPingMillis;
     private long lastOpenMillis;
-    private long pings;
+    private long lastPingNonce;
     private boolean outageLogged;
 
     NodeConnection(
@@ -127,7 +127,7 @@ final class NodeConnection {
         this.resolver = resolver;
         this.handshakes = handshakes;
         this.owner = owner;
-        this.backoff = settings.reconnectPause();
+        this.backoff = settings.newReconnectBackoff();
         this.lastOpenMillis = settings.nowMillis();
     }
 
@@ -237,7 +237,7 @@ final class NodeConnection {
             onLost("nothing received for " + (nowMillis - lastReceivedMillis) + " ms", nowMillis);
         } else if (nowMillis - Math.max(lastReceivedMillis, lastPingMillis) >= settings.silenceMillis() / 4) {
             lastPingMillis = nowMillis;
-            send(new ClientMessage.Ping(++pings));
+            send(new ClientMessage.Ping(++lastPingNonce));
         }
     }
 
@@ -352,7 +352,7 @@ final class NodeConnection {
     // ---- the connection ---------------------------------------------------------------------------------------------
 
     private final class Connection extends ByteToMessageDecoder {
-        private int arrivingLength;
+        private int frameLength;
 
         private boolean isCurrent(ChannelHandlerContext ctx) {
             return channel == ctx.channel();
@@ -381,20 +381,20 @@ final class NodeConnection {
                 in.skipBytes(in.readableBytes());
                 return;
             }
-            if (arrivingLength == 0) {
+            if (frameLength == 0) {
                 if (in.readableBytes() < ClientCodec.HEADER_BYTES) {
                     return;
                 }
-                arrivingLength = ClientCodec.lengthOf(
+                frameLength = ClientCodec.lengthOf(
                         in.internalNioBuffer(in.readerIndex(), ClientCodec.HEADER_BYTES), settings.frameBytesMax());
             }
-            int length = arrivingLength;
+            int length = frameLength;
             if (in.readableBytes() < length) {
                 return;
             }
             ClientMessage message = ClientCodec.decode(in.internalNioBuffer(in.readerIndex(), length));
             in.skipBytes(length);
-            arrivingLength = 0;
+            frameLength = 0;
             receive(message);
         }
 

@@ -39,7 +39,7 @@ final class NodeSelector {
     private final List<Candidate> candidates = new ArrayList<>();
     private final int avoidMillis;
     private final LongUnaryOperator randomBelow;
-    private long claims;
+    private long lastClaimNumber;
 
     /**
      * Creates a selector without nodes.
@@ -52,19 +52,19 @@ final class NodeSelector {
     }
 
     /** Adds a node under the next index. */
-    void add() {
+    void addNode() {
         candidates.add(new Candidate());
     }
 
     /** Records that the node is connected. */
-    void opened(int index, NodeId node, NodeId leader) {
+    void onOpened(int index, NodeId node, NodeId leader) {
         Candidate candidate = candidates.get(index);
         candidate.open = true;
         candidate.node = node;
         updateLeader(candidate, leader);
     }
 
-    void closed(int index) {
+    void onClosed(int index) {
         Candidate candidate = candidates.get(index);
         candidate.open = false;
         candidate.leader = NodeId.NONE;
@@ -83,7 +83,7 @@ final class NodeSelector {
     private void updateLeader(Candidate candidate, NodeId leader) {
         candidate.leader = leader;
         if (candidate.leads()) {
-            candidate.claimNumber = ++claims;
+            candidate.claimNumber = ++lastClaimNumber;
         }
     }
 

@@ -59,7 +59,8 @@ public final class PaxosClient implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(1);
     private static final Duration TIMEOUT_MAX = Duration.ofDays(1);
-    private static final String SATURATED = "too many callbacks of this client are blocked; do not wait in callbacks";
+    private static final String SATURATED_MESSAGE =
+            "too many callbacks of this client are blocked; do not wait in callbacks";
 
     private final ClientSettings settings;
     private final Duration defaultTimeout;
@@ -115,7 +116,7 @@ public final class PaxosClient implements AutoCloseable {
             return CompletableFuture.completedFuture(refusal);
         }
         if (!loop.limiter().reserveCommand(command.length)) {
-            return CompletableFuture.completedFuture(RemoteOutcomes.tooMany());
+            return CompletableFuture.completedFuture(RemoteOutcomes.tooManyCommands());
         }
         return enqueue(command, loop.nowMillis() + timeoutMillis);
     }
@@ -131,9 +132,9 @@ public final class PaxosClient implements AutoCloseable {
         if (refusal != null) {
             return refusal;
         }
-        beforeWaiting();
+        prepareToWait();
         if (!loop.limiter().reserveCommand(command.length, timeout.toNanos())) {
-            return RemoteOutcomes.tooMany();
+            return RemoteOutcomes.tooManyCommands();
         }
         try {
             return enqueue(command, deadlineMillis).get();
@@ -152,7 +153,7 @@ public final class PaxosClient implements AutoCloseable {
         if (command.length > settings.commandBytesMax()) {
             return RemoteOutcomes.tooLarge(command.length, settings.commandBytesMax());
         }
-        return loop.isSaturated() ? new Outcome.Refused(Outcome.Reason.OVERLOADED, SATURATED) : null;
+        return loop.isSaturated() ? new Outcome.Refused(Outcome.Reason.OVERLOADED, SATURATED_MESSAGE) : null;
     }
 
     /** Same as {@link #submit(byte[], Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
@@ -220,8 +221,8 @@ public final class PaxosClient implements AutoCloseable {
         return SettingRange.requireMillis("timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
     }
 
-    private void beforeWaiting() {
-        if (loop.isCurrent()) {
+    private void prepareToWait() {
+        if (loop.isOnEventLoop()) {
             throw new IllegalStateException(
                     "a callback cannot wait on the client's I/O thread; use the asynchronous method,"
                             + " or remove completeInline()");
@@ -269,7 +270,7 @@ public final class PaxosClient implements AutoCloseable {
         if (loop.isSaturated()) {
             throw tooManyReads();
         }
-        beforeWaiting();
+        prepareToWait();
         if (!loop.limiter().reserveRead(timeout.toNanos())) {
             throw tooManyReads();
         }
@@ -311,7 +312,9 @@ public final class PaxosClient implements AutoCloseable {
     private RemoteReadException tooManyReads() {
         return new RemoteReadException(
                 ReadRefusal.OVERLOADED,
-                loop.isSaturated() ? SATURATED : "the client has reached inFlightReadsMax; wait for earlier reads");
+                loop.isSaturated()
+                        ? SATURATED_MESSAGE
+                        : "the client has reached inFlightReadsMax; wait for earlier reads");
     }
 
     private CompletableFuture<ReadResult<byte[]>> enqueueRead(ReadLevel level, byte[] query, long deadlineMillis) {
@@ -333,7 +336,7 @@ public final class PaxosClient implements AutoCloseable {
      */
     public void awaitReady(Duration timeout) {
         ReadyWaiter waiter = new ReadyWaiter(loop.nowMillis() + requireTimeout(timeout), new CompletableFuture<>());
-        beforeWaiting();
+        prepareToWait();
         loop.submit(waiter);
         waiter.await();
     }
@@ -357,7 +360,7 @@ public final class PaxosClient implements AutoCloseable {
      */
     public void close(Duration timeout) {
         CompletableFuture<Void> closed = loop.close(timeout);
-        if (loop.isCurrent()) {
+        if (loop.isOnEventLoop()) {
             var unused = closed.thenRun(loop::shutDown);
             return;
         }

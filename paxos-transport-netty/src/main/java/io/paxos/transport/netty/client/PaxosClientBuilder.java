@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * {@link IllegalArgumentException}, at the latest in {@link #connect}. Not thread-safe.
  */
 public final class PaxosClientBuilder {
-    private static final AtomicInteger CLIENTS = new AtomicInteger();
+    private static final AtomicInteger CLIENT_COUNTER = new AtomicInteger();
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration DAY = Duration.ofDays(1);
 
     private final List<Address> addresses = new ArrayList<>();
     private String cluster = "";
-    private String name = "paxos-client-" + CLIENTS.incrementAndGet();
+    private String name = "paxos-client-" + CLIENT_COUNTER.incrementAndGet();
     private @Nullable TlsFactory tls;
     private Sockets sockets = Sockets.NIO;
     private HostAddresses.Resolver resolver = InetAddress::getAllByName;

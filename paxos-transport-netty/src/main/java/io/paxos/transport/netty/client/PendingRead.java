@@ -26,7 +26,7 @@ final class PendingRead implements Runnable {
     private boolean sent;
     private int node = NodeSelector.NONE;
     private long sentMillis;
-    private int lastFailed = NodeSelector.NONE;
+    private int lastFailedNode = NodeSelector.NONE;
     private ReadAnswer lastAnswer = UNANSWERED;
     private long notBeforeMillis = Long.MIN_VALUE;
 
@@ -71,14 +71,14 @@ final class PendingRead implements Runnable {
     }
 
     /** Records that the last attempt failed. The answer is null if the node sent none. */
-    void failed(@Nullable ReadAnswer answer, long retryAtMillis) {
-        lastFailed = node;
+    void onAttemptFailed(@Nullable ReadAnswer answer, long retryAtMillis) {
+        lastFailedNode = node;
         lastAnswer = answer == null ? lastAnswer : answer;
         notBeforeMillis = retryAtMillis;
     }
 
-    int lastFailed() {
-        return lastFailed;
+    int lastFailedNode() {
+        return lastFailedNode;
     }
 
     /** Returns the last refusal, or {@link #UNANSWERED}. */

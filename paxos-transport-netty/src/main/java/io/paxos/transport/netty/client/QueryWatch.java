@@ -22,12 +22,12 @@ public final class QueryWatch implements AutoCloseable {
     private volatile boolean connected;
 
     // Guarded by the lock.
-    private @Nullable ReadResult<byte[]> undelivered;
+    private @Nullable ReadResult<byte[]> pendingResult;
     private boolean delivering;
     private boolean closed;
 
     /** The last answer passed to the listener. Only the thread that runs {@link #deliver} uses it. */
-    private byte @Nullable [] delivered;
+    private byte @Nullable [] lastDeliveredValue;
 
     QueryWatch(byte[] query, Consumer<ReadResult<byte[]>> listener, Consumer<QueryWatch> onClose) {
         this.query = query;
@@ -61,7 +61,7 @@ public final class QueryWatch implements AutoCloseable {
                 return;
             }
             closed = true;
-            undelivered = null;
+            pendingResult = null;
         }
         onClose.accept(this);
         if (failure == null) {
@@ -92,7 +92,7 @@ public final class QueryWatch implements AutoCloseable {
             if (closed) {
                 return false;
             }
-            undelivered = result;
+            pendingResult = result;
             boolean idle = !delivering;
             delivering = true;
             return idle;
@@ -102,8 +102,8 @@ public final class QueryWatch implements AutoCloseable {
     void deliver() {
         try {
             for (ReadResult<byte[]> next = take(); next != null; next = take()) {
-                if (!Arrays.equals(next.value(), delivered)) {
-                    delivered = next.value().clone();
+                if (!Arrays.equals(next.value(), lastDeliveredValue)) {
+                    lastDeliveredValue = next.value().clone();
                     listener.accept(next);
                 }
             }
@@ -114,8 +114,8 @@ public final class QueryWatch implements AutoCloseable {
 
     private @Nullable ReadResult<byte[]> take() {
         synchronized (lock) {
-            ReadResult<byte[]> next = undelivered;
-            undelivered = null;
+            ReadResult<byte[]> next = pendingResult;
+            pendingResult = null;
             delivering = next != null;
             return next;
         }

@@ -36,7 +36,7 @@ final class RemoteOutcomes {
         return of(ClientRefusals.tooLarge(bytes, bytesMax));
     }
 
-    static Outcome tooMany() {
+    static Outcome tooManyCommands() {
         return new Outcome.Refused(
                 Outcome.Reason.OVERLOADED,
                 "the client has reached inFlightCommandsMax or inFlightBytesMax; wait for earlier commands");

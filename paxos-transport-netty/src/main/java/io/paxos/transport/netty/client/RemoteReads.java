@@ -118,7 +118,7 @@ final class RemoteReads {
         ReadRefusal refusal = answer.status().refusal();
         boolean retryable = refusal != null && refusal != ReadRefusal.THREW && refusal != ReadRefusal.TOO_LARGE;
         if (retryable && nowMillis < read.deadlineMillis()) {
-            read.failed(answer, nowMillis + pauseMillis);
+            read.onAttemptFailed(answer, nowMillis + pauseMillis);
             waiting.add(read);
             return;
         }
@@ -177,7 +177,7 @@ final class RemoteReads {
             }
         }
         if (best == NONE) {
-            return availableOrNone(read.lastFailed(), read);
+            return availableOrNone(read.lastFailedNode(), read);
         }
         groupNode = best;
         groupLeft = GROUP_MAX - 1;
@@ -192,7 +192,7 @@ final class RemoteReads {
     }
 
     private boolean isCandidate(int node, PendingRead read) {
-        return node != read.lastFailed() && availableOrNone(node, read) != NONE;
+        return node != read.lastFailedNode() && availableOrNone(node, read) != NONE;
     }
 
     /** Returns {@code node} if its limits allow this read, otherwise {@link #NONE}. */
@@ -227,7 +227,7 @@ final class RemoteReads {
     private void requeue(Predicate<PendingRead> filter, long nowMillis) {
         inFlight.removeIf(filter, read -> {
             nodes.get(read.node()).readsInFlight--;
-            read.failed(null, nowMillis);
+            read.onAttemptFailed(null, nowMillis);
             waiting.add(read);
         });
     }

@@ -48,8 +48,8 @@ final class RemoteWatches {
     private final NodeSelector selector;
     private final FutureCompleter completer;
     private final int answerMillis;
-    private final Map<QueryWatch, WatchState> all = new LinkedHashMap<>();
-    private final Map<Long, WatchState> sent = new HashMap<>();
+    private final Map<QueryWatch, WatchState> stateByWatch = new LinkedHashMap<>();
+    private final Map<Long, WatchState> stateByRequestId = new HashMap<>();
     private int source = NONE;
     private boolean sourceFailed;
     private long lastId;
@@ -69,18 +69,18 @@ final class RemoteWatches {
     void update(QueryWatch watch) {
         if (watch.isClosed()) {
             remove(watch);
-        } else if (all.size() >= ClientMessage.Subscribe.WATCHES_MAX) {
+        } else if (stateByWatch.size() >= ClientMessage.Subscribe.WATCHES_MAX) {
             fail(
                     watch,
                     new RemoteReadException(
-                            ReadRefusal.OVERLOADED, "the client has " + all.size() + " watches; close some"));
+                            ReadRefusal.OVERLOADED, "the client has " + stateByWatch.size() + " watches; close some"));
         } else {
-            all.put(watch, new WatchState(watch));
+            stateByWatch.put(watch, new WatchState(watch));
         }
     }
 
     private void remove(QueryWatch watch) {
-        WatchState state = all.remove(watch);
+        WatchState state = stateByWatch.remove(watch);
         if (state != null) {
             withdraw(state);
         }
@@ -92,7 +92,7 @@ final class RemoteWatches {
     }
 
     private void withdraw(WatchState state) {
-        if (sent.remove(state.id) != null
+        if (stateByRequestId.remove(state.id) != null
                 && links.get(source).isOpen()
                 && links.get(source).supportsWatches()) {
             links.get(source).send(new ClientMessage.Unsubscribe(state.id));
@@ -103,13 +103,13 @@ final class RemoteWatches {
 
     /** Chooses the source, and sends the subscriptions and polls that are due. */
     void flush(long nowMillis) {
-        if (all.isEmpty()) {
+        if (stateByWatch.isEmpty()) {
             return;
         }
         moveTo(chooseSource());
         sourceFailed = false;
-        if (source != NONE && sent.size() < all.size()) {
-            all.values().stream()
+        if (source != NONE && stateByRequestId.size() < stateByWatch.size()) {
+            stateByWatch.values().stream()
                     .filter(state -> state.id == 0 && nowMillis >= state.notBeforeMillis)
                     .toList()
                     .forEach(this::send);
@@ -134,7 +134,7 @@ final class RemoteWatches {
 
     private void moveTo(int next) {
         if (next != source) {
-            all.values().forEach(this::withdraw);
+            stateByWatch.values().forEach(this::withdraw);
             source = next;
         }
     }
@@ -149,7 +149,7 @@ final class RemoteWatches {
             return;
         }
         state.id = --lastId;
-        sent.put(state.id, state);
+        stateByRequestId.put(state.id, state);
         if (link.supportsWatches()) {
             link.send(new ClientMessage.Subscribe(state.id, query));
         } else {
@@ -159,7 +159,7 @@ final class RemoteWatches {
     }
 
     void onAnswer(ReadAnswer answer, long nowMillis) {
-        WatchState state = sent.get(answer.id());
+        WatchState state = stateByRequestId.get(answer.id());
         if (state == null) {
             return;
         }
@@ -180,7 +180,7 @@ final class RemoteWatches {
                 completer.add(state.watch::deliver);
             }
             if (!links.get(source).supportsWatches()) {
-                sent.remove(state.id);
+                stateByRequestId.remove(state.id);
                 state.id = 0;
                 state.notBeforeMillis = nowMillis + PAUSE_MILLIS;
             }
@@ -195,12 +195,12 @@ final class RemoteWatches {
 
     /** Forgets the slot (log index) of each watch's last answer, because the new cluster's slots may be lower. */
     void onClusterReplaced() {
-        all.values().forEach(state -> state.slot = 0);
+        stateByWatch.values().forEach(state -> state.slot = 0);
     }
 
     void abandon() {
-        all.keySet().forEach(watch -> completer.add(watch::close));
-        all.clear();
-        sent.clear();
+        stateByWatch.keySet().forEach(watch -> completer.add(watch::close));
+        stateByWatch.clear();
+        stateByRequestId.clear();
     }
 }

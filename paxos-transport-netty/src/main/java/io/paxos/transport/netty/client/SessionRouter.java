@@ -42,7 +42,7 @@ final class SessionRouter implements ClientSession.Port {
         this.session = new ClientSession(
                 this,
                 settings.sessionSettings(),
-                settings.budget(2 * settings.commandsMax()),
+                settings.newRetryBudget(2 * settings.commandsMax()),
                 new RetryBackoff(settings.retryMillisMin(), settings.retryMillisMax(), random.nextLong()),
                 random::nextLong);
     }
@@ -71,7 +71,7 @@ final class SessionRouter implements ClientSession.Port {
         if (!unsentCommands.isEmpty()) {
             List<Command> commands = unsentCommands;
             unsentCommands = new ArrayList<>(commands.size());
-            FramePacker.commands(commands, links.get(home).limits().frameBytesMax(), links.get(home)::send);
+            FramePacker.packCommands(commands, links.get(home).limits().frameBytesMax(), links.get(home)::send);
         }
     }
 

@@ -23,11 +23,11 @@ public final class EventLoops {
 
     private EventLoops() {}
 
-    public static EventLoopGroup of(int threads, String name, IoHandlerFactory ioHandlers) {
-        return new MultiThreadIoEventLoopGroup(threads, daemons(name), ioHandlers);
+    public static EventLoopGroup newGroup(int threads, String name, IoHandlerFactory ioHandlers) {
+        return new MultiThreadIoEventLoopGroup(threads, daemonThreadFactory(name), ioHandlers);
     }
 
-    public static ThreadFactory daemons(String name) {
+    public static ThreadFactory daemonThreadFactory(String name) {
         AtomicInteger count = new AtomicInteger();
         return task -> {
             int number = count.incrementAndGet();

@@ -11,26 +11,26 @@ public final class ReconnectBackoff {
     private final int millisMin;
     private final int millisMax;
     private final LongUnaryOperator randomBelow;
-    private int current;
+    private int limitMillis;
 
     /** @param randomBelow returns a random number from 0 (inclusive) to its argument (exclusive) */
     public ReconnectBackoff(int millisMin, int millisMax, LongUnaryOperator randomBelow) {
         this.millisMin = millisMin;
         this.millisMax = millisMax;
         this.randomBelow = randomBelow;
-        this.current = millisMin;
+        this.limitMillis = millisMin;
     }
 
     /** Returns the next delay, and doubles the limit up to its maximum. */
     public long nextMillis() {
-        long half = current / 2;
-        long millis = half + randomBelow.applyAsLong(current - half + 1);
-        current = (int) Math.min(millisMax, 2L * current);
+        long half = limitMillis / 2;
+        long millis = half + randomBelow.applyAsLong(limitMillis - half + 1);
+        limitMillis = (int) Math.min(millisMax, 2L * limitMillis);
         return millis;
     }
 
     /** Returns to the shortest delay. */
     public void reset() {
-        current = millisMin;
+        limitMillis = millisMin;
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 class EndpointCloseTest {
     private static final int MILLIS_MAX = 10_000;
 
-    private final EventLoopGroup group = EventLoops.of(2, "endpoint-under-test", NioIoHandler.newFactory());
+    private final EventLoopGroup group = EventLoops.newGroup(2, "endpoint-under-test", NioIoHandler.newFactory());
     private final List<EventExecutor> loops = new ArrayList<>();
     private final CountDownLatch held = new CountDownLatch(1);
 

@@ -21,35 +21,35 @@ class NodeSelectorTest {
     @BeforeEach
     void addThree() {
         for (int i = 0; i < 3; i++) {
-            choice.add();
+            choice.addNode();
         }
     }
 
     @Test
     void noNodeIsChosenWithoutAConnection() {
         assertEquals(NONE, choice.choose(NONE, 0));
-        choice.opened(1, B, NodeId.NONE);
+        choice.onOpened(1, B, NodeId.NONE);
         assertEquals(1, choice.choose(NONE, 0));
-        choice.closed(1);
+        choice.onClosed(1);
         assertEquals(NONE, choice.choose(1, 0));
     }
 
     @Test
     void clientMovesOnlyToANodeThatReportsItselfAsLeader() {
-        choice.opened(0, A, B);
+        choice.onOpened(0, A, B);
         assertEquals(0, choice.choose(NONE, 0));
-        choice.opened(1, B, C);
+        choice.onOpened(1, B, C);
         assertEquals(0, choice.choose(0, 0));
         assertEquals(NONE, choice.leader());
-        choice.opened(2, C, C);
+        choice.onOpened(2, C, C);
         assertEquals(2, choice.choose(0, 0));
         assertEquals(2, choice.leader());
     }
 
     @Test
     void latestLeadershipClaimWins() {
-        choice.opened(0, A, A);
-        choice.opened(1, B, B);
+        choice.onOpened(0, A, A);
+        choice.onOpened(1, B, B);
         assertEquals(1, choice.choose(0, 0));
         choice.onLeaderReported(0, A);
         assertEquals(0, choice.choose(1, 0));
@@ -59,21 +59,21 @@ class NodeSelectorTest {
 
     @Test
     void currentNodeIsKeptWhileThereIsNoLeader() {
-        choice.opened(0, A, A);
-        choice.opened(1, B, A);
-        choice.opened(2, C, A);
+        choice.onOpened(0, A, A);
+        choice.onOpened(1, B, A);
+        choice.onOpened(2, C, A);
         choice.onLeaderReported(0, NodeId.NONE);
         assertEquals(0, choice.choose(0, 0));
     }
 
     @Test
     void avoidedNodeIsSkippedTemporarilyEvenIfItLeads() {
-        choice.opened(0, A, A);
+        choice.onOpened(0, A, A);
         choice.avoid(0, 1_000);
         assertEquals(NONE, choice.choose(NONE, 1_099));
         assertEquals(0, choice.choose(NONE, 1_100));
         choice.avoid(0, 2_000);
-        choice.opened(1, B, A);
+        choice.onOpened(1, B, A);
         assertEquals(1, choice.choose(NONE, 2_000));
         assertEquals(0, choice.choose(1, 2_100));
     }
@@ -81,7 +81,7 @@ class NodeSelectorTest {
     /** The client left the node while there was no leader. Avoiding the new leader would delay its answers. */
     @Test
     void avoidedNodeIsChosenAsSoonAsItBecomesLeader() {
-        choice.opened(0, A, NodeId.NONE);
+        choice.onOpened(0, A, NodeId.NONE);
         choice.avoid(0, 1_000);
         assertEquals(NONE, choice.choose(NONE, 1_010));
         choice.onLeaderReported(0, A);
@@ -89,18 +89,18 @@ class NodeSelectorTest {
         choice.avoid(0, 1_020);
         choice.onLeaderReported(0, A);
         assertEquals(NONE, choice.choose(NONE, 1_030)); // it already led when the client left it
-        choice.closed(0);
-        choice.opened(0, A, A);
+        choice.onClosed(0);
+        choice.onOpened(0, A, A);
         assertEquals(NONE, choice.choose(NONE, 1_040));
     }
 
     @Test
     void selectorTracksWhichNodesAreConnected() {
-        choice.opened(0, A, B);
+        choice.onOpened(0, A, B);
         assertFalse(choice.isOpenTo(B));
-        choice.opened(1, B, NodeId.NONE);
+        choice.onOpened(1, B, NodeId.NONE);
         assertTrue(choice.isOpenTo(B));
-        choice.closed(1);
+        choice.onClosed(1);
         assertFalse(choice.isOpenTo(B));
     }
 }

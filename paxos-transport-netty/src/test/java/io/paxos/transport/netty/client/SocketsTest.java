@@ -138,7 +138,7 @@ class SocketsTest {
 
     @Test
     void eventLoopsOfAnotherKindAreRefused() {
-        EventLoopGroup loops = EventLoops.of(1, "of-another-kind", LocalIoHandler.newFactory());
+        EventLoopGroup loops = EventLoops.newGroup(1, "of-another-kind", LocalIoHandler.newFactory());
         try {
             IOException refused = assertThrows(IOException.class, () -> NettyClientEndpoint.on(LOOPBACK, 0)
                     .gateway(new SilentGateway())

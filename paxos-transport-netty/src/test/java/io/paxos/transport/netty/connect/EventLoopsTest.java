@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 class EventLoopsTest {
     private static final int SECONDS_MAX = 5;
 
-    private final EventLoopGroup loops = EventLoops.of(1, "loops-under-test", NioIoHandler.newFactory());
+    private final EventLoopGroup loops = EventLoops.newGroup(1, "loops-under-test", NioIoHandler.newFactory());
 
     @AfterEach
     void end() {

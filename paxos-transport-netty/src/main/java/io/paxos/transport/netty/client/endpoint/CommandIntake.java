@@ -82,7 +82,7 @@ final class CommandIntake {
     }
 
     /** Drops the commands of a session. The client resends them when it resumes the session on this or another node. */
-    void forget(SessionId session) {
+    void dropCommandsOf(SessionId session) {
         batch.removeIf(command -> command.session().equals(session));
         batchBytes = 0;
         for (Command command : batch) {

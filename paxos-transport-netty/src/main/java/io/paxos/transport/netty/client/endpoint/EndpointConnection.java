@@ -65,7 +65,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private @Nullable ChannelHandlerContext context;
     private volatile @Nullable Channel channel;
     private String remote = "an unknown address";
-    private String name = "";
+    private String clientName = "";
     private @Nullable Future<?> retryTimer;
     private int clientFrameBytesMax = ClientCodec.HELLO_BYTES_MAX;
     private int version;
@@ -73,7 +73,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     /** Null unless the protocol version has watches. */
     private @Nullable EndpointWatches watches;
 
-    private int arrivingLength;
+    private int frameLength;
 
     private boolean reading = true;
     private boolean busyPongScheduled;
@@ -108,7 +108,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         super.channelInactive(ctx);
         close(ctx);
         handshake.end(ctx.channel());
-        endpoint.leave(this);
+        endpoint.onConnectionClosed(this);
         if (retryTimer != null) {
             retryTimer.cancel(false);
         }
@@ -134,7 +134,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private void onViolation(ChannelHandlerContext ctx, String violation) {
         warn(
                 RateLimitedLog.Kind.MISBEHAVING_PEER,
-                "closed the connection of client '" + name + "' from " + remote + ": it sent " + violation);
+                "closed the connection of client '" + clientName + "' from " + remote + ": it sent " + violation);
         refuse(ctx, Reason.MISBEHAVED, violation);
     }
 
@@ -167,7 +167,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     /** Notifies the client that the endpoint is closing, and closes the connection. Any thread may call this. */
     public void sendClosing() {
-        onLoop(ctx -> {
+        runOnLoop(ctx -> {
             if (state == State.SERVING) {
                 refuse(ctx, Reason.CLOSING, "the endpoint is closing");
             } else {
@@ -192,37 +192,37 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     }
 
     private void decodeFrame(ChannelHandlerContext ctx, ByteBuf in) {
-        if (arrivingLength == 0) {
+        if (frameLength == 0) {
             if (in.readableBytes() < ClientCodec.HEADER_BYTES) {
                 return;
             }
             int bytesMax = state == State.AWAITING_HELLO
                     ? ClientCodec.HELLO_BYTES_MAX
                     : endpoint.limits().frameBytesMax();
-            arrivingLength =
+            frameLength =
                     ClientCodec.lengthOf(in.internalNioBuffer(in.readerIndex(), ClientCodec.HEADER_BYTES), bytesMax);
         }
-        int length = arrivingLength;
+        int length = frameLength;
         if (in.readableBytes() < length) {
             return;
         }
         ClientMessage message = ClientCodec.decode(in.internalNioBuffer(in.readerIndex(), length));
         in.skipBytes(length);
-        arrivingLength = 0;
+        frameLength = 0;
         if (state == State.SERVING) {
             serve(ctx, message);
         } else if (message instanceof ClientMessage.Hello hello) {
-            welcome(ctx, hello);
+            answerHello(ctx, hello);
         } else {
             closeUnidentified(ctx, "expected a hello, but received " + ClientMessageKind.of(message));
         }
     }
 
-    private void welcome(ChannelHandlerContext ctx, ClientMessage.Hello hello) {
+    private void answerHello(ChannelHandlerContext ctx, ClientMessage.Hello hello) {
         handshake.end(ctx.channel());
-        name = hello.name();
+        clientName = hello.name();
         version = Math.min(hello.versionMax(), ClientCodec.VERSION_MAX);
-        ClientMessage.Refusal mismatch = handshake.mismatch(hello, version);
+        ClientMessage.Refusal mismatch = handshake.refusalIfIncompatible(hello, version);
         if (mismatch != null) {
             refuseHello(ctx, mismatch.reason(), mismatch.text());
         } else if (mustRedirect()) {
@@ -239,8 +239,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
                 watches = new EndpointWatches(endpoint, ctx.channel(), this::enqueue);
             }
             clientFrameBytesMax = Math.max(hello.frameBytesMax(), ClientCodec.HELLO_BYTES_MAX);
-            LOG.debug("{}: client '{}' is connected from {}", endpoint.name(), name, remote);
-            frames.add(endpoint.welcome(version));
+            LOG.debug("{}: client '{}' is connected from {}", endpoint.name(), clientName, remote);
+            frames.add(endpoint.newWelcome(version));
             frames.flush(ctx.channel());
         }
     }
@@ -255,12 +255,12 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     private void redirect(ChannelHandlerContext ctx) {
         frames.add(new ClientMessage.Leader(
-                endpoint.hint(endpoint.gateway().leader().orElse(null))));
+                endpoint.leaderHint(endpoint.gateway().leader().orElse(null))));
         refuse(ctx, Reason.REMOVED, endpoint.gateway().node() + " was removed from the cluster");
     }
 
     private void refuseHello(ChannelHandlerContext ctx, Reason reason, String text) {
-        warn(RateLimitedLog.Kind.REFUSED, "refused client '" + name + "' from " + remote + ": " + text);
+        warn(RateLimitedLog.Kind.REFUSED, "refused client '" + clientName + "' from " + remote + ": " + text);
         refuse(ctx, reason, text);
     }
 
@@ -361,7 +361,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         return !intake.isRefused()
                 && sessions.load().commands() <= endpoint.limits().commandsMax()
                 && sessions.load().bytes() <= endpoint.limits().commandBytesMax()
-                && reads.open() <= endpoint.limits().readsMax()
+                && reads.unansweredCount() <= endpoint.limits().readsMax()
                 && current != null
                 && current.isWritable();
     }
@@ -391,7 +391,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private void scheduleBusyPong(ChannelHandlerContext ctx) {
         if (!busyPongScheduled) {
             busyPongScheduled = true;
-            ctx.executor().schedule(() -> sendBusyPong(ctx), EndpointLimits.BUSY_MILLIS, TimeUnit.MILLISECONDS);
+            ctx.executor()
+                    .schedule(() -> sendBusyPong(ctx), EndpointLimits.BUSY_PONG_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -420,11 +421,11 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     void enqueue(Object update) {
         updates.add(update);
         if (sendScheduled.compareAndSet(false, true)) {
-            onLoop(this::sendUpdates);
+            runOnLoop(this::sendUpdates);
         }
     }
 
-    private void onLoop(Consumer<ChannelHandlerContext> task) {
+    private void runOnLoop(Consumer<ChannelHandlerContext> task) {
         Channel current = channel;
         if (current == null) {
             return;
@@ -460,7 +461,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         }
         frames.flush(ctx.channel());
         if (frames.unsentBytes() > endpoint.limits().answerBytesMax()) {
-            closeUnread(ctx);
+            closeForUnreadAnswers(ctx);
         }
         resumeDeferredReads(ctx);
         updateAutoRead();
@@ -468,18 +469,18 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     /** Closes the connection if the client has stopped reading. Any thread may call this. */
     void closeIfStalled() {
-        onLoop(ctx -> {
+        runOnLoop(ctx -> {
             if (stalls.check(ctx.channel(), frames)) {
-                closeUnread(ctx);
+                closeForUnreadAnswers(ctx);
             }
         });
     }
 
-    private void closeUnread(ChannelHandlerContext ctx) {
+    private void closeForUnreadAnswers(ChannelHandlerContext ctx) {
         warn(
                 RateLimitedLog.Kind.MISBEHAVING_PEER,
-                "closed the connection of client '" + name + "' from " + remote + ": it leaves " + frames.unsentBytes()
-                        + " bytes of answers unread");
+                "closed the connection of client '" + clientName + "' from " + remote + ": it leaves "
+                        + frames.unsentBytes() + " bytes of answers unread");
         close(ctx);
     }
 
@@ -498,7 +499,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     private void pack(Object update, ResponsePacker answers) {
         if (update instanceof EndpointReads.GroupResult group) {
-            reads.answered(group);
+            reads.onGroupResult(group);
             group.answers().forEach(answers::read);
         } else if (update instanceof EndpointWatches.Evaluated evaluated && watches != null) {
             watches.onEvaluated(evaluated, answers);

@@ -23,7 +23,7 @@ public final class EndpointContext {
     private final Map<NodeId, Address> addresses;
     private final RateLimitedLog warnings;
     private final UnidentifiedConnections unidentified;
-    private final Set<EndpointConnection> welcomed = ConcurrentHashMap.newKeySet();
+    private final Set<EndpointConnection> admittedConnections = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
@@ -71,33 +71,33 @@ public final class EndpointContext {
 
     /** Registers a connection. Returns false if {@code connectionsMax} is reached. */
     synchronized boolean admit(EndpointConnection connection) {
-        if (welcomed.size() >= limits.connectionsMax()) {
+        if (admittedConnections.size() >= limits.connectionsMax()) {
             return false;
         }
-        return welcomed.add(connection);
+        return admittedConnections.add(connection);
     }
 
-    void leave(EndpointConnection connection) {
-        welcomed.remove(connection);
+    void onConnectionClosed(EndpointConnection connection) {
+        admittedConnections.remove(connection);
     }
 
     public int connections() {
-        return welcomed.size();
+        return admittedConnections.size();
     }
 
     public void announceLeader(@Nullable NodeId leader) {
-        LeaderHint hint = hint(leader);
-        for (EndpointConnection connection : welcomed) {
+        LeaderHint hint = leaderHint(leader);
+        for (EndpointConnection connection : admittedConnections) {
             connection.enqueue(new ClientMessage.Leader(hint));
         }
     }
 
     /** Closes the connections whose clients have stopped reading. See {@link EndpointLimits#STALL_CHECK_SECONDS}. */
     public void closeStalledConnections() {
-        welcomed.forEach(EndpointConnection::closeIfStalled);
+        admittedConnections.forEach(EndpointConnection::closeIfStalled);
     }
 
-    LeaderHint hint(@Nullable NodeId leader) {
+    LeaderHint leaderHint(@Nullable NodeId leader) {
         if (leader == null) {
             return LeaderHint.NONE;
         }
@@ -108,7 +108,7 @@ public final class EndpointContext {
         return address == null ? new LeaderHint(leader, "", 0) : new LeaderHint(leader, address.host(), address.port());
     }
 
-    Welcome welcome(int version) {
+    Welcome newWelcome(int version) {
         return new Welcome(
                 version,
                 gateway.cluster().name(),
@@ -119,6 +119,6 @@ public final class EndpointContext {
                 Math.min(limits.readsMax(), gateway.readsMax()),
                 Math.max(1, Math.min(gateway.commandBytesMax(), FramePacker.commandBytesMax(limits.frameBytesMax()))),
                 gateway.agreedTimeMillis(),
-                hint(gateway.leader().orElse(null)));
+                leaderHint(gateway.leader().orElse(null)));
     }
 }

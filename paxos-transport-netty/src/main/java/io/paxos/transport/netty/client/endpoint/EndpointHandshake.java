@@ -71,7 +71,7 @@ final class EndpointHandshake {
     }
 
     /** Returns the refusal for a client of another cluster or protocol version, or null if both match. */
-    ClientMessage.@Nullable Refusal mismatch(ClientMessage.Hello hello, int version) {
+    ClientMessage.@Nullable Refusal refusalIfIncompatible(ClientMessage.Hello hello, int version) {
         String cluster = endpoint.gateway().cluster().name();
         if (!hello.cluster().isEmpty() && !hello.cluster().equals(cluster)) {
             return new ClientMessage.Refusal(

@@ -34,7 +34,7 @@ public record EndpointLimits(
     static final int READ_MILLIS_MAX = 10_000;
 
     /** How often an overloaded node, which reads no pings, sends a pong to show that it is alive. */
-    public static final int BUSY_MILLIS = 250;
+    public static final int BUSY_PONG_INTERVAL_MILLIS = 250;
 
     public EndpointLimits {
         SettingRange.require("connectionsMax", connectionsMax, 1, 1_000_000);

@@ -42,7 +42,7 @@ final class EndpointReads {
     private final ClientGateway gateway;
     private final Consumer<GroupResult> listener;
     private final ArrayDeque<ReadRequest> deferred = new ArrayDeque<>();
-    private int open;
+    private int unansweredCount;
 
     /**
      * Creates an instance without reads.
@@ -55,19 +55,19 @@ final class EndpointReads {
     }
 
     /** Returns the number of reads without an answer. */
-    int open() {
-        return open;
+    int unansweredCount() {
+        return unansweredCount;
     }
 
     /** Records the result of a group, and defers its skipped reads. */
-    void answered(GroupResult group) {
-        open -= group.answers().size();
+    void onGroupResult(GroupResult group) {
+        unansweredCount -= group.answers().size();
         deferred.addAll(group.skipped());
     }
 
     /** Forwards reads to the node, or queues them after the deferred ones. */
     void submit(List<ReadRequest> reads) {
-        open += reads.size();
+        unansweredCount += reads.size();
         if (deferred.isEmpty()) {
             forward(reads);
         } else {
@@ -77,7 +77,7 @@ final class EndpointReads {
 
     /** Queues reads that {@link #resume} forwards, one group per call. */
     void defer(List<ReadRequest> reads) {
-        open += reads.size();
+        unansweredCount += reads.size();
         deferred.addAll(reads);
     }
 

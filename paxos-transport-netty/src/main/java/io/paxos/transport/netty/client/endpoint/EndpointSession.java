@@ -23,13 +23,14 @@ final class EndpointSession implements SessionReceiver {
         /** Returns the attachment that the report belongs to. */
         EndpointSession session();
 
-        record Attached(EndpointSession session, long due, List<SessionResult> cached) implements Update {}
+        record Attached(EndpointSession session, long nextSequence, List<SessionResult> cachedResults)
+                implements Update {}
 
         record Results(EndpointSession session, List<SessionResult> results) implements Update {}
 
-        record Gap(EndpointSession session, long due) implements Update {}
+        record Gap(EndpointSession session, long nextSequence) implements Update {}
 
-        record Refused(EndpointSession session, long first, Refusal why) implements Update {}
+        record Refused(EndpointSession session, long firstSequence, Refusal why) implements Update {}
 
         record Rejected(EndpointSession session, ClientMessage.Rejected message) implements Update {}
 
@@ -38,7 +39,7 @@ final class EndpointSession implements SessionReceiver {
 
     /** Consecutive commands in flight that arrived together. */
     private static final class Run {
-        private long last;
+        private long lastSequence;
         private int commands;
         private long bytes;
     }
@@ -48,12 +49,12 @@ final class EndpointSession implements SessionReceiver {
     private final ArrayDeque<Run> inFlight = new ArrayDeque<>();
 
     /** The highest command sequence number that was counted as in flight. A command at or below it is a resend. */
-    private long lastSent;
+    private long lastCountedSequence;
 
     private final RejectionFence fence = new RejectionFence();
 
     /** The sequence number of the session's next command to apply, according to the reports sent to the client. */
-    private long due;
+    private long nextSequenceToApply;
 
     /**
      * A rejection that is held back until all earlier commands have their results. Only clients of protocol version 1
@@ -104,17 +105,17 @@ final class EndpointSession implements SessionReceiver {
      *
      * @param beginsRun whether the command begins a new {@link Run}
      */
-    void sent(long sequence, int bytes, boolean beginsRun, Load load) {
-        if (sequence <= lastSent) {
+    void countInFlight(long sequence, int bytes, boolean beginsRun, Load load) {
+        if (sequence <= lastCountedSequence) {
             return;
         }
-        lastSent = sequence;
+        lastCountedSequence = sequence;
         Run run = beginsRun ? null : inFlight.peekLast();
         if (run == null) {
             run = new Run();
             inFlight.add(run);
         }
-        run.last = sequence;
+        run.lastSequence = sequence;
         run.commands++;
         run.bytes += bytes;
         load.add(1, bytes);
@@ -130,8 +131,8 @@ final class EndpointSession implements SessionReceiver {
                 new Update.Rejected(this, new ClientMessage.Rejected(id, sequence, fence.block(sequence), reason)));
     }
 
-    void advanceDue(long sequence) {
-        due = Math.max(due, sequence);
+    void advanceNextSequence(long sequence) {
+        nextSequenceToApply = Math.max(nextSequenceToApply, sequence);
     }
 
     void deferRejection(ClientMessage.Rejected rejection) {
@@ -145,21 +146,22 @@ final class EndpointSession implements SessionReceiver {
      */
     void reportDeferredRejection(ResponsePacker answers) {
         ClientMessage.Rejected rejection = deferredRejection;
-        if (rejection == null || due < rejection.sequence()) {
+        if (rejection == null || nextSequenceToApply < rejection.sequence()) {
             return;
         }
         deferredRejection = null;
         if (!rejection.neverForwarded()) {
-            answers.attached(id, due, List.of()); // makes the client report "unknown" instead of "refused"
+            answers.attached(
+                    id, nextSequenceToApply, List.of()); // makes the client report "unknown" instead of "refused"
         }
         answers.results(
                 id, List.of(new SessionResult(rejection.sequence(), SessionResult.Status.EXPIRED, null, new byte[0])));
     }
 
     /** Stops counting the commands up to this sequence. */
-    void answered(long sequence, Load load) {
+    void releaseUpTo(long sequence, Load load) {
         Run head = inFlight.peekFirst();
-        while (head != null && head.last <= sequence) {
+        while (head != null && head.lastSequence <= sequence) {
             inFlight.remove();
             load.add(-head.commands, -head.bytes);
             head = inFlight.peekFirst();
@@ -171,7 +173,7 @@ final class EndpointSession implements SessionReceiver {
 
     /** Removes the answered part of a run. Assumes that all of its commands have the same size. */
     private static void shrink(Run run, long sequence, Load load) {
-        int commands = (int) Math.max(0, run.commands - (run.last - sequence));
+        int commands = (int) Math.max(0, run.commands - (run.lastSequence - sequence));
         if (commands > 0) {
             long bytes = run.bytes * commands / run.commands;
             run.commands -= commands;
@@ -181,9 +183,9 @@ final class EndpointSession implements SessionReceiver {
     }
 
     /** Stops counting all commands of this session. */
-    void forget(Load load) {
-        answered(Long.MAX_VALUE, load);
-        lastSent = 0;
+    void releaseAll(Load load) {
+        releaseUpTo(Long.MAX_VALUE, load);
+        lastCountedSequence = 0;
     }
 
     /** The commands and payload bytes that one connection has in flight. */

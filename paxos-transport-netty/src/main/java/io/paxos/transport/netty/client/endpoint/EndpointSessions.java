@@ -85,8 +85,8 @@ final class EndpointSessions {
     /** Removes the session, including its commands that the node has not accepted yet. */
     private void forget(EndpointSession session) {
         sessions.remove(session.id());
-        session.forget(load);
-        intake.forget(session.id());
+        session.releaseAll(load);
+        intake.dropCommandsOf(session.id());
     }
 
     /**
@@ -107,7 +107,7 @@ final class EndpointSessions {
             if (!isAllowedFromClient(command)) {
                 return "a " + command;
             }
-            session.sent(command.sequence(), command.payload().length, !sameSession, load);
+            session.countInFlight(command.sequence(), command.payload().length, !sameSession, load);
             intake.add(command);
         }
         return null;
@@ -156,7 +156,7 @@ final class EndpointSessions {
         };
     }
 
-    private static long highest(List<SessionResult> results) {
+    private static long highestSequence(List<SessionResult> results) {
         long highest = 0;
         for (SessionResult result : results) {
             highest = Math.max(highest, result.sequence());
@@ -171,25 +171,25 @@ final class EndpointSessions {
             return;
         }
         if (update instanceof EndpointSession.Update.Results results) {
-            long highest = highest(results.results());
-            session.answered(highest, load);
-            session.advanceDue(highest + 1);
+            long highest = highestSequence(results.results());
+            session.releaseUpTo(highest, load);
+            session.advanceNextSequence(highest + 1);
             answers.results(session.id(), results.results());
         } else if (update instanceof EndpointSession.Update.Attached attached) {
-            session.forget(load);
-            session.advanceDue(attached.due());
-            answers.attached(session.id(), attached.due(), attached.cached());
+            session.releaseAll(load);
+            session.advanceNextSequence(attached.nextSequence());
+            answers.attached(session.id(), attached.nextSequence(), attached.cachedResults());
         } else if (update instanceof EndpointSession.Update.Gap gap) {
-            session.forget(load);
-            answers.message(new ClientMessage.Gap(session.id(), gap.due()));
+            session.releaseAll(load);
+            answers.message(new ClientMessage.Gap(session.id(), gap.nextSequence()));
         } else if (update instanceof EndpointSession.Update.Refused refused) {
-            session.forget(load);
-            answers.message(new ClientMessage.Refused(session.id(), refused.first(), refused.why()));
+            session.releaseAll(load);
+            answers.message(new ClientMessage.Refused(session.id(), refused.firstSequence(), refused.why()));
         } else if (update instanceof EndpointSession.Update.Ended ended) {
             forget(session);
             answers.message(new ClientMessage.Ended(session.id(), ended.why()));
         } else if (update instanceof EndpointSession.Update.Rejected rejected) {
-            session.forget(load);
+            session.releaseAll(load);
             if (connection.version() >= ClientCodec.VERSION_WITH_REJECTED) {
                 answers.message(rejected.message());
             } else {

@@ -120,10 +120,10 @@ final class EndpointWatches {
         if (groupInFlight || paused || !channel.isWritable()) {
             return;
         }
-        if (reads.open() == 0 && (hasNewWatch || stateChanged.get())) {
+        if (reads.unansweredCount() == 0 && (hasNewWatch || stateChanged.get())) {
             beginRound();
         }
-        groupInFlight = reads.open() > 0;
+        groupInFlight = reads.unansweredCount() > 0;
         reads.resume();
     }
 
@@ -144,7 +144,7 @@ final class EndpointWatches {
 
     void onEvaluated(Evaluated result, ResponsePacker out) {
         groupInFlight = false;
-        reads.answered(result.group());
+        reads.onGroupResult(result.group());
         for (ReadAnswer answer : result.group().answers()) {
             WatchedQuery watch = round.remove(answer.id());
             if (watch == null) {
@@ -157,7 +157,7 @@ final class EndpointWatches {
                 out.read(answer);
             }
         }
-        if (reads.open() == 0) {
+        if (reads.unansweredCount() == 0) {
             pause();
         }
     }

@@ -45,11 +45,11 @@ final class ResponsePacker {
         for (SessionResult result : results) {
             fitting.add(replaceIfTooLarge(result));
         }
-        FramePacker.results(session, fitting, frameBytesMax, frames::add);
+        FramePacker.packResults(session, fitting, frameBytesMax, frames::add);
     }
 
     private SessionResult replaceIfTooLarge(SessionResult result) {
-        return ClientFields.RESULT_BYTES + (long) result.result().length <= bodyBytesMax
+        return ClientFields.RESULT_OVERHEAD_BYTES + (long) result.result().length <= bodyBytesMax
                 ? result
                 : new SessionResult(result.sequence(), SessionResult.Status.RESULT_GONE, result.position(), NOTHING);
     }
@@ -62,7 +62,7 @@ final class ResponsePacker {
 
     void read(ReadAnswer answer) {
         ReadAnswer fitting = replaceIfTooLarge(answer);
-        long length = ClientFields.ANSWER_BYTES + (long) fitting.bytes().length;
+        long length = ClientFields.ANSWER_OVERHEAD_BYTES + (long) fitting.bytes().length;
         if (readBytes + length > bodyBytesMax) {
             finish();
         }
@@ -71,7 +71,7 @@ final class ResponsePacker {
     }
 
     boolean fits(ReadAnswer answer) {
-        return ClientFields.ANSWER_BYTES + (long) answer.bytes().length <= bodyBytesMax;
+        return ClientFields.ANSWER_OVERHEAD_BYTES + (long) answer.bytes().length <= bodyBytesMax;
     }
 
     private ReadAnswer replaceIfTooLarge(ReadAnswer answer) {

@@ -110,7 +110,7 @@ public final class ClientCodec {
             throw new MalformedFrameException("client frame length: " + length + " bytes is outside the allowed range "
                     + HEADER_BYTES + ".." + frameBytesMax);
         }
-        compare(
+        verifyChecksum(
                 "header",
                 in.getInt(start + HEADER_CHECKSUM_OFFSET),
                 checksum(in, start, start + HEADER_CHECKSUM_OFFSET));
@@ -129,7 +129,7 @@ public final class ClientCodec {
             throw new MalformedFrameException("client frame: " + frame.remaining() + " bytes are not one frame");
         }
         int bodyStart = start + HEADER_BYTES;
-        compare("body", frame.getInt(start + BODY_CHECKSUM_OFFSET), checksum(frame, bodyStart, frame.limit()));
+        verifyChecksum("body", frame.getInt(start + BODY_CHECKSUM_OFFSET), checksum(frame, bodyStart, frame.limit()));
         ClientMessageKind kind = ClientMessageKind.ofCode(Short.toUnsignedInt(frame.getShort(start + KIND_OFFSET)));
         frame.position(bodyStart);
         try {
@@ -146,7 +146,7 @@ public final class ClientCodec {
         }
     }
 
-    private static void compare(String part, int expected, int actual) {
+    private static void verifyChecksum(String part, int expected, int actual) {
         if (expected != actual) {
             throw new MalformedFrameException(
                     String.format("client frame: checksum of the %s is %08x, expected %08x", part, actual, expected));

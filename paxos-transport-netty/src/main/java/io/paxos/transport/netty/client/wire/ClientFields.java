@@ -26,16 +26,16 @@ import org.jspecify.annotations.Nullable;
 /** Encodes and decodes the body of each {@link ClientMessage}, as {@code docs/client-protocol.md} specifies. */
 public final class ClientFields {
     /** The size of a result, without the state machine's bytes. */
-    public static final int RESULT_BYTES = 8 + 1 + 12 + 4;
+    public static final int RESULT_OVERHEAD_BYTES = 8 + 1 + 12 + 4;
 
     /** The size of an answer to a read, without the state machine's bytes. */
-    public static final int ANSWER_BYTES = 8 + 1 + 8 + 8 + 4;
+    public static final int ANSWER_OVERHEAD_BYTES = 8 + 1 + 8 + 8 + 4;
 
     /** The size of a read, without its query. */
-    static final int READ_BYTES = 8 + 1 + 8 + 4 + 4;
+    static final int READ_OVERHEAD_BYTES = 8 + 1 + 8 + 4 + 4;
 
     /** Maximum size of a message body before the first element of its list. */
-    static final int LIST_BYTES = 16 + 4;
+    static final int LIST_HEADER_BYTES_MAX = 16 + 4;
 
     /** Maximum length of a text, in characters. */
     static final int TEXT_LENGTH_MAX = 512;
@@ -62,21 +62,21 @@ public final class ClientFields {
         if (message instanceof ClientMessage.Results results) {
             long length = SESSION_BYTES + 4;
             for (SessionResult result : results.results()) {
-                length += RESULT_BYTES + result.result().length;
+                length += RESULT_OVERHEAD_BYTES + result.result().length;
             }
             return length;
         }
         if (message instanceof ClientMessage.Reads reads) {
             long length = 4;
             for (ReadRequest read : reads.reads()) {
-                length += READ_BYTES + read.query().length;
+                length += READ_OVERHEAD_BYTES + read.query().length;
             }
             return length;
         }
         if (message instanceof ClientMessage.Answers answers) {
             long length = 4;
             for (ReadAnswer answer : answers.answers()) {
-                length += ANSWER_BYTES + answer.bytes().length;
+                length += ANSWER_OVERHEAD_BYTES + answer.bytes().length;
             }
             return length;
         }
@@ -255,32 +255,34 @@ public final class ClientFields {
                 new ClientMessage.Hello(
                         Short.toUnsignedInt(in.getShort()),
                         Short.toUnsignedInt(in.getShort()),
-                        positive("frameBytesMax", in.getInt()),
+                        requirePositive("frameBytesMax", in.getInt()),
                         readText(in),
                         readText(in));
             case WELCOME -> readWelcome(in);
             case REFUSAL -> new ClientMessage.Refusal(ofCode(REASONS, in.get()), readText(in));
-            case ATTACH -> new ClientMessage.Attach(readSession(in), positive("boot", in.getLong()));
+            case ATTACH -> new ClientMessage.Attach(readSession(in), requirePositive("boot", in.getLong()));
             case ATTACHED ->
                 new ClientMessage.Attached(
-                        readSession(in), positive("due", in.getLong()), notNegative("agreed time", in.getLong()));
+                        readSession(in),
+                        requirePositive("due", in.getLong()),
+                        requireNotNegative("agreed time", in.getLong()));
             case DETACH -> new ClientMessage.Detach(readSession(in));
             case SUBMIT -> new ClientMessage.Submit(readCommands(in));
             case RESULTS -> new ClientMessage.Results(readSession(in), readResults(in));
-            case GAP -> new ClientMessage.Gap(readSession(in), positive("due", in.getLong()));
+            case GAP -> new ClientMessage.Gap(readSession(in), requirePositive("due", in.getLong()));
             case REFUSED ->
-                new ClientMessage.Refused(readSession(in), positive("first", in.getLong()), refusalOf(in.get()));
+                new ClientMessage.Refused(readSession(in), requirePositive("first", in.getLong()), refusalOf(in.get()));
             case ENDED -> new ClientMessage.Ended(readSession(in), readText(in));
             case REJECTED ->
                 new ClientMessage.Rejected(
-                        readSession(in), positive("sequence", in.getLong()), readFlag(in), readText(in));
+                        readSession(in), requirePositive("sequence", in.getLong()), readFlag(in), readText(in));
             case READS -> new ClientMessage.Reads(readReads(in));
             case ANSWERS -> new ClientMessage.Answers(readAnswers(in));
             case LEADER -> new ClientMessage.Leader(readHint(in));
             case SUBSCRIBE -> new ClientMessage.Subscribe(in.getLong(), readBytes(in));
             case UNSUBSCRIBE -> new ClientMessage.Unsubscribe(in.getLong());
             case PING -> new ClientMessage.Ping(in.getLong());
-            case PONG -> new ClientMessage.Pong(in.getLong(), notNegative("agreed time", in.getLong()));
+            case PONG -> new ClientMessage.Pong(in.getLong(), requireNotNegative("agreed time", in.getLong()));
         };
     }
 
@@ -289,12 +291,12 @@ public final class ClientFields {
                 Short.toUnsignedInt(in.getShort()),
                 readText(in),
                 new NodeId(in.getInt()),
-                positive("frameBytesMax", in.getInt()),
-                positive("commandsMax", in.getInt()),
-                positive("bytesMax", in.getInt()),
-                positive("readsMax", in.getInt()),
-                positive("commandBytesMax", in.getInt()),
-                notNegative("agreed time", in.getLong()),
+                requirePositive("frameBytesMax", in.getInt()),
+                requirePositive("commandsMax", in.getInt()),
+                requirePositive("bytesMax", in.getInt()),
+                requirePositive("readsMax", in.getInt()),
+                requirePositive("commandBytesMax", in.getInt()),
+                requireNotNegative("agreed time", in.getLong()),
                 readHint(in));
     }
 
@@ -308,10 +310,10 @@ public final class ClientFields {
     }
 
     private static List<SessionResult> readResults(ByteBuffer in) {
-        int count = readCount("results", in, RESULT_BYTES);
+        int count = readCount("results", in, RESULT_OVERHEAD_BYTES);
         List<SessionResult> results = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            long sequence = positive("sequence", in.getLong());
+            long sequence = requirePositive("sequence", in.getLong());
             SessionResult.Status status = SessionResult.Status.ofCode(in.get());
             Position position = readPosition(in);
             if (status == SessionResult.Status.APPLIED && position == null) {
@@ -323,23 +325,23 @@ public final class ClientFields {
     }
 
     private static List<ReadRequest> readReads(ByteBuffer in) {
-        int count = readCount("reads", in, READ_BYTES);
+        int count = readCount("reads", in, READ_OVERHEAD_BYTES);
         List<ReadRequest> reads = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             long id = in.getLong();
             ReadLevel level = ReadLevelCodec.read(in);
-            reads.add(new ReadRequest(id, level, positive("timeout", in.getInt()), readBytes(in)));
+            reads.add(new ReadRequest(id, level, requirePositive("timeout", in.getInt()), readBytes(in)));
         }
         return reads;
     }
 
     private static List<ReadAnswer> readAnswers(ByteBuffer in) {
-        int count = readCount("answers", in, ANSWER_BYTES);
+        int count = readCount("answers", in, ANSWER_OVERHEAD_BYTES);
         List<ReadAnswer> answers = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             long id = in.getLong();
             ReadStatus status = ofCode(READ_STATUSES, in.get());
-            long slot = notNegative("slot", in.getLong());
+            long slot = requireNotNegative("slot", in.getLong());
             long ageMillis = in.getLong();
             if (ageMillis < -1) {
                 throw new MalformedFrameException("answer age: " + ageMillis + " ms is below -1");
@@ -448,18 +450,18 @@ public final class ClientFields {
                 all.getClass().getComponentType().getSimpleName() + ": code " + code + " is unknown to this version");
     }
 
-    private static long positive(String field, long value) {
+    private static long requirePositive(String field, long value) {
         if (value < 1) {
             throw new MalformedFrameException(field + ": " + value + " must be above zero");
         }
         return value;
     }
 
-    private static int positive(String field, int value) {
-        return (int) positive(field, (long) value);
+    private static int requirePositive(String field, int value) {
+        return (int) requirePositive(field, (long) value);
     }
 
-    private static long notNegative(String field, long value) {
+    private static long requireNotNegative(String field, long value) {
         if (value < 0) {
             throw new MalformedFrameException(field + ": " + value + " must not be negative");
         }

@@ -14,30 +14,30 @@ public final class FramePacker {
 
     private FramePacker() {}
 
-    public static void commands(List<Command> all, int frameBytesMax, Consumer<ClientMessage> sink) {
+    public static void packCommands(List<Command> all, int frameBytesMax, Consumer<ClientMessage> sink) {
         pack(all, Command::encodedLength, frameBytesMax, part -> sink.accept(new ClientMessage.Submit(part)));
     }
 
-    public static void reads(List<ReadRequest> all, int frameBytesMax, Consumer<ClientMessage> sink) {
+    public static void packReads(List<ReadRequest> all, int frameBytesMax, Consumer<ClientMessage> sink) {
         pack(
                 all,
-                read -> ClientFields.READ_BYTES + (long) read.query().length,
+                read -> ClientFields.READ_OVERHEAD_BYTES + (long) read.query().length,
                 frameBytesMax,
                 part -> sink.accept(new ClientMessage.Reads(part)));
     }
 
-    public static void results(
+    public static void packResults(
             SessionId session, List<SessionResult> all, int frameBytesMax, Consumer<ClientMessage> sink) {
         pack(
                 all,
-                result -> ClientFields.RESULT_BYTES + (long) result.result().length,
+                result -> ClientFields.RESULT_OVERHEAD_BYTES + (long) result.result().length,
                 frameBytesMax,
                 part -> sink.accept(new ClientMessage.Results(session, part)));
     }
 
     /** Returns how many bytes of list elements fit into a frame. */
     public static int bodyBytesMax(int frameBytesMax) {
-        return frameBytesMax - ClientCodec.HEADER_BYTES - ClientFields.LIST_BYTES;
+        return frameBytesMax - ClientCodec.HEADER_BYTES - ClientFields.LIST_HEADER_BYTES_MAX;
     }
 
     /** Returns the longest command payload that fits into a frame. */
@@ -47,7 +47,7 @@ public final class FramePacker {
 
     /** Returns the longest query that fits into a frame. */
     public static int queryBytesMax(int frameBytesMax) {
-        return bodyBytesMax(frameBytesMax) - ClientFields.READ_BYTES;
+        return bodyBytesMax(frameBytesMax) - ClientFields.READ_OVERHEAD_BYTES;
     }
 
     /**

@@ -32,7 +32,7 @@ public final class HandshakeExecutor {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                EventLoops.daemons(name + "-tls"));
+                EventLoops.daemonThreadFactory(name + "-tls"));
         pool.allowCoreThreadTimeOut(true);
     }
 

@@ -14,19 +14,19 @@ import java.util.List;
  */
 public final class OutgoingFrames {
     /** Frames share buffers of up to this size. A larger frame gets its own buffer. */
-    private static final int BUFFER_BYTES = 256 << 10;
+    private static final int SHARED_BUFFER_BYTES_MAX = 256 << 10;
 
-    private final List<ClientMessage> collected = new ArrayList<>();
+    private final List<ClientMessage> messages = new ArrayList<>();
     private long bytesWritten;
     private long bytesSent;
 
     public void add(ClientMessage message) {
-        collected.add(message);
+        messages.add(message);
     }
 
     /** Drops the collected messages. */
     public void clear() {
-        collected.clear();
+        messages.clear();
     }
 
     /** Returns how many written bytes the operating system has not accepted yet. */
@@ -41,23 +41,23 @@ public final class OutgoingFrames {
 
     /** Writes and flushes the collected messages. */
     public void flush(Channel channel) {
-        if (collected.isEmpty()) {
+        if (messages.isEmpty()) {
             return;
         }
         int from = 0;
-        while (from < collected.size()) {
+        while (from < messages.size()) {
             int to = from;
             long bytes = 0;
-            long nextFrameBytes = ClientCodec.encodedLength(collected.get(from));
-            while (to == from || (to < collected.size() && bytes + nextFrameBytes <= BUFFER_BYTES)) {
+            long nextFrameBytes = ClientCodec.encodedLength(messages.get(from));
+            while (to == from || (to < messages.size() && bytes + nextFrameBytes <= SHARED_BUFFER_BYTES_MAX)) {
                 bytes += nextFrameBytes;
                 to++;
-                nextFrameBytes = to < collected.size() ? ClientCodec.encodedLength(collected.get(to)) : 0;
+                nextFrameBytes = to < messages.size() ? ClientCodec.encodedLength(messages.get(to)) : 0;
             }
             write(channel, from, to, Math.toIntExact(bytes));
             from = to;
         }
-        collected.clear();
+        messages.clear();
         channel.flush();
     }
 
@@ -66,7 +66,7 @@ public final class OutgoingFrames {
         try {
             ByteBuffer out = buffer.internalNioBuffer(0, bytes);
             for (int i = from; i < to; i++) {
-                ClientCodec.encode(collected.get(i), out);
+                ClientCodec.encode(messages.get(i), out);
             }
             buffer.writerIndex(bytes - out.remaining());
         } catch (RuntimeException failed) {

@@ -88,11 +88,11 @@ class BusyNodeTest {
     void fullNodeSendsUnsolicitedPongs() {
         node.hasRoom = false;
         client.send(commands(1));
-        assertEquals(List.of(), client.receivedWithin(EndpointLimits.BUSY_MILLIS - 1));
+        assertEquals(List.of(), client.receivedWithin(EndpointLimits.BUSY_PONG_INTERVAL_MILLIS - 1));
         assertEquals(THERE, client.receivedWithin(1));
-        assertEquals(THERE, client.receivedWithin(EndpointLimits.BUSY_MILLIS));
+        assertEquals(THERE, client.receivedWithin(EndpointLimits.BUSY_PONG_INTERVAL_MILLIS));
         node.hasRoom = true;
-        assertEquals(List.of(), client.receivedWithin(10 * EndpointLimits.BUSY_MILLIS));
+        assertEquals(List.of(), client.receivedWithin(10 * EndpointLimits.BUSY_PONG_INTERVAL_MILLIS));
         assertEquals(List.of(1L), node.taken);
     }
 
@@ -135,7 +135,9 @@ class BusyNodeTest {
         }
         assertEquals(22, node.taken.size());
         client.send(new ClientMessage.Ping(6));
-        assertEquals(List.of(new ClientMessage.Pong(6, 1)), client.receivedWithin(10 * EndpointLimits.BUSY_MILLIS));
+        assertEquals(
+                List.of(new ClientMessage.Pong(6, 1)),
+                client.receivedWithin(10 * EndpointLimits.BUSY_PONG_INTERVAL_MILLIS));
     }
 
     @Test
@@ -143,7 +145,7 @@ class BusyNodeTest {
         client.send(commands(1, 2, 3));
         client.send(commands(4));
         client.send(new ClientMessage.Ping(5));
-        assertEquals(List.of(), client.receivedWithin(10 * EndpointLimits.BUSY_MILLIS));
+        assertEquals(List.of(), client.receivedWithin(10 * EndpointLimits.BUSY_PONG_INTERVAL_MILLIS));
         node.attached.results(List.of(gone(1), gone(2), gone(3)));
         List<ClientMessage> said = client.received();
         assertInstanceOf(ClientMessage.Results.class, said.get(0));

@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Test;
 class FramePackerTest {
 
     /** Three commands without payload fill a frame of this size exactly. */
-    private static final int FRAME_BYTES_MAX =
-            ClientCodec.HEADER_BYTES + ClientFields.LIST_BYTES + 3 * command(0).encodedLength();
+    private static final int FRAME_BYTES_MAX = ClientCodec.HEADER_BYTES
+            + ClientFields.LIST_HEADER_BYTES_MAX
+            + 3 * command(0).encodedLength();
 
     private static Command command(int bytes) {
         return new Command(Command.Kind.COMMAND, ClientSamples.SESSION, 1, 7, 1, new byte[bytes]);
@@ -28,7 +29,7 @@ class FramePackerTest {
         }
         List<Command> arrived = new ArrayList<>();
         List<Integer> frames = new ArrayList<>();
-        FramePacker.commands(all, FRAME_BYTES_MAX, message -> {
+        FramePacker.packCommands(all, FRAME_BYTES_MAX, message -> {
             List<Command> commands = ((ClientMessage.Submit) message).commands();
             assertTrue(commands.size() == 1 || ClientCodec.encodedLength(message) <= FRAME_BYTES_MAX);
             frames.add(commands.size());
@@ -62,9 +63,11 @@ class FramePackerTest {
         for (int i = 0; i < 5; i++) {
             all.add(new ReadRequest(i, ReadLevel.LOCAL, 1_000, new byte[100]));
         }
-        int two = ClientCodec.HEADER_BYTES + ClientFields.LIST_BYTES + 2 * (ClientFields.READ_BYTES + 100);
+        int two = ClientCodec.HEADER_BYTES
+                + ClientFields.LIST_HEADER_BYTES_MAX
+                + 2 * (ClientFields.READ_OVERHEAD_BYTES + 100);
         List<Integer> frames = new ArrayList<>();
-        FramePacker.reads(all, two, message -> {
+        FramePacker.packReads(all, two, message -> {
             assertTrue(ClientCodec.encodedLength(message) <= two);
             frames.add(((ClientMessage.Reads) message).reads().size());
         });
