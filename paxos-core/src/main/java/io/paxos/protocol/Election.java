@@ -53,6 +53,9 @@ final class Election {
     private Ballot lastPrepareBallot = Ballot.NONE;
     private long lastPrepareSlot;
 
+    /** Until this time, a candidate counts as still collecting the pages of this member's promise. */
+    private long pagingUntilMillis = Long.MIN_VALUE;
+
     Election(
             Timing timing,
             Memberships memberships,
@@ -116,10 +119,15 @@ final class Election {
     /**
      * Answers a canvass. Refuses if the disk is full, if a {@linkplain LeaseGrants read lease} forbids a new promise,
      * or if this member follows a {@linkplain FollowedLeader#isLive live} leader.
+     *
+     * <p>Also refuses while a candidate collects this member's promise. Suppose that this takes longer than an election
+     * timeout. A member with a short promise would time out and restart phase 1, and no candidate would ever finish.
      */
     void onCanvass(MemberId from, Canvass canvass, EffectsBuilder out) {
-        boolean wouldPromise =
-                health.mayVote() && !followed.isLive(out.nowMillis()) && !grants.isBound(out.nowMillis());
+        boolean wouldPromise = health.mayVote()
+                && !followed.isLive(out.nowMillis())
+                && !grants.isBound(out.nowMillis())
+                && out.nowMillis() >= pagingUntilMillis;
         out.sendAfterWrites(
                 from.node(),
                 new CanvassReply(
@@ -165,6 +173,9 @@ final class Election {
      */
     void onCandidateProgress(Prepare prepare, long nowMillis) {
         if (prepare.ballot().isAbove(lastPrepareBallot) || prepare.from() > lastPrepareSlot) {
+            if (prepare.ballot().equals(lastPrepareBallot)) {
+                pagingUntilMillis = nowMillis + timing.electionTimeoutMinMillis();
+            }
             lastPrepareBallot = prepare.ballot();
             lastPrepareSlot = prepare.from();
             postpone(nowMillis);

@@ -14,6 +14,7 @@ import static io.paxos.protocol.Stepper.messagesIn;
 import static io.paxos.protocol.Stepper.prepareIn;
 import static io.paxos.protocol.Wanted.wanted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -165,6 +166,25 @@ class ElectionTest {
         a.at(1_300);
         wanted().afterWrites(C, new CanvassReply(81, true, LEADER, Ballot.NONE, 4))
                 .of(a.hear(C, new Canvass(81, 0)));
+    }
+
+    @Test
+    void canvassIsRefusedWhileACandidateCollectsALongPromise() {
+        Stepper a = Stepper.of(memory(A, members(3)));
+        a.at(1_000);
+        a.hear(B, new Prepare(LEADER, 9, 1));
+        assertTrue(grantsCanvass(a), "the first page shows no progress");
+        a.hear(B, new Prepare(LEADER, 9, 3));
+        a.at(1_299);
+        assertFalse(grantsCanvass(a));
+        a.hear(B, new Prepare(LEADER, 9, 3));
+        a.at(1_300);
+        assertTrue(grantsCanvass(a), "a repeated request shows no progress");
+    }
+
+    private static boolean grantsCanvass(Stepper replica) {
+        Effects effects = replica.hear(C, new Canvass(77, 0));
+        return messagesIn(effects.sendAfterWrites(), CanvassReply.class).get(0).granted();
     }
 
     @Test
