@@ -232,14 +232,23 @@ final class SlotWindow {
             if (scope.membership().isPhase2Quorum(openSlot.votes)) {
                 inFlight.remove(slot);
                 bytesInFlight -= openSlot.proposal.value().length();
-                recordDuration(out.nowMillis() - openSlot.openedMillis);
+                adjustTimeout(openSlot, out.nowMillis());
                 learner.learn(openSlot.proposal, out);
                 chosenInStep.add(openSlot.proposal);
             }
         }
     }
 
-    private void recordDuration(long millis) {
+    /**
+     * Derives the retransmission timeout from a chosen slot. A vote that promptly follows a retransmission indicates a
+     * lost accept, not a slow link. Such a slot does not count, because each loss would double the timeout.
+     */
+    private void adjustTimeout(OpenSlot chosen, long nowMillis) {
+        boolean wasResent = chosen.sentMillis > chosen.openedMillis;
+        if (wasResent && nowMillis - chosen.sentMillis < timing.retransmitMillis() / 4) {
+            return;
+        }
+        long millis = nowMillis - chosen.openedMillis;
         long maxMillis = TIMEOUT_FACTOR_MAX * timing.retransmitMillis();
         timeoutMillis = Math.min(maxMillis, Math.max(timing.retransmitMillis(), 2 * millis));
     }

@@ -476,6 +476,14 @@ class SlotWindowTest {
         assertEquals(List.of(100L), repeatedWithin(150, mine, 7));
     }
 
+    @Test
+    void lostAcceptsDoNotRaiseTheRetransmissionTimeout() {
+        Ballot mine = leadAndRecover(a, B);
+        assertEquals(List.of(100L, 200L), repeatedWithin(205, mine, 2));
+        assertEquals(List.of(100L), repeatedWithin(105, mine, 3));
+        assertEquals(List.of(100L), repeatedWithin(105, mine, 4));
+    }
+
     /**
      * Submits a command and withholds the votes for the given time, while B acknowledges heartbeats. Returns the
      * retransmission times, in milliseconds after the submission.
