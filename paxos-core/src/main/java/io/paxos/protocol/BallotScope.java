@@ -59,7 +59,12 @@ final class BallotScope {
      * index.
      */
     boolean covers(long slot) {
-        return slot <= lastSlot && memberships.forSlot(slot).votesLike(membership);
+        return slot <= lastSlot && hasSameVoters(memberships.forSlot(slot));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each step asks several times, nearly always about the same instance
+    private boolean hasSameVoters(Membership other) {
+        return other == membership || other.votesLike(membership);
     }
 
     /**

@@ -35,7 +35,7 @@ final class MembershipMutants {
                         .in("model/MembershipHistory", "slot + current.alpha(), current)", "slot + 1, current)")
                         .inRunsWithChanges(),
                 Mutant.of("old-quorum-counts", "M1", "the old voters keep choosing values")
-                        .in("protocol/BallotScope", "&& memberships.forSlot(slot).votesLike(membership);", ";")
+                        .in("protocol/BallotScope", "&& hasSameVoters(memberships.forSlot(slot));", ";")
                         .inRunsWithChanges(),
                 Mutant.of(
                                 "prefix-before-membership",
