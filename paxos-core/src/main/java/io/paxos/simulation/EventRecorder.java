@@ -8,6 +8,7 @@ import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.QuorumObserver;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
+import java.util.function.LongConsumer;
 
 /** Passes each event of a simulation to the {@link Trace}, the {@link Judges} and the {@link QuorumObserver}. */
 final class EventRecorder {
@@ -17,6 +18,7 @@ final class EventRecorder {
     private final Judges judges;
     private final QuorumObserver observer;
     private Runnable membershipListener = () -> {};
+    private LongConsumer executionListener = operation -> {};
 
     EventRecorder(VirtualTimeScheduler scheduler, Trace trace, Judges judges) {
         this.scheduler = scheduler;
@@ -28,6 +30,14 @@ final class EventRecorder {
     void record(TraceEvent event) {
         dispatch(event);
         observer.observe(event);
+        if (event instanceof TraceEvent.Executed executed) {
+            executionListener.accept(executed.operation());
+        }
+    }
+
+    /** Sets the listener that receives an operation's number whenever a node executes that operation. */
+    void setExecutionListener(LongConsumer listener) {
+        executionListener = listener;
     }
 
     private void onDerived(TraceEvent event) {

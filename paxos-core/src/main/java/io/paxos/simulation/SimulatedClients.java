@@ -37,6 +37,7 @@ final class SimulatedClients<I, O> {
     private final Workload<?, I, O> workload;
     private final SplittableRandom random;
     private final History.Builder<I, O> history = History.builder(IN_FLIGHT_MAX);
+    private final Map<Long, Integer> historyIndexes = new TreeMap<>();
     private final RunConfig config;
     private final AnswerCounts counts = new AnswerCounts();
     private final Map<Integer, SimulatedSession> remoteSessions = new TreeMap<>();
@@ -116,6 +117,7 @@ final class SimulatedClients<I, O> {
         boolean afterFaults = faultsEnded;
         I input = workload.nextInput(random, operation, lastAnswers.get(client));
         int historyIndex = history.invoke(client, input, scheduler.nowMicros());
+        historyIndexes.put(operation, historyIndex);
         long invokedMicros = scheduler.nowMicros();
         cluster.recorder().record(new TraceEvent.ClientInvoked(invokedMicros, operation, client, node.id(), input));
         openOperations++;
@@ -199,6 +201,14 @@ final class SimulatedClients<I, O> {
     /** Returns whether an operation that was submitted after the faults has succeeded. */
     boolean hasProgressed() {
         return succeededAfterFaults;
+    }
+
+    /** Marks an operation's first execution in the history. */
+    void onExecuted(long operation) {
+        Integer historyIndex = historyIndexes.remove(operation);
+        if (historyIndex != null) {
+            history.markExecuted(historyIndex);
+        }
     }
 
     /** Returns the history under construction. Read-only clients add to it, so one check covers reads and writes. */

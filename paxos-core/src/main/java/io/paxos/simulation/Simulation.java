@@ -150,6 +150,7 @@ public final class Simulation<S, I, O> {
                     cluster, workload, clients.historyBuilder(), new SplittableRandom(seed ^ READS_SALT));
             this.membershipFaults = new MembershipFaults(cluster);
             clients.setSlotListener(reads::onAcknowledged);
+            recorder.setExecutionListener(clients::onExecuted);
         }
 
         SimulationResult execute() {
@@ -309,9 +310,12 @@ public final class Simulation<S, I, O> {
         }
 
         private void checkHistory() {
-            Verdict<I, O> verdict = LinearizabilityChecker.of(workload.model())
-                    .stepsMax(options.checkStepsMax())
-                    .check(clients.history());
+            var checker = LinearizabilityChecker.of(workload.model()).stepsMax(options.checkStepsMax());
+            Verdict<I, O> verdict = checker.check(clients.history());
+            if (verdict instanceof Verdict.Undecided
+                    && checker.check(clients.historyBuilder().buildAsExecuted()) instanceof Verdict.Linearizable) {
+                return; // the log's order explains all answers
+            }
             if (verdict instanceof Verdict.NotLinearizable<I, O> violation) {
                 recorder.judges()
                         .report(new Judges.Violation(

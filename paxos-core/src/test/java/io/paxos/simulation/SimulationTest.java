@@ -339,6 +339,15 @@ class SimulationTest {
         assertTrue(result.summary().contains("Simulation.run(1L)"), result.summary());
     }
 
+    /** With one key, many histories need far more steps than this limit allows. */
+    @Test
+    void theOrderOfTheLogDecidesAHistoryThatExceedsTheSearchLimit() {
+        var simulation = Simulation.of(new KeyValueWorkload(1)).with(TestRuns.FIXED_MEMBERS.withCheckStepsMax(3_000));
+        for (long seed = 1; seed <= 20; seed++) {
+            simulation.run(seed).assertGood();
+        }
+    }
+
     @Test
     void aHistoryThatIsNotJudgedToTheEndIsUndecidedAndNoPass() {
         SimulationResult result = Simulation.of(new CounterWorkload())

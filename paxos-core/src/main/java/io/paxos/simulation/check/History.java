@@ -235,6 +235,40 @@ public final class History<I, O> {
             return new History<>(operations, Arrays.copyOf(invocations, count), Arrays.copyOf(responses, count));
         }
 
+        /**
+         * Records that the system under test executes an operation at this moment. Only {@link #buildAsExecuted} uses
+         * this hint. Repeated calls, and calls after the response, have no effect.
+         *
+         * @throws IllegalArgumentException if the operation does not exist
+         */
+        public synchronized void markExecuted(int operation) {
+            Entry<I, O> entry = entry(operation, "is executed");
+            if (entry.execution == NEVER && entry.response == NEVER) {
+                entry.execution = nextEventIndex++;
+            }
+        }
+
+        /**
+         * Returns a stricter history that needs little search. Each {@linkplain #markExecuted marked} operation begins
+         * and ends at its execution, and the other open operations are omitted. If this history is linearizable, so is
+         * that of {@link #build}, even with wrong marks. Any other verdict proves nothing.
+         */
+        public synchronized History<I, O> buildAsExecuted() {
+            List<Operation<I, O>> operations = new ArrayList<>();
+            for (Entry<I, O> entry : entries) {
+                boolean marked = entry.execution != NEVER;
+                if (!entry.dropped && (marked || entry.response != NEVER)) {
+                    operations.add(new Operation<>(
+                            entry.client,
+                            entry.input,
+                            entry.output,
+                            marked ? entry.execution : entry.invocation,
+                            marked ? entry.execution : entry.response));
+                }
+            }
+            return ofTimes(operations);
+        }
+
         private Entry<I, O> finishWithResponse(int operation, long at, String outcomeText) {
             Entry<I, O> entry = entry(operation, outcomeText);
             if (at < entry.invokedAt || at == Operation.OPEN) {
@@ -277,6 +311,7 @@ public final class History<I, O> {
         private @Nullable O output;
         private long respondedAt = Operation.OPEN;
         private int response = NEVER;
+        private int execution = NEVER;
         private @Nullable String outcome;
         private boolean dropped;
 

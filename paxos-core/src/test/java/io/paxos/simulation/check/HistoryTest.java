@@ -37,6 +37,34 @@ class HistoryTest {
     }
 
     @Test
+    void executionsOrderConcurrentOperations() {
+        int answered = builder.invoke(1, ADD, 0);
+        int open = builder.invoke(2, ADD, 0);
+        builder.invoke(3, ADD, 0);
+        builder.markExecuted(open);
+        builder.markExecuted(answered);
+        builder.markExecuted(open);
+        builder.respond(answered, 2L, 0);
+        assertEquals(
+                List.of(Operation.acknowledged(2, ADD, 3, 3), Operation.answered(1, ADD, 2L, 4, 4)),
+                builder.buildAsExecuted().operations());
+    }
+
+    @Test
+    void executionAfterAResponseOrARefusalCannotHideAViolation() {
+        int acknowledged = builder.invoke(1, ADD, 0);
+        builder.acknowledge(acknowledged, 0);
+        builder.respond(builder.invoke(1, GET, 0), 0L, 0);
+        int refused = builder.invoke(1, ADD, 0);
+        builder.neverTookEffect(refused);
+        builder.markExecuted(acknowledged);
+        builder.markExecuted(refused);
+        assertEquals(
+                List.of(Operation.acknowledged(1, ADD, 0, 1), Operation.answered(1, GET, 0L, 2, 3)),
+                builder.buildAsExecuted().operations());
+    }
+
+    @Test
     void theOrderOfTheCallsDecidesNotTheTimes() {
         builder.acknowledge(builder.invoke(1, ADD, 5), 5);
         builder.acknowledge(builder.invoke(2, ADD, 5), 5);
