@@ -17,17 +17,17 @@ import java.util.zip.CRC32C;
 final class StateHashChain {
 
     private final CRC32C resultsChecksum = new CRC32C();
-    private long value;
+    private long chainHash;
     private long intervalLogHash;
     private long intervalResultsHash;
     private boolean intervalComplete;
 
     /**
-     * @param value the chain so far
+     * @param chainHash the chain so far
      * @param atIntervalStart whether the next slot is the first of its interval
      */
-    StateHashChain(long value, boolean atIntervalStart) {
-        this.value = value;
+    StateHashChain(long chainHash, boolean atIntervalStart) {
+        this.chainHash = chainHash;
         this.intervalComplete = atIntervalStart;
     }
 
@@ -42,18 +42,22 @@ final class StateHashChain {
 
     /** Ends a slot whose value has this checksum. */
     void endSlot(long slot, int checksum) {
-        value = mix(mix(value, slot), ((long) checksum << 32) | resultsChecksum.getValue());
+        chainHash = mix(mix(chainHash, slot), ((long) checksum << 32) | resultsChecksum.getValue());
         intervalLogHash = mix(intervalLogHash, checksum);
         intervalResultsHash = mix(intervalResultsHash, resultsChecksum.getValue());
         resultsChecksum.reset();
     }
 
+    /** Returns the chain: the hash of all slots so far. */
     long value() {
-        return value;
+        return chainHash;
     }
 
     /**
      * Returns the hashes to compare. Omits the interval's hashes if a snapshot replaced some of the interval's slots.
+     *
+     * @param release the state machine's version, from {@link Application#release()}
+     * @param state the state machine's own hash of its state, if it provides one
      */
     StateDigest digest(long slot, int release, OptionalLong state) {
         return intervalComplete

@@ -49,8 +49,8 @@ final class SegmentReader implements Closeable {
      * @param state its classification
      * @param header the header, if it is intact and has a known format
      * @param encoded the encoded record, if its payload is intact too
-     * @param record the decoded record; null if it is invalid or an idle mark, which only proves that the earlier
-     *     records were forced
+     * @param record the decoded record; null for an invalid record and for an idle mark. An idle mark has no content,
+     *     and only proves that the earlier records were forced
      * @param detail a description for operators
      */
     record InspectedRecord(
@@ -69,10 +69,10 @@ final class SegmentReader implements Closeable {
      * Opens a segment.
      *
      * @param offsetEnd treated as the end of the file, because another thread may write after it
-     * @param sharedWindow a window for this reader's exclusive use until it is closed; null allocates a small one
+     * @param reusedWindow a buffer that only this reader may use until it is closed; null allocates a small one
      */
     static SegmentReader open(
-            Storage storage, Incarnation incarnation, long sequence, long offsetEnd, @Nullable ByteBuffer sharedWindow)
+            Storage storage, Incarnation incarnation, long sequence, long offsetEnd, @Nullable ByteBuffer reusedWindow)
             throws IOException {
         String name = SegmentHeader.fileName(sequence);
         StorageFile file = storage.open(name);
@@ -80,7 +80,7 @@ final class SegmentReader implements Closeable {
         try {
             long size = Math.min(file.size(), offsetEnd);
             ByteBuffer window =
-                    sharedWindow == null ? ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, size)) : sharedWindow;
+                    reusedWindow == null ? ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, size)) : reusedWindow;
             SegmentReader reader =
                     new SegmentReader(file, name, SegmentHeader.salt(incarnation, sequence), size, window);
             opened = true;
@@ -130,9 +130,9 @@ final class SegmentReader implements Closeable {
             return classifyUnreadableHeader();
         }
         if (!hasCurrentGeneration(window.position())) {
-            // The checksum matches, but the record remains from an earlier use of the file. An earlier start wrote a
-            // segment with the same number, and thus the same salt. The power failed before the file got its
-            // final name.
+            // The record remains from an earlier use of the file, although its checksum matches. A previous run of the
+            // node began a segment in this file, and lost power before renaming it. That segment had the same number,
+            // and thus the same salt.
             return InspectedRecord.defect(RecordState.OLD_BYTES, "there is a record of another generation");
         }
         byte typeCode = RecordHeader.typeCode(window);

@@ -3,7 +3,7 @@ package io.paxos.protocol;
 
 /**
  * The durations of a lease, which lets a leader read without contacting other members. A member that grants a lease
- * helps to elect no other candidate until the lease expires. The leader relies on the lease for slightly less time.
+ * refuses all other candidates until the lease expires. The leader relies on the lease for slightly less time.
  *
  * <p>Suppose leader A requests a lease at time 0. B receives the request later and grants 300 ms by its own clock. With
  * perfect clocks A could rely on 300 ms, because B started counting after A. But A's clock may be slow and B's fast,

@@ -41,19 +41,21 @@ import org.jspecify.annotations.Nullable;
  * A replica without a vote: a learner, a removed member, or a node with a new data directory that waits for a
  * membership change. A directory that replaces a lost one must not take over its vote, because the lost promises and
  * votes are unknown. This replica never promises, proposes, starts an election or counts in a quorum. It polls one
- * voter at a time, fetches the chosen values and emits them. Before that, it stores (adopts) the cluster's
- * {@link Founding} and records the bootstrap as complete (activated).
- * <pre>
- *   fresh ── a voter answers: its founding is adopted and activated in one write ── forced ──▶ following
+ * voter at a time, fetches the chosen values and emits them.
  *
- *   following   polls the same voter each heartbeat; polls the next if that one is silent or knows no leader
- *   learner     while it receives the leader's heartbeats, polls the voters in rotation and less often
+ * <p>A new replica first needs the cluster's bootstrap record, the {@link Founding}. It <em>adopts</em> the founding by
+ * storing it. In the same write, it <em>activates</em> the founding by recording that the bootstrap is complete.
+ * <pre>
+ *   fresh ── a voter sends its founding ──▶ activated ── the write is durable ──▶ following
+ *
+ *   following   polls the same voter each heartbeat; polls the next if that one is silent or knows no leader.
+ *               A learner that receives the leader's heartbeats polls the voters in rotation, and less often
  * </pre>
  *
  * <p>Voters address nodes, not data directories. So heartbeats, prepares and accepts for the lost directory arrive
  * here, and get no answer. Heartbeats and chosen notices reveal the sender's commit index (its <em>prefix</em>), which
- * triggers a fetch before the next poll. A notice carries no value, and this replica has no vote from which to take
- * one.
+ * triggers a fetch before the next poll. The fetch is needed because a notice carries no value, and this replica
+ * stores no values from accepts.
  *
  * <p>The leader also pushes chosen values to a learner ({@link LearnerReplication}). The learner acknowledges them once
  * they are durable, and fetches any that it missed. It reports its prefix to all voters each heartbeat, so they can
@@ -154,8 +156,8 @@ final class NonVotingReplica {
     }
 
     /**
-     * Returns the known and the configured voters. A replica that reads an old part of the log may know only removed
-     * ones.
+     * Returns the voters known from the log, plus the configured ones. If this replica is far behind, all voters that
+     * it knows from the log may have been removed.
      */
     private List<NodeId> nodesToPoll() {
         TreeSet<NodeId> nodes = new TreeSet<>(memberships.otherVoters());
@@ -266,7 +268,8 @@ final class NonVotingReplica {
         }
         if (mine != null && !mine.id().equals(theirs.id())) {
             if (memberships.allowsChanges()) {
-                // This cluster still exists. The sender may be a former member, or the only initial voter after a wipe.
+                // A different founding does not prove that this cluster was replaced. The sender may be a former member
+                // that is now in another cluster. Or it founded this cluster alone, was wiped, and founded a new one.
                 return;
             }
             out.notice(new Notice.MustStop(from + " belongs to founding " + theirs.id() + " but this node follows "

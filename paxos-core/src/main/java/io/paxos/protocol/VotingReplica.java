@@ -212,9 +212,9 @@ final class VotingReplica {
     }
 
     /**
-     * Whether the message is accepted from a non-member while this replica knows of no membership change. The replica
-     * serves no data to such a sender. But the replica accepts data, because it may have missed the change that added
-     * the sender.
+     * Whether a non-member may send this message even though membership changes are not enabled. This replica may have
+     * missed the log entries that enabled changes and added the sender. So it accepts log data from a non-member, but
+     * serves none.
      */
     private static boolean isOpenToUnknownNodes(Message message) {
         return message instanceof CatchUpPage
@@ -265,8 +265,8 @@ final class VotingReplica {
         } else if (message instanceof ClientRefused refused) {
             catchUp.onPeerPrefix(from, refused.knownChosen());
             CommandForwarder.onRefused(refused, out);
-        } else if (message instanceof Remembered seen) {
-            rollbackDetector.onRemembered(from, seen, out);
+        } else if (message instanceof Remembered remembered) {
+            rollbackDetector.onRemembered(from, remembered, out);
         } else if (!onReadMessage(from, message, out) && !onMessageOfAnyNode(from, message, out)) {
             throw new InvariantViolation("no role for " + message);
         }

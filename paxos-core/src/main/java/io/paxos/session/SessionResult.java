@@ -25,9 +25,9 @@ public record SessionResult(
         /** The command took effect exactly once, but its result was too large to cache or has been evicted. */
         RESULT_GONE(2),
         /**
-         * This copy of the command has no effect, because its session is expired, closed or was never opened. An
-         * earlier copy of a resent command may have taken effect. That is ruled out if the {@link SessionReceiver} was
-         * attached before the first copy was sent, and has received no earlier answer.
+         * This copy of the command has no effect, because its session is expired, closed or was never opened. If the
+         * command was resent, an earlier copy may have taken effect. A {@link SessionReceiver} that was attached before
+         * the first copy was sent would have received that result first.
          */
         EXPIRED(3),
         /** The session was not opened, because the table is full. The client may retry later. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param quorums the quorums of the first membership, or null for random ones
  * @param exactTiming whether the timings of the {@link SimulationOptions} apply as given, without a random factor
- * @param nodeDefaults whether nodes have the default limits of a real node, without learners and leases
+ * @param nodeDefaults if true, nodes use the production default limits, and the run has no learners and no leases
  */
 record RunOverrides(@Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults) {
 

@@ -37,8 +37,8 @@ public final class SnapshotCopy {
     }
 
     /**
-     * Appends a log entry to a {@linkplain SnapshotMeta#isRestored restored} snapshot. If there is a
-     * {@link SnapshotSource}, copy its content first.
+     * Appends a log entry. Only the first snapshot of a {@linkplain SnapshotMeta#isRestored restored cluster} holds log
+     * entries. They follow the state in the file, so copy any {@link SnapshotSource} before calling this method.
      */
     public void appendSlot(long slot, Value value) throws SnapshotException {
         byte[] entry = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + value.length())

@@ -124,6 +124,7 @@ public final class CasRegister<V> implements Model<Optional<V>, CasRegister.Inpu
                 || (input instanceof CompareAndSet<V> && output instanceof Swapped<V> swapped && !swapped.done());
     }
 
+    /** Returns the state that the output proves: the value read, or the value that a successful swap expected. */
     @Override
     public @Nullable Optional<V> needs(Input<V> input, @Nullable Output<V> output) {
         if (input instanceof CompareAndSet<V> cas) {
@@ -132,6 +133,7 @@ public final class CasRegister<V> implements Model<Optional<V>, CasRegister.Inpu
         return output instanceof Value<V> value ? value.value() : null;
     }
 
+    /** Returns the state that a write or a successful compare-and-set produces. */
     @Override
     public @Nullable Optional<V> makes(Input<V> input) {
         if (input instanceof Write<V> write) {
@@ -140,6 +142,7 @@ public final class CasRegister<V> implements Model<Optional<V>, CasRegister.Inpu
         return input instanceof CompareAndSet<V> cas ? Optional.of(cas.update()) : null;
     }
 
+    /** Returns the state that a compare-and-set expects, whether or not it succeeds. */
     @Override
     public @Nullable Optional<V> asksFor(Input<V> input) {
         return input instanceof CompareAndSet<V> cas ? cas.expected() : null;

@@ -249,9 +249,11 @@ public final class History<I, O> {
         }
 
         /**
-         * Returns a stricter history that needs little search. Each {@linkplain #markExecuted marked} operation begins
-         * and ends at its execution, and the other open operations are omitted. If this history is linearizable, so is
-         * that of {@link #build}, even with wrong marks. Any other verdict proves nothing.
+         * Returns a stricter history that is faster to check. Each {@linkplain #markExecuted marked} operation begins
+         * and ends at its execution. Open operations without a mark are omitted.
+         *
+         * <p>If the stricter history is linearizable, the full history from {@link #build} is too. That holds even if
+         * the marks are wrong. If the stricter history does not pass the check, the full one may still be linearizable.
          */
         public synchronized History<I, O> buildAsExecuted() {
             List<Operation<I, O>> operations = new ArrayList<>();

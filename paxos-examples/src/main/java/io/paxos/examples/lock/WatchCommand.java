@@ -38,7 +38,7 @@ final class WatchCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "200",
             description = "Pause before a retry if the service cannot be read (default: ${DEFAULT-VALUE}).")
-    private long everyMillis;
+    private long retryPauseMillis;
 
     @Option(
             names = "--changes",
@@ -61,7 +61,7 @@ final class WatchCommand implements Callable<Integer> {
                     follow(client);
                 } catch (LockClient.LockException unreachable) {
                     print(name + " cannot be read: " + unreachable.getMessage());
-                    TimeUnit.MILLISECONDS.sleep(isDone() ? 0 : Math.max(1, everyMillis));
+                    TimeUnit.MILLISECONDS.sleep(isDone() ? 0 : Math.max(1, retryPauseMillis));
                 }
             }
             return 0;
@@ -71,9 +71,11 @@ final class WatchCommand implements Callable<Integer> {
     }
 
     /**
-     * Prints changes until a request fails. The cluster's clock advances only with commands in the log, so an idle
-     * service shows an expired lease indefinitely. {@link LockClient#currentHolder} sends such a command. This method
-     * calls it if the lock is held at the start, and whenever a lease should have ended.
+     * Prints changes until a request fails.
+     *
+     * <p>The cluster's clock advances only with commands in the log, so leases never expire in an idle service. To
+     * advance the clock, this method sends a command with {@link LockClient#currentHolder}. It does so at the start if
+     * the lock is held, and whenever a lease should have ended.
      */
     private void follow(LockClient client) throws InterruptedException {
         if (client.holder(name).kind() == LockAnswer.Kind.HELD) {
