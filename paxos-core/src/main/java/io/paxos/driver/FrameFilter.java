@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *       (founding) or joining a cluster are exempt.
  *   <li>The sender need not be a known member, because this node may have missed a membership change. The core decides
  *       whose votes count.
- *   <li>Once membership changes are enabled, a node whose library version lacks them must not lead. That node would
+ *   <li>Once membership changes are enabled, only nodes that support them may lead. An older library version would
  *       count the wrong voters.
  *   <li>Once a member has restarted, frames from its previous process are dropped.
  * </ul>
@@ -67,9 +67,11 @@ final class FrameFilter {
     }
 
     /**
-     * Whether this node has founded a cluster alone, although the frame's sender counts it as a member of another one.
-     * Suppose A founds a cluster, adds B and C, and loses its directory. With its first configuration, A needs no other
-     * node to found a second cluster, and would serve clients from an empty state.
+     * Returns whether the frame shows that this node has founded a second cluster by mistake. In that case, this node
+     * is its cluster's only voter, but the sender treats it as a member of another cluster.
+     *
+     * <p>Suppose A founds a cluster alone, adds B and C, and then loses its directory. A restarts with its original
+     * configuration, which lists only A. It founds a second cluster, and would serve clients from an empty state.
      */
     boolean revealsSecondFounding(Frame frame, @Nullable Founding founding) {
         return founding != null

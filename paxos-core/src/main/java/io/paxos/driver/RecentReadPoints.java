@@ -11,19 +11,22 @@ import org.jspecify.annotations.Nullable;
  * <p>All times include pauses of the process, unlike {@link PauseAwareClock#coreMillis}.
  */
 final class RecentReadPoints {
-    /** Larger bounds are reduced to this one, which prevents an overflow. */
+    /** Caps the staleness that a read may allow, so that computing the expiry time cannot overflow. */
     private static final long AGE_MILLIS_MAX = 1L << 40;
 
     /** @param requestedAtMillis a time at or before the first request for the point */
     record ConfirmedPoint(long slot, long requestedAtMillis) {
-        /** Returns when the point is too old for the bound. Allows for rounding and a clock that is 10 percent slow. */
+        /**
+         * Returns the time from which this point is too old for a read that tolerates {@code ageMillisMax}. Leaves a
+         * margin for rounding and for a clock that is 10 percent slow.
+         */
         long expiryMillis(long ageMillisMax) {
             return requestedAtMillis + Math.min(ageMillisMax, AGE_MILLIS_MAX) * 9 / 10 - 1;
         }
     }
 
     private @Nullable ConfirmedPoint newest;
-    /** The newest point whose slot is known to have been fed to the state machine. */
+    /** The newest point whose slot is known to be <em>fed</em>, which means queued for the state machine. */
     private @Nullable ConfirmedPoint newestFed;
 
     void add(ConfirmedPoint point) {
@@ -36,10 +39,7 @@ final class RecentReadPoints {
         }
     }
 
-    /**
-     * Returns a point that satisfies the bound, or null. Prefers one whose slot is already queued for the state
-     * machine.
-     */
+    /** Returns a point no older than {@code ageMillisMax}, or null. Prefers one whose slot is already fed. */
     @Nullable
     ConfirmedPoint pointWithin(long ageMillisMax, long nowMillis) {
         if (newestFed != null && nowMillis < newestFed.expiryMillis(ageMillisMax)) {

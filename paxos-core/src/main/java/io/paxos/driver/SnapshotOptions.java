@@ -9,8 +9,9 @@ package io.paxos.driver;
  * @param everySlots slots between snapshots, or 0 to disable this trigger; varies in the same way
  * @param retainedBytesMax maximum log size retained for a member that is fetching a snapshot
  * @param pieceBytes size of one transferred piece
- * @param piecesMax maximum number of pieces requested but not yet stored, which bounds a transfer's memory. These
- *     pieces should hold as many bytes as one fsync writes, or the sender is idle during the fsync
+ * @param piecesMax maximum number of pieces requested but not yet stored, which bounds a transfer's memory.
+ *     {@code piecesMax * pieceBytes} should be at least the amount that the receiver writes between two fsyncs.
+ *     Otherwise the sender is idle during each fsync
  * @param bytesPerSecond maximum fetch rate; 0 for unlimited
  */
 public record SnapshotOptions(

@@ -20,10 +20,10 @@ final class SnapshotServer {
     private static final int READS_MAX = 64;
 
     private final int pieceBytesMax;
-    private final TreeMap<Long, Asked> pendingRequests = new TreeMap<>();
+    private final TreeMap<Long, PendingPieceRequest> pendingRequests = new TreeMap<>();
     private long lastId;
 
-    private record Asked(NodeId requester, long nonce) {}
+    private record PendingPieceRequest(NodeId requester, long nonce) {}
 
     /** @param to the requesting node */
     record Answer(NodeId to, SnapshotPiece piece) {}
@@ -32,14 +32,17 @@ final class SnapshotServer {
         this.pieceBytesMax = pieceBytesMax;
     }
 
-    /** Returns the read for a request, or null if too many are in progress. The requester then retries. */
+    /**
+     * Registers a request, and returns the file read that will serve it. If too many reads are in progress, returns
+     * null, and the requester retries later.
+     */
     @Nullable
     SnapshotReadRequest beginRead(NodeId requester, SnapshotRequest request) {
         if (pendingRequests.size() >= READS_MAX) {
             return null;
         }
         lastId++;
-        pendingRequests.put(lastId, new Asked(requester, request.nonce()));
+        pendingRequests.put(lastId, new PendingPieceRequest(requester, request.nonce()));
         return new SnapshotReadRequest(
                 lastId, request.wanted(), request.offset(), Math.min(request.length(), pieceBytesMax));
     }
@@ -47,7 +50,7 @@ final class SnapshotServer {
     /** Returns the answer for a finished read, or null if the read is unknown. */
     @Nullable
     Answer finishRead(SnapshotReadRequest read, SnapshotId id, Value piece) {
-        Asked request = pendingRequests.remove(read.id());
+        PendingPieceRequest request = pendingRequests.remove(read.id());
         if (request == null) {
             return null;
         }

@@ -103,8 +103,10 @@ final class SnapshotWorker {
     }
 
     /**
-     * Returns true if a new snapshot is pointless, because no slot was applied after the newest one. The waiting
-     * callers then get that snapshot's slot, or a failure if there is none.
+     * If no slot was applied since the newest snapshot, completes the waiting callers with that snapshot's slot. If the
+     * node has neither a snapshot nor an applied slot, fails them.
+     *
+     * @return true in both cases; false if a new snapshot is needed
      */
     boolean completeIfCurrent(long appliedSlot) {
         long newestSlot = files.newest().slot();

@@ -72,7 +72,7 @@ public interface Transport extends AutoCloseable {
      * and again when a member or an address changes. Any thread may call it. Must not block or throw.
      *
      * <p>The list can be out of date, because the local node may have missed a change. A transport should therefore
-     * also exchange frames with an unlisted peer, if that peer's own list includes the peer.
+     * also exchange frames with an unlisted peer that reports itself as a current or former member.
      *
      * @param peers one entry for each member and each recently removed node, including the local node
      */

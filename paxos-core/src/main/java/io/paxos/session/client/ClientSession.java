@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientSession {
 
-    /** Connects the session to its home. Messages must arrive in order. Only methods of the session call the port. */
+    /**
+     * Connects the session to its home. Messages must arrive in order. The session calls the port synchronously, on the
+     * caller's thread.
+     */
     public interface Port {
         /** Subscribes to the results of the session. Replaces an earlier attachment. */
         void attach(SessionId session, long boot);
@@ -59,7 +62,7 @@ public final class ClientSession {
     /** The session leaves its home after this many consecutive answer timeouts. */
     private static final int TIMEOUTS_MAX = 2;
 
-    /** The session leaves a home without a leader after this many consecutive refusals. */
+    /** After this many consecutive refusals, the session leaves its home if the home knows no leader. */
     private static final int REFUSALS_MAX = 3;
 
     private enum State {
@@ -306,7 +309,10 @@ public final class ClientSession {
         }
     }
 
-    /** Replaces a session in which no further command can take effect. Commands without effect move to the new one. */
+    /**
+     * Replaces a session in which no further command can take effect. Commands that certainly were not applied are
+     * queued again for the new session.
+     */
     private void openNewSession() {
         port.detach(id());
         commands.endSession(observedFrom);
@@ -333,7 +339,10 @@ public final class ClientSession {
         awaitingSinceMillis = NEVER;
     }
 
-    /** Resends from {@code due} on. That command is missing from the log, so the nodes skipped the later ones. */
+    /**
+     * Handles a gap: the command with the sequence number {@code due} is missing from the log. The nodes have skipped
+     * all later commands, so the session resends from that number on.
+     */
     public void onGap(SessionId session, long due, long nowMillis) {
         if (isCurrent(session)) {
             cursor.onGap(due, nowMillis);

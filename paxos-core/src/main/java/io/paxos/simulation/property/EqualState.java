@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EqualState implements Property {
 
-    private record Place(long slot, long chain) {}
+    private record SlotAndChain(long slot, long chain) {}
 
-    private final TreeMap<NodeId, Place> lastApplied = new TreeMap<>();
+    private final TreeMap<NodeId, SlotAndChain> lastApplied = new TreeMap<>();
 
     /** Creates the property for one run. */
     public EqualState() {}
@@ -30,15 +30,15 @@ public final class EqualState implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Applied applied) {
-            lastApplied.put(applied.node(), new Place(applied.proposal().slot(), applied.chain()));
+            lastApplied.put(applied.node(), new SlotAndChain(applied.proposal().slot(), applied.chain()));
         } else if (event instanceof TraceEvent.Restored restored) {
-            lastApplied.put(restored.node(), new Place(restored.slot(), restored.chain()));
+            lastApplied.put(restored.node(), new SlotAndChain(restored.slot(), restored.chain()));
         } else if (event instanceof TraceEvent.Started started) {
             lastApplied.remove(started.member().node());
         } else if (event instanceof TraceEvent.RunEnded ended) {
             NodeId previous = null;
             for (NodeId node : ended.live()) {
-                Place expected = previous == null ? lastApplied.get(node) : lastApplied.get(previous);
+                SlotAndChain expected = previous == null ? lastApplied.get(node) : lastApplied.get(previous);
                 if (lastApplied.get(node) == null || expected == null || !expected.equals(lastApplied.get(node))) {
                     return node + " ends with " + lastApplied.get(node)
                             + (previous == null ? "" : ", " + previous + " with " + expected);

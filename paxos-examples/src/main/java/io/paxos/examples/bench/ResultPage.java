@@ -18,7 +18,7 @@ final class ResultPage {
     private final RawLimits rawLimits;
     private Consumer<Markup> content = out -> {};
 
-    /** @param facts one sentence per condition of the measurement */
+    /** @param facts sentences that describe the benchmark's setup, such as the machine and the number of nodes */
     ResultPage(List<String> facts, RawLimits rawLimits) {
         this.facts = List.copyOf(facts);
         this.rawLimits = rawLimits;
@@ -123,11 +123,11 @@ final class ResultPage {
     private static void writeTable(Markup out, List<List<Measurement>> groups) {
         List<Figure> figures = Figures.ALL.stream().filter(Figure::inTable).toList();
         out.open("div", "class", "wide").open("table").open("thead").open("tr");
-        Map<String, Integer> names = new LinkedHashMap<>();
-        names.put("operation", 1);
-        names.put("B", 1);
-        names.put("load", 1);
-        names.keySet().forEach(name -> out.element("th", name));
+        Map<String, Integer> leadingColumns = new LinkedHashMap<>();
+        leadingColumns.put("operation", 1);
+        leadingColumns.put("B", 1);
+        leadingColumns.put("load", 1);
+        leadingColumns.keySet().forEach(name -> out.element("th", name));
         for (Figure figure : figures) {
             String unit = ResultTable.unit(figure);
             out.open("th").text(figure.title());

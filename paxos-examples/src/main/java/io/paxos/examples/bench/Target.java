@@ -15,6 +15,6 @@ interface Target {
     /** Submits a command. The caller may reuse the array after the call. */
     void write(byte[] command, Completion completion);
 
-    /** Reads the number of commands linearizably. */
+    /** Submits a linearizable read, which asks the state machine how many commands it has applied. */
     void read(Completion completion);
 }

@@ -35,7 +35,9 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
     /** What an operation may do to the store. */
     private enum Access {
         READ,
+        /** May delete keys, or change deadlines and watches. A transaction may also contain {@link #GROW} parts. */
         CHANGE,
+        /** May add a key or enlarge a value. */
         GROW
     }
 

@@ -35,11 +35,11 @@ import org.slf4j.LoggerFactory;
  * AWAITING_HELLO ── hello refused, missing or malformed ───────────────────────────────▶ CLOSED
  * </pre>
  *
- * <p>The commands of one socket read go to the node in one call. The node's threads queue the answers, and one task of
- * the event loop sends them all.
+ * <p>Commands that arrive together are passed to the node as one batch. The node's threads queue the answers, and one
+ * task of the event loop sends them all.
  *
- * <p>The connection stops reading if the node is overloaded, the client has too much in flight, or it leaves answers
- * unread. TCP then slows the client down.
+ * <p>The connection stops reading if the node is overloaded. It also stops if the client has too much in flight or does
+ * not read its answers. TCP then slows the client down.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 public final class EndpointConnection extends ByteToMessageDecoder {
