@@ -240,17 +240,20 @@ final class SlotWindow {
     }
 
     /**
-     * Derives the retransmission timeout from a chosen slot. A vote that promptly follows a retransmission indicates a
-     * lost accept, not a slow link. Such a slot does not count, because each loss would double the timeout.
+     * Derives the retransmission timeout from a chosen slot. A vote that promptly follows a retransmission suggests a
+     * lost accept, so the timeout shrinks. Otherwise each loss would double it.
      */
     private void adjustTimeout(OpenSlot chosen, long nowMillis) {
+        long minMillis = timing.retransmitMillis();
         boolean wasResent = chosen.sentMillis > chosen.openedMillis;
-        if (wasResent && nowMillis - chosen.sentMillis < timing.retransmitMillis() / 4) {
-            return;
+        if (wasResent && nowMillis - chosen.sentMillis < minMillis / 2) {
+            // The lower bound varies by slot. Otherwise a steady round trip just above it would always look like a
+            // loss.
+            timeoutMillis = Math.max(timeoutMillis / 2, minMillis + chosen.proposal.slot() % minMillis);
+        } else {
+            long durationMillis = nowMillis - chosen.openedMillis;
+            timeoutMillis = Math.min(TIMEOUT_FACTOR_MAX * minMillis, Math.max(minMillis, 2 * durationMillis));
         }
-        long millis = nowMillis - chosen.openedMillis;
-        long maxMillis = TIMEOUT_FACTOR_MAX * timing.retransmitMillis();
-        timeoutMillis = Math.min(maxMillis, Math.max(timing.retransmitMillis(), 2 * millis));
     }
 
     /** Closes the slots that this leader has learned as chosen from another node, instead of by counting votes. */

@@ -477,11 +477,21 @@ class SlotWindowTest {
     }
 
     @Test
-    void lostAcceptsDoNotRaiseTheRetransmissionTimeout() {
+    void lostAcceptsLowerTheRetransmissionTimeout() {
         Ballot mine = leadAndRecover(a, B);
-        assertEquals(List.of(100L, 200L), repeatedWithin(205, mine, 2));
-        assertEquals(List.of(100L), repeatedWithin(105, mine, 3));
-        assertEquals(List.of(100L), repeatedWithin(105, mine, 4));
+        assertEquals(List.of(100L), repeatedWithin(150, mine, 2));
+        assertEquals(List.of(300L), repeatedWithin(305, mine, 3));
+        assertEquals(List.of(150L), repeatedWithin(155, mine, 4));
+        assertEquals(List.of(104L), repeatedWithin(110, mine, 5));
+    }
+
+    @Test
+    void steadyLongRoundTripEndsTheRetransmissions() {
+        Ballot mine = leadAndRecover(a, B);
+        for (long slot = 2; slot < 12; slot++) {
+            repeatedWithin(320, mine, slot);
+        }
+        assertEquals(List.of(), repeatedWithin(320, mine, 12));
     }
 
     /**
