@@ -11,6 +11,7 @@ import io.paxos.model.MembershipCommands;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.VoterSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,9 +138,16 @@ final class Reconfiguration {
         polls.poll(learner.knownChosen(), out);
         Membership current = history.current();
         VoterSet stored = polls.votersWith(current, progress -> progress.knownChosen() >= lastOldSlot);
-        if (current.isPhase2Quorum(stored)) {
+        // A sole voter that stays has no source for a lost value, and the completion releases no other node.
+        if (current.isPhase2Quorum(stored) || keepsSoleVoter(history)) {
             proposer.proposeMembershipCommand(MembershipCommands.complete(current.version()));
         }
+    }
+
+    private static boolean keepsSoleVoter(MembershipHistory history) {
+        List<MemberId> voters = history.current().voters();
+        return voters.size() == 1
+                && voters.equals(history.forSlot(history.effectiveFrom() - 1).voters());
     }
 
     private ChangeAnswer answerTo(ChangeRequest request, ChangeObstacle reason, MemberId cause) {

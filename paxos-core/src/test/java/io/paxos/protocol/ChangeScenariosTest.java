@@ -30,6 +30,7 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.QuorumSystem;
 import io.paxos.protocol.ReplicaStatus.Role;
 import java.util.List;
 import java.util.Set;
@@ -218,6 +219,8 @@ class ChangeScenariosTest {
         cluster.await(() -> cluster.knownChosen(A) >= changeSlot);
         assertTrue(cluster.knownChosen(A) < cluster.log().effectiveFrom() - 1, "old slots are open");
         cluster.lose(packet -> packet.to().equals(A) && Set.of(B, C).contains(packet.from()));
+        cluster.run(100);
+        assertEquals(Role.LEADING, cluster.role(A), "the old voters have answered recently");
         cluster.awaitService(A, D, E);
     }
 
@@ -243,6 +246,14 @@ class ChangeScenariosTest {
         assertDeferred(B, ChangeObstacle.CHANGE_IN_PROGRESS, D);
         cluster.heal();
         cluster.awaitService(A, D);
+    }
+
+    @Test
+    void aSoleVoterWithALostValueCompletesAChangeOfItsQuorums() {
+        ChangingCluster single = ChangingCluster.of(1, 4);
+        single.step(A, new Event.ValuesUnknown(Given.slot(1)));
+        single.change(A, new Membership(2, List.of(A), List.of(), new QuorumSystem.FlexibleSizes(1, 1), 4));
+        assertEquals(A, single.awaitService(A));
     }
 
     @Test
