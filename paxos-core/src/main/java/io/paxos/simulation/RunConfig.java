@@ -73,11 +73,15 @@ final class RunConfig {
         int alphaMax = changesMembers && separateRandom.nextInt(8) > 0 ? 4 : 1_024;
         this.alpha = defaults ? 1_024 : pick(random, 1, 2, 8, 64, alphaMax);
         Timing timing = scaledTiming(options, overrides.exactTiming() ? 2 : pick(random, 1, 2, 4));
+        // With the largest alpha, each change adds 1,024 slots. The slowest ways to catch up would then exceed the time
+        // limit of ProgressAfterFaults.
+        boolean hasLongLog = changesMembers && alpha == 1_024;
         DriverOptions baseOptions = defaults
                 ? DriverOptions.of(timing, ProtocolLimits.DEFAULT, 16 << 20, 64 << 20, STALL_MILLIS)
-                : drawDriverOptions(random, timing, alpha);
-        this.driverOptions =
-                faults.contains(FaultClass.SNAPSHOTS) ? baseOptions.with(drawSnapshots(random)) : baseOptions;
+                : drawDriverOptions(random, timing, alpha, hasLongLog);
+        this.driverOptions = faults.contains(FaultClass.SNAPSHOTS)
+                ? baseOptions.with(drawSnapshots(random, hasLongLog))
+                : baseOptions;
         this.segmentBytesMax = defaults ? 1 << 20 : pick(random, 8 << 10, 16 << 10, 64 << 20);
         this.encodesFrames = random.nextInt(100) < options.encodedFramesPercent();
         this.drifts = new long[voterCount + LEARNERS_MAX + SPARE_NODES_MAX];
@@ -139,7 +143,8 @@ final class RunConfig {
                 : new QuorumSystem.Majority();
     }
 
-    private static DriverOptions drawDriverOptions(SplittableRandom random, Timing timing, int alpha) {
+    private static DriverOptions drawDriverOptions(
+            SplittableRandom random, Timing timing, int alpha, boolean hasLongLog) {
         int inFlightSlotsMax = pick(random, 1, 4, 16, 64);
         int openVotesMax = Math.max(inFlightSlotsMax, 2 * alpha) * pick(random, 1, 8);
         int batchBytesMax = pick(random, 1_024, 16 << 10);
@@ -150,17 +155,17 @@ final class RunConfig {
                 pick(random, 1, 4, 4_096),
                 batchBytesMax * (long) pick(random, 1, 64),
                 pageBytesMax,
-                pick(random, 2, 32, 1_024),
+                pick(random, hasLongLog ? 32 : 2, 32, 1_024),
                 openVotesMax);
         long backlogBytesMax = pick(random, batchBytesMax, 1 << 20);
         return DriverOptions.of(timing, limits, backlogBytesMax, backlogBytesMax, STALL_MILLIS);
     }
 
     /** Picks random options with frequent snapshots, which are transferred in small pieces. */
-    private static SnapshotOptions drawSnapshots(SplittableRandom random) {
+    private static SnapshotOptions drawSnapshots(SplittableRandom random, boolean hasLongLog) {
         long everySlots = random.nextLong(5, 61);
         long everyBytes = pick(random, 0, 0, 4 << 10);
-        long retainedBytesMax = pick(random, 0, 4 << 10, 1 << 30);
+        long retainedBytesMax = hasLongLog ? 1 << 30 : pick(random, 0, 4 << 10, 1 << 30);
         int pieceBytes = pick(random, 64, 100, 512);
         int piecesMax = random.nextInt(1, 9);
         long bytesPerSecond = pick(random, 0, 0, 20_000, 100_000);
