@@ -28,6 +28,8 @@ import picocli.CommandLine.Spec;
         footer = {"", "Exit code: 0 passed; 1 violation or unwritable report; 2 invalid flags; 3 undecided."})
 public final class SimulateCommand implements Callable<Integer> {
 
+    private static final int THREADS_MAX = 256;
+
     @Option(names = "--seed", paramLabel = "SEED", description = "Run this seed (default: 1).")
     private @Nullable Long seed;
 
@@ -123,8 +125,9 @@ public final class SimulateCommand implements Callable<Integer> {
         if (comparison.isRequested()) {
             return compare(output, firstSeed, count);
         }
-        int workers = threads == null ? Runtime.getRuntime().availableProcessors() : threads;
-        requireInRange("--threads", workers, 1, 256);
+        int workers =
+                threads == null ? Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()) : threads;
+        requireInRange("--threads", workers, 1, THREADS_MAX);
         return new ManySeeds(run, run.simulation(), run.toOptions(), output, firstSeed, count, workers).run();
     }
 
