@@ -128,6 +128,16 @@ class CheckFindingsTest {
             public byte[] apply(Entry entry) {
                 return bytes(System.currentTimeMillis() / 10);
             }
+
+            /** Lets the clock advance. A fast machine could otherwise finish the whole check within one tick. */
+            @Override
+            public void restore(DataInput in) throws IOException {
+                super.restore(in);
+                long tick = System.currentTimeMillis() / 10;
+                while (System.currentTimeMillis() / 10 == tick) {
+                    Thread.onSpinWait();
+                }
+            }
         });
 
         assertFails(check::assertGood, "not deterministic", "clocks");

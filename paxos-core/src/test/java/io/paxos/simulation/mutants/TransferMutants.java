@@ -28,6 +28,11 @@ final class TransferMutants {
                 Mutant.of("offer-taken-twice", "P17", "a duplicate offer starts another election")
                         .in(HAND_OVER, "acceptedOfferNonce = offer.nonce();", "")
                         .caughtBy(STEPS + "anOfferIsTakenOnce", HARMLESS),
+                Mutant.of("long-phase-1-interrupted", "P11", "a member grants a canvass while it sends a long promise")
+                        .in("protocol/Election", "&& out.nowMillis() >= pagingUntilMillis", "")
+                        .caughtBy(
+                                "io.paxos.protocol.ElectionTest#canvassIsRefusedWhileACandidateCollectsALongPromise",
+                                "phase 1 must outlast an election timeout"),
                 Mutant.of("unfit-member-stands", "S17", "a member with an unhealthy disk starts an election")
                         .in(
                                 "protocol/Election",
