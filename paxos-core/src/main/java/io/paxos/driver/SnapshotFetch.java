@@ -9,8 +9,10 @@ import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
@@ -42,7 +44,7 @@ final class SnapshotFetch {
      * @param nonces the nonces of the latest requests for the piece; an answer to any of them is accepted
      * @param atMillis when the last request was sent
      */
-    private record Asked(List<Long> nonces, int length, long atMillis) {}
+    private record PieceRequest(List<Long> nonces, int length, long atMillis) {}
 
     private static final int NONCES_MAX = 4;
 
@@ -56,6 +58,10 @@ final class SnapshotFetch {
     private final SplittableRandom random;
 
     private List<NodeId> members = List.of();
+
+    /** Members that did not answer in time. Each is skipped once, because asking a dead member costs a timeout. */
+    private final Set<NodeId> silentMembers = new TreeSet<>();
+
     private State state = State.NONE;
     private NodeId source = NodeId.NONE;
     private NodeId leader = NodeId.NONE;
@@ -75,6 +81,7 @@ final class SnapshotFetch {
 
     private long nonce;
     private long sourceAskedAtMillis;
+    private boolean sourceAnswered;
 
     /** Number of members without a suitable snapshot since the last timeout. */
     private int failedAttempts;
@@ -90,7 +97,7 @@ final class SnapshotFetch {
     private long budgetFraction;
 
     /** Outstanding requests by offset. {@link #arrivedPieces} holds the pieces that wait for an earlier one. */
-    private final TreeMap<Long, Asked> requests = new TreeMap<>();
+    private final TreeMap<Long, PieceRequest> requests = new TreeMap<>();
 
     private final TreeMap<Long, Value> arrivedPieces = new TreeMap<>();
 
@@ -166,6 +173,7 @@ final class SnapshotFetch {
         sourcesTried = 0;
         stored = 0;
         floor = 0;
+        silentMembers.clear();
         requests.clear();
         arrivedPieces.clear();
     }
@@ -176,7 +184,8 @@ final class SnapshotFetch {
         if (order.remove(leader)) {
             order.add(leader);
         }
-        return order.isEmpty() ? after : order.get((order.indexOf(after) + 1) % order.size());
+        NodeId next = order.isEmpty() ? after : order.get((order.indexOf(after) + 1) % order.size());
+        return silentMembers.remove(next) ? nextSource(next) : next;
     }
 
     private void askSource(NodeId target, long nowMillis) {
@@ -185,6 +194,7 @@ final class SnapshotFetch {
         }
         state = State.ASKING;
         source = target;
+        sourceAnswered = false;
         requests.clear();
         arrivedPieces.clear();
         if (!filesOpen) {
@@ -212,7 +222,7 @@ final class SnapshotFetch {
                 askSource(nextSource(source), nowMillis);
             }
         } else if (state == State.FETCHING) {
-            Asked request = requests.get(piece.offset());
+            PieceRequest request = requests.get(piece.offset());
             if (request == null || !request.nonces().contains(piece.nonce())) {
                 return;
             }
@@ -236,6 +246,7 @@ final class SnapshotFetch {
 
     /** Handles a source's first answer. Only its snapshot id is used; its bytes are requested again later. */
     private void onSourceSnapshot(SnapshotPiece piece, long nowMillis) {
+        sourceAnswered = true;
         if (filesOpen && piece.id().equals(id)) {
             state = State.FETCHING; // this member has the same snapshot, so resume
             sourcesTried = 0;
@@ -265,14 +276,14 @@ final class SnapshotFetch {
     }
 
     private void requestPiece(long offset, int length, long nowMillis) {
-        Asked previous = requests.get(offset);
+        PieceRequest previous = requests.get(offset);
         List<Long> nonces = new ArrayList<>(previous == null ? List.of() : previous.nonces());
         if (nonces.size() == NONCES_MAX) {
             nonces.remove(0);
         }
         long nonce = newNonce();
         nonces.add(nonce);
-        requests.put(offset, new Asked(nonces, length, nowMillis));
+        requests.put(offset, new PieceRequest(nonces, length, nowMillis));
         send.accept(source, new SnapshotRequest(nonce, id, offset, length));
     }
 
@@ -367,6 +378,9 @@ final class SnapshotFetch {
             failedAttempts = nowMillis - sourceAskedAtMillis >= timeoutMillis ? 0 : failedAttempts;
         }
         if (state == State.ASKING && nowMillis - sourceAskedAtMillis >= timeoutMillis) {
+            if (!sourceAnswered) {
+                silentMembers.add(source);
+            }
             askSource(nextSource(source), nowMillis);
         } else if (state == State.NONE && floor > 0 && nowMillis >= notBeforeMillis) {
             askSource(nextSource(source), nowMillis);
@@ -382,7 +396,7 @@ final class SnapshotFetch {
     }
 
     private void repeatOverdueRequests(long nowMillis) {
-        Map.Entry<Long, Asked> first = requests.firstEntry();
+        Map.Entry<Long, PieceRequest> first = requests.firstEntry();
         if (first == null) {
             return;
         }
@@ -394,7 +408,7 @@ final class SnapshotFetch {
         // at all, repeat only the first request. Its answer makes askForLost repeat the others.
         boolean stalled = nowMillis - lastProgressMillis >= timeoutMillis;
         long highestArrivedOffset = arrivedPieces.isEmpty() ? 0 : arrivedPieces.lastKey();
-        for (Map.Entry<Long, Asked> each : List.copyOf(requests.entrySet())) {
+        for (Map.Entry<Long, PieceRequest> each : List.copyOf(requests.entrySet())) {
             boolean overdue = nowMillis - each.getValue().atMillis() >= timeoutMillis;
             if (overdue
                     && (each.getKey() < highestArrivedOffset
@@ -409,7 +423,7 @@ final class SnapshotFetch {
      * earlier requests or their answers were lost.
      */
     private void askForLost(long beforeMillis, long nowMillis) {
-        for (Map.Entry<Long, Asked> each : List.copyOf(requests.entrySet())) {
+        for (Map.Entry<Long, PieceRequest> each : List.copyOf(requests.entrySet())) {
             if (each.getValue().atMillis() < beforeMillis) {
                 requestPiece(each.getKey(), each.getValue().length(), nowMillis);
             }

@@ -97,6 +97,19 @@ class SnapshotFetchTest {
     }
 
     @Test
+    void silentMemberIsSkippedInTheNextRoundOnly() {
+        fetch.onSnapshotNeeded(A, 25, 3, 0);
+        for (long now = PATIENCE; asked.size() < 6; now += PATIENCE) {
+            Asked last = asked.get(asked.size() - 1);
+            if (!last.whom().equals(A)) {
+                fetch.onPiece(last.whom(), piece(last, SnapshotId.NONE), now);
+            }
+            fetch.onTime(now);
+        }
+        assertEquals(List.of(A, B, C, B, C, A), asked.stream().map(Asked::whom).toList());
+    }
+
+    @Test
     void piecesThatComeOutOfOrderAreStoredInOrder() {
         List<Asked> first = begun();
         fetch.onPiece(B, piece(first.get(2), TEN), 3);
