@@ -28,6 +28,7 @@ final class FaultInjector {
     void end() {
         faultScheduler.end();
         cluster.conditions().clear();
+        cluster.network().bypassBacklogs();
         faults.forEach(FaultScheduler.Fault::end);
         for (SimulatedNode node : cluster.nodes()) {
             node.resume();

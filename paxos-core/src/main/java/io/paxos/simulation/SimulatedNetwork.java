@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedNetwork {
 
+    private static final long BACKLOG_MICROS_MAX = 1_000_000;
     private static final int REMEMBERED_FRAMES = 64;
     private static final int FRAME_BUFFER_BYTES = 64 << 10;
 
@@ -80,6 +81,20 @@ final class SimulatedNetwork {
         this.cutCounts = new int[nodes.size()][nodes.size()];
         this.busyUntilMicros = new long[nodes.size()][nodes.size()];
         this.lastArrivalMicros = new long[nodes.size()][nodes.size()];
+    }
+
+    /**
+     * Lets new frames overtake the long queue of a throttled link, as a new connection would. Queued frames keep their
+     * arrival times, so the fault would otherwise outlast its end by seconds.
+     */
+    void bypassBacklogs() {
+        for (int from = 0; from < busyUntilMicros.length; from++) {
+            for (int to = 0; to < busyUntilMicros.length; to++) {
+                if (busyUntilMicros[from][to] - scheduler.nowMicros() > BACKLOG_MICROS_MAX) {
+                    lastArrivalMicros[from][to] = 0;
+                }
+            }
+        }
     }
 
     /** Adds the delays between regions to all later packets. */

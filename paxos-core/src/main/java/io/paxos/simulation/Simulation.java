@@ -290,7 +290,9 @@ public final class Simulation<S, I, O> {
             return clients.isDone()
                     && reads.isDone()
                     && clients.hasProgressed()
-                    && haveConverged(cluster.history().lastChangeSlot())
+                    // A removed node can apply and acknowledge a slot before any member applies it.
+                    && haveConverged(
+                            Math.max(highestApplied(), cluster.history().lastChangeSlot()))
                     && membershipFaults.unfinishedChange() == null;
         }
 
