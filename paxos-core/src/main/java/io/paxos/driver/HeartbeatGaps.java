@@ -2,7 +2,6 @@
 package io.paxos.driver;
 
 import io.paxos.model.Ballot;
-import java.util.Arrays;
 
 /**
  * Measures the gaps between the leader's heartbeats, as the follower's core sees them. A stalled leader, a congested
@@ -70,9 +69,11 @@ final class HeartbeatGaps {
     /** Returns the longest gap of the last ten seconds, including the time since the last heartbeat. */
     long longestMillis(long nowMillis) {
         forgetOld(nowMillis);
-        long currentGapMillis = leaderBallot.isNone() ? 0 : nowMillis - lastContactMillis;
-        return Math.max(
-                currentGapMillis, Arrays.stream(longestGapBySecond).max().orElse(0));
+        long longest = leaderBallot.isNone() ? 0 : nowMillis - lastContactMillis;
+        for (long gapMillis : longestGapBySecond) {
+            longest = Math.max(longest, gapMillis);
+        }
+        return longest;
     }
 
     /** Returns the number of heartbeats since startup that were more than one interval late. */

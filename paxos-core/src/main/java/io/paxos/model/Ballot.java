@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Identifies one leadership attempt (Raft: term; Paxos Made Simple, section 2.2: proposal number). Ballots are ordered
  * by round, then by owner. The owner includes the random id ({@link Incarnation}) of its data directory, so even a
@@ -49,5 +51,16 @@ public record Ballot(long round, MemberId owner) implements Comparable<Ballot> {
     @Override
     public String toString() {
         return isNone() ? "none" : round + "." + owner.node();
+    }
+
+    // Written by hand, because the generated method is measurably slower on Java 17.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Ballot that && round == that.round && owner.equals(that.owner);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(round) + owner.hashCode();
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The identity of a member: its node id and the random id ({@link Incarnation}) of its directory. Quorums count member
  * ids, so a node that has lost its directory no longer counts as the same voter.
@@ -34,5 +36,18 @@ public record MemberId(NodeId node, Incarnation incarnation) implements Comparab
     @Override
     public String toString() {
         return isNone() ? "none" : node + "/" + incarnation.toString().substring(0, 4);
+    }
+
+    // Written by hand, because the generated method is measurably slower on Java 17.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof MemberId that
+                && node.equals(that.node)
+                && incarnation.bits() == that.incarnation.bits();
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * node.hashCode() + incarnation.hashCode();
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The id that an operator assigns to a node, written {@code n1}, {@code n2} and so on. Unlike the {@link Incarnation},
  * it stays the same when the node's directory is replaced. Never reuse the id of a removed member.
@@ -52,5 +54,16 @@ public record NodeId(int number) implements Comparable<NodeId> {
     @Override
     public String toString() {
         return isNone() ? "none" : "n" + number;
+    }
+
+    // Written by hand, because the generated method is measurably slower on Java 17.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NodeId that && number == that.number;
+    }
+
+    @Override
+    public int hashCode() {
+        return number;
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.model;
 
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a session: the numbered commands of one node or client, each of which takes effect at most once. The id of
@@ -34,5 +35,16 @@ public record SessionId(long owner, long tag) implements Comparable<SessionId> {
     @Override
     public String toString() {
         return isNone() ? "none" : owner + "/" + HexFormat.of().toHexDigits(tag);
+    }
+
+    // Written by hand, because the generated method is measurably slower on Java 17.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof SessionId that && owner == that.owner && tag == that.tag;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(owner) + Long.hashCode(tag);
     }
 }
