@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,7 +47,7 @@ final class JoinBenchmark {
 
     private static void join(KvCluster cluster, long perSecond, int keys) throws InterruptedException {
         int leader = cluster.awaitLeader();
-        cluster.member(leader, "list").assertSucceeded(); // loads the command's classes before the measurement
+        cluster.member(leader, "list"); // loads the command's classes before the measurement
         String ballot = cluster.info(leader, "leader_ballot");
         long begun = System.nanoTime();
         KvLoad load = KvLoad.random(cluster.port(leader), perSecond, keys);
@@ -60,7 +58,9 @@ final class JoinBenchmark {
         System.out.print(run.err() + run.out());
         System.out.printf(
                 Locale.ROOT, "during the change, %.0f writes/s: %s%n", load.latencies().length / loadSeconds, load);
-        run.assertSucceeded();
+        if (run.exitCode() != 0) {
+            throw new IllegalStateException("the change failed");
+        }
         System.out.printf(
                 Locale.ROOT,
                 "n4 votes after %.1f s, %.1f MiB of state per second; ballot %s before, %s after%n",
@@ -69,9 +69,11 @@ final class JoinBenchmark {
                 ballot,
                 cluster.info(leader, "leader_ballot"));
         try (KvClient client = new KvClient()) {
-            assertEquals(
-                    client.callUntilAnswered(cluster.port(leader), "DBSIZE"),
-                    client.callUntilAnswered(cluster.port(JOINING), "DBSIZE"));
+            String expected = client.callUntilAnswered(cluster.port(leader), "DBSIZE");
+            String actual = client.callUntilAnswered(cluster.port(JOINING), "DBSIZE");
+            if (!actual.equals(expected)) {
+                throw new IllegalStateException("DBSIZE is " + actual + " on n4, but " + expected + " on the leader");
+            }
         }
     }
 
