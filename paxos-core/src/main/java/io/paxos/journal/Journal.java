@@ -99,7 +99,7 @@ public interface Journal extends AutoCloseable {
      * @param bytesMax bound on the total length of the values; the first value may exceed it
      * @throws UnknownSlotsException if the value of the first slot is unreadable. Appending it as chosen repairs the
      *     slot
-     * @throws ResourceShortageException if a file cannot be opened at the moment
+     * @throws io.paxos.storage.ResourceShortageException if a file cannot be opened at the moment
      * @throws IOException if the journal has failed or is closed
      */
     List<Proposal> readChosen(SlotRange slots, int bytesMax) throws IOException;
