@@ -418,6 +418,8 @@
                 <!-- The check "exports" would force modular applications to compile with JSpecify. -->
                 <!-- The check "requires-automatic" would reject Micrometer, which has no module descriptor. -->
                 <arg>-Xlint:all,-exports,-requires-automatic</arg>
+                <!-- Finds the Javadoc errors that would stop a release. -->
+                <arg>-Xdoclint:all/protected,-missing</arg>
                 <arg>-Werror</arg>
                 <!-- Error Prone requires these two options. -->
                 <arg>-XDcompilePolicy=simple</arg>
