@@ -63,6 +63,29 @@ class ReleasedDataIT {
         }
     }
 
+    /** Node n1 starts from a restored snapshot. The other nodes start from snapshots with a member table. */
+    @Test
+    void everyNodeOpensFormatThreeCompletely() throws IOException {
+        Archives.extract(ARCHIVES.resolve("format-3.zip"), home);
+        List<String> snapshotSlots = List.of("1798199169577000", "1798199169578041", "1798199169578041");
+        try (KvCluster cluster = KvCluster.start(home, List.of("--cluster-name=restored"), KvCluster.NODES);
+                KvClient client = new KvClient()) {
+            for (int node = 0; node < KvCluster.NODES; node++) {
+                int port = cluster.port(node);
+                assertEquals(":8", client.callUntilAnswered(port, "DBSIZE"));
+                assertEquals(
+                        "3 1 yes yes 2", client.callUntilAnswered(port, "MGET a invoices in-snapshot in-log parcels"));
+                assertEquals(snapshotSlots.get(node), cluster.info(node, "snapshot_slot"));
+                assertEquals("0", cluster.info(node, "damaged_places"));
+                assertEquals("5", cluster.info(node, "membership_version"));
+                assertEquals("[n1, n2, n3]", cluster.info(node, "voters"));
+                assertEquals(":2", client.callUntilAnswered(port, "ONCE shipping-3 2 incr parcels"));
+            }
+            cluster.stop(0); // the next write needs the votes of both nodes that joined
+            assertEquals(":3", client.callUntilAnswered(cluster.port(1), "ONCE shipping-3 3 incr parcels"));
+        }
+    }
+
     private static void assertValues(int port) {
         try (Jedis redis = new Jedis("127.0.0.1", port, TIMEOUT_MILLIS)) {
             assertEquals(3_006, redis.dbSize());
