@@ -152,6 +152,15 @@ class MemberTableTest {
     }
 
     @Test
+    void levelThatOverflowsWhenNegatedIsRefused() {
+        byte[] table = {Byte.MIN_VALUE, 0, 0, 0, 0, 0, 0, 0};
+        assertEquals(
+                "session table: level 2147483648 is unknown to this version",
+                assertThrows(IOException.class, () -> SessionTable.readFrom(input(table)))
+                        .getMessage());
+    }
+
+    @Test
     void truncatedTableIsRefused() {
         for (int length = 8; length < SAMPLE.length; length++) {
             byte[] truncated = Arrays.copyOf(SAMPLE, length);

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.ClientGateway;
@@ -107,5 +108,12 @@ class OnceSessionTest {
         session.attached(1, List.of());
         assertTrue(text(reply).startsWith("-UNKNOWN sequence 2 of client 'c' may have been applied"), text(reply));
         assertTrue(text(call(3)).startsWith("-EXPIRED client 'c' is not known"), "it was never sent");
+    }
+
+    @Test
+    void skippedNumberIsAGapWhileTheSessionOpens() {
+        session.attached(1, List.of());
+        assertFalse(call(1).isDone());
+        assertEquals("-GAP sequence 3 of client 'c', not applied: 2 is next\r\n", text(call(3)));
     }
 }
