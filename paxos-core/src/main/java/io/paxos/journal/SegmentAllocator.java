@@ -244,8 +244,27 @@ final class SegmentAllocator implements Closeable {
         }
     }
 
+    /**
+     * Returns the file for the segment that a start writes. That segment receives records under its temporary name, so
+     * this method makes the name durable. Otherwise a power loss could turn the file into a spare again. The next start
+     * would reuse it for the same segment number, where the leftover records have valid checksums.
+     */
+    AllocatedFile takeAtStartup(String name) throws IOException {
+        boolean usesSpare = !spares.isEmpty();
+        AllocatedFile allocated = take(name);
+        try {
+            if (usesSpare) {
+                storage.force();
+            }
+            return allocated;
+        } catch (Throwable failed) {
+            allocated.file().close();
+            throw failed;
+        }
+    }
+
     /** Returns an open file of this name: a spare file if one exists, otherwise a new one. */
-    AllocatedFile take(String name) throws IOException {
+    private AllocatedFile take(String name) throws IOException {
         AllocatedFile spare = spares.take(name);
         if (spare != null) {
             return spare;

@@ -130,9 +130,9 @@ final class SegmentReader implements Closeable {
             return classifyUnreadableHeader();
         }
         if (!hasCurrentGeneration(window.position())) {
-            // The record remains from an earlier use of the file, although its checksum matches. A previous run of the
-            // node began a segment in this file, and lost power before renaming it. That segment had the same number,
-            // and thus the same salt.
+            // The record remains from an earlier use of the file, although its checksum matches. The first release
+            // leaves such records if it loses power during a start. Its next start reuses the file for a segment with
+            // the same number, and thus the same salt.
             return InspectedRecord.defect(RecordState.OLD_BYTES, "there is a record of another generation");
         }
         byte typeCode = RecordHeader.typeCode(window);
@@ -207,14 +207,19 @@ final class SegmentReader implements Closeable {
         }
     }
 
-    /** Returns the record header at an offset, or null if it is damaged or has a newer format. */
+    /** Returns the record header at an offset, or null if it is damaged, left over, or has a newer format. */
     @Nullable
     RecordHeader headerAt(long offset) throws IOException {
         if (size - offset < RecordHeader.BYTES) {
             return null;
         }
         loadWindow(offset, RecordHeader.BYTES);
-        return RecordHeader.isIntact(window, salt) ? RecordHeader.decode(window) : null;
+        return isAtOwnHeader() ? RecordHeader.decode(window) : null;
+    }
+
+    /** Returns whether an intact record header of the segment's generation is next in the window. */
+    private boolean isAtOwnHeader() {
+        return RecordHeader.isIntact(window, salt) && hasCurrentGeneration(window.position());
     }
 
     /**
@@ -245,7 +250,7 @@ final class SegmentReader implements Closeable {
     }
 
     /**
-     * Searches byte by byte for an intact record header.
+     * Searches byte by byte for an intact record header of the segment's generation.
      *
      * @param from the first offset to try
      * @param to the offset after the last one to try
@@ -263,7 +268,7 @@ final class SegmentReader implements Closeable {
             offset += candidate - start;
             if (candidate <= last) {
                 window.position(candidate);
-                if (RecordHeader.isIntact(window, salt) && filter.test(RecordHeader.decode(window))) {
+                if (isAtOwnHeader() && filter.test(RecordHeader.decode(window))) {
                     return offset;
                 }
                 offset++;

@@ -146,6 +146,9 @@ final class SegmentScan {
     /** Processes the next record, and returns whether more may follow. */
     private boolean next() throws IOException {
         SegmentReader.InspectedRecord found = reader.inspect(offset, log.lastRecord() + 1);
+        if (state == SegmentState.HEADER_DAMAGED && found.header() != null) {
+            reader.expectGeneration(found.header().generation()); // every record repeats it
+        }
         if (skipIfCopyOfEarlier(found)) {
             return true;
         }

@@ -90,7 +90,7 @@ public final class SegmentedJournal implements Journal {
         try {
             if (identity.activated()) {
                 beginSegment(
-                        allocator.take(nextTemporaryName()),
+                        allocator.takeAtStartup(nextTemporaryName()),
                         log.beforeTail(),
                         log.tail().size() + 1,
                         newSegment -> writeStartupRecords(newSegment, log));

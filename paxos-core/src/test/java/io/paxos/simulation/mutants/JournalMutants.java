@@ -97,6 +97,16 @@ final class JournalMutants {
                                 "io.paxos.journal.JournalDamageTest#aLastSegmentOfWhichNoRecordCanBeReadMakesTheNodeAWipedOne",
                                 "damage must destroy all records of the last segment, including a promise, but not"
                                         + " its header"),
+                Mutant.of("leftover-record-trusted", "S3", "after damage, recovery continues at a leftover record")
+                        .in("journal/SegmentReader", " && hasCurrentGeneration(window.position());", ";")
+                        .caughtBy(
+                                "io.paxos.journal.LeftoverRecordsTest#leftoversDoNotHideTheLossOfAPromise",
+                                "only the first release leaves such records"),
+                Mutant.of("spare-rename-not-forced", "S16", "a start writes records into a file that may stay a spare")
+                        .in("journal/SegmentAllocator", "if (usesSpare) {", "if (false) {")
+                        .caughtBy(
+                                "io.paxos.journal.LeftoverRecordsTest#interruptedStartLeavesNoRecordsInASpareFile",
+                                "harm needs two crashes in a row, and then damage in the same file"),
                 Mutant.of("length-not-forced", "S16", "a direct write that extends its file is not forced")
                         .in("storage/DirectFile", "            isLonger = true;\n", "")
                         .caughtBy(
