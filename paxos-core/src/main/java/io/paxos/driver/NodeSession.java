@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After a leader change, a gap in the applied sequence numbers or a refusal, the session resends all commands from
  * the first that may be lost. After a mere timeout it resends only the oldest chunk of commands, as a <em>probe</em>.
- * This keeps retries from overloading a slow cluster.
+ * This keeps retries from overloading a slow cluster. If exactly that chunk is then applied, the following ones were
+ * probably lost too. The next probe follows at once, until all commands that had timed out are applied.
  */
 final class NodeSession {
 
@@ -61,6 +62,12 @@ final class NodeSession {
 
     /** Where the cursor resumes after a probe; 0 if no probe is in progress. */
     private long cursorAfterProbe;
+
+    /** The sequence number that follows the chunk of the last probe. */
+    private long probedBelow;
+
+    /** The commands below this sequence number were in flight at the timeout that started the probes. */
+    private long timedOutBelow;
 
     private boolean leaderTakesCommands;
     private boolean leaderWasOverloaded;
@@ -139,6 +146,9 @@ final class NodeSession {
             return List.of();
         }
         if (nowMillis >= probeAtMillis && cursor == nextSequence && !sent.isEmpty()) {
+            if (!isNextProbeDue()) { // a timeout causes this probe
+                timedOutBelow = nextSequence;
+            }
             cursorAfterProbe = cursor;
             cursor = firstUnapplied();
             probeAtMillis = nowMillis + backoff.nextMillis();
@@ -176,6 +186,11 @@ final class NodeSession {
         return chunk;
     }
 
+    /** Whether the applied commands end exactly with the last probe, and later commands have timed out too. */
+    private boolean isNextProbeDue() {
+        return firstUnapplied() == probedBelow && probedBelow < timedOutBelow;
+    }
+
     private Command commandOf(Pending pending) {
         Command command = pending.command;
         if (command == null) {
@@ -194,6 +209,9 @@ final class NodeSession {
                 break;
             }
             pending.wasForwarded = true;
+        }
+        if (cursorAfterProbe != 0) {
+            probedBelow = last + 1;
         }
         cursor = Math.max(last + 1, cursorAfterProbe);
         cursorAfterProbe = 0;
@@ -296,6 +314,9 @@ final class NodeSession {
                 pausedUntilMillis = Math.min(pausedUntilMillis, nowMillis + backoff.nextMillis());
             }
             probeAtMillis = sent.isEmpty() ? Long.MAX_VALUE : nowMillis + backoff.nextMillis();
+            if (isNextProbeDue()) {
+                probeAtMillis = nowMillis;
+            }
         }
         long gap = report.missingSequence();
         if (gap >= firstUnapplied() && gap < nextSequence && gap != lastResentGap) {

@@ -245,6 +245,38 @@ class NodeSessionTest {
     }
 
     @Test
+    void lostChunksFollowASuccessfulProbeWithoutFurtherTimeouts() {
+        probeTheFirstOfThreeChunks();
+        applied(2, 3, 4);
+        assertEquals(List.of(), handOn());
+        applied(5, 6, 7);
+        assertEquals(List.of(8L, 9L, 10L, 11L, 12L, 13L), sequences(handOn()));
+        submitBytes(100);
+        assertEquals(List.of(20L), sequences(handOn()));
+        applied(8, 9, 10, 11, 12, 13);
+        assertEquals(List.of(14L, 15L, 16L, 17L, 18L, 19L), sequences(handOn()));
+        applied(14, 15, 16, 17, 18, 19);
+        assertEquals(List.of(), handOn(), "command 20 has not timed out");
+    }
+
+    @Test
+    void resultsBeyondTheProbeShowThatNothingWasLost() {
+        probeTheFirstOfThreeChunks();
+        applied(2, 3, 4, 5, 6, 7, 8);
+        assertEquals(List.of(), handOn());
+    }
+
+    private void probeTheFirstOfThreeChunks() {
+        open();
+        for (int i = 0; i < 18; i++) {
+            submitBytes(100);
+        }
+        while (!handOn().isEmpty()) {}
+        nowMillis += RETRY_MILLIS;
+        assertEquals(List.of(2L, 3L, 4L, 5L, 6L, 7L), sequences(handOn()));
+    }
+
+    @Test
     void idleSessionSendsNothing() {
         open();
         submit(1);
