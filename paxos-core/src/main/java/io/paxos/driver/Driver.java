@@ -256,6 +256,10 @@ public final class Driver {
     /** Reports that all writes up to this sequence number are durable. */
     public void onForced(long writeSequence) {
         core.onForced(writeSequence);
+        Frame page = filter.takeDeferredPage();
+        if (page != null) {
+            receive(page);
+        }
     }
 
     /**

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Once membership changes are enabled, only nodes that support them may lead. An older library version would
  *       count the wrong voters.
  *   <li>Once a member has restarted, frames from its previous process are dropped.
+ *   <li>While the write backlog is too large, frames with values are dropped. Only the newest catch-up page is
+ *       deferred instead, because its loss would stall the catch-up for an election timeout.
  * </ul>
  */
 final class FrameFilter {
@@ -40,6 +42,7 @@ final class FrameFilter {
 
     private final Predicate<NodeId> supportsChanges;
     private boolean changesEnabled;
+    private @Nullable Frame deferredPage;
 
     /** @param supportsChanges whether a peer runs a version with membership changes */
     FrameFilter(NodeId self, Predicate<NodeId> supportsChanges) {
@@ -51,7 +54,7 @@ final class FrameFilter {
     }
 
     /**
-     * Returns whether the frame may reach the core. Otherwise counts it as dropped.
+     * Returns whether the frame may reach the core. Otherwise defers it, or counts it as dropped.
      *
      * @param founding this node's durable founding, or null
      * @param journalBehind whether the write backlog is too large for more values
@@ -62,8 +65,22 @@ final class FrameFilter {
         if (reason == null) {
             return true;
         }
-        countDropped(reason, 1);
+        boolean defers = reason == DropReason.JOURNAL_BEHIND && frame.message() instanceof Message.CatchUpPage;
+        if (!defers || deferredPage != null) {
+            countDropped(reason, 1); // this frame, or the page that it replaces
+        }
+        if (defers) {
+            deferredPage = frame;
+        }
         return false;
+    }
+
+    /** Removes and returns the deferred catch-up page, or null. The page must pass {@link #admits} again. */
+    @Nullable
+    Frame takeDeferredPage() {
+        Frame page = deferredPage;
+        deferredPage = null;
+        return page;
     }
 
     /**

@@ -463,6 +463,24 @@ class DriverTest {
         assertEquals(100, voter.entries.size());
     }
 
+    @Test
+    void catchUpResumesAsSoonAsTheDiskHasDrainedItsBacklog() {
+        TurnedCluster slow = new TurnedCluster(
+                3, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 2_000, 30_000));
+        slow.settle();
+        TurnedNode voter = slow.followers().get(0);
+        voter.diskStuck = true;
+        for (int i = 0; i < 100; i++) {
+            slow.leader().submit("c" + i, 60_000);
+            slow.tick();
+        }
+        slow.run(1_000);
+        assertTrue(voter.entries.size() < 100);
+        voter.diskStuck = false;
+        slow.tick();
+        assertEquals(100, voter.entries.size());
+    }
+
     /** Hazard V1: the followers form a quorum, so the leader's write backlog could otherwise grow without limit. */
     @Test
     void leaderBoundsItsWriteBacklog() {

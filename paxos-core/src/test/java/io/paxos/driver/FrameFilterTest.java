@@ -3,6 +3,7 @@ package io.paxos.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.message.Frame;
@@ -78,6 +79,17 @@ class FrameFilterTest {
         assertTrue(admits(A, values));
         assertFalse(admits(A, values, true));
         assertEquals(1, filter.dropped().get(DropReason.JOURNAL_BEHIND));
+    }
+
+    @Test
+    void newestCatchUpPageIsDeferredWhileTheJournalLags() {
+        Message newest = new Message.CatchUpPage(6, 1, List.of(), 0, 1);
+        assertFalse(admits(A, new Message.CatchUpPage(5, 1, List.of(), 0, 1), true));
+        assertEquals(0, filter.dropped().get(DropReason.JOURNAL_BEHIND));
+        assertFalse(admits(A, newest, true));
+        assertEquals(1, filter.dropped().get(DropReason.JOURNAL_BEHIND));
+        assertEquals(newest, filter.takeDeferredPage().message());
+        assertNull(filter.takeDeferredPage());
     }
 
     @Test
