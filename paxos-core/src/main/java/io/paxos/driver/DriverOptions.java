@@ -14,7 +14,7 @@ import io.paxos.protocol.Timing;
  * @param retryMillisMax upper bound of that delay
  * @param applyBacklogBytesMax maximum size of the chosen values that wait for the state machine
  * @param journalBacklogBytesMax maximum size of the records that wait for an fsync; above it, frames with values are
- *     dropped and a leader proposes no new slots
+ *     dropped or deferred, and a leader proposes no new slots
  * @param disk the timeouts for a slow disk
  * @param snapshots the settings for taking and transferring snapshots
  * @param leases the core's lease durations

@@ -33,7 +33,11 @@ final class SegmentReader implements Closeable {
     private final long size;
     private final ByteBuffer window;
     private long windowOffset;
+
+    /** The segment's generation. The value 0 means unknown, and matches every record. */
     private int generation;
+
+    private boolean isGenerationInferred;
 
     private SegmentReader(StorageFile file, String name, byte[] salt, long size, ByteBuffer window) {
         this.file = file;
@@ -164,7 +168,7 @@ final class SegmentReader implements Closeable {
         }
         // A reused file holds records of an older segment, whose checksums fail because the salt differs. Only the
         // generation field, which counts the uses of the file, distinguishes them from damaged records.
-        return RecordHeader.claimedGeneration(window) > 0 && !hasCurrentGeneration(start)
+        return !isGenerationInferred && RecordHeader.claimedGeneration(window) > 0 && !hasCurrentGeneration(start)
                 ? InspectedRecord.defect(RecordState.OLD_BYTES, "there are bytes of another generation")
                 : InspectedRecord.defect(RecordState.HEADER_DAMAGED, "the record header does not match its checksum");
     }
@@ -189,6 +193,15 @@ final class SegmentReader implements Closeable {
      */
     void expectGeneration(int expected) {
         generation = expected;
+    }
+
+    /**
+     * Takes the generation from a record, because the segment header is damaged. In such a segment, a record header
+     * with a wrong checksum always counts as damage.
+     */
+    void inferGeneration(RecordHeader record) {
+        generation = record.generation();
+        isGenerationInferred = true;
     }
 
     private InspectedRecord inspectPayload(long offset, RecordHeader header) throws IOException {

@@ -147,7 +147,7 @@ final class SegmentScan {
     private boolean next() throws IOException {
         SegmentReader.InspectedRecord found = reader.inspect(offset, log.lastRecord() + 1);
         if (state == SegmentState.HEADER_DAMAGED && found.header() != null) {
-            reader.expectGeneration(found.header().generation()); // every record repeats it
+            reader.inferGeneration(found.header());
         }
         if (skipIfCopyOfEarlier(found)) {
             return true;

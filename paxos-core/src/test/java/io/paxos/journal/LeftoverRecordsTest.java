@@ -74,6 +74,7 @@ final class LeftoverRecordsTest {
         if (damagesSegmentHeader) {
             storage.flip(SECOND, 20);
         }
+        // The first record stays intact. Without it and the segment header, nothing states the generation.
         for (int record = records.length - 1; record > 0; record--) {
             storage.flip(SECOND, records[record]);
             byte[] withoutLeftovers = storage.bytes(SECOND);
