@@ -115,8 +115,8 @@
     <errorprone.tests>-Xplugin:ErrorProne -Xep:NullAway:OFF ${errorprone.irrelevant}</errorprone.tests>
     <errorprone.enabled>true</errorprone.enabled>
 
-    <!-- Many tests wait for timeouts and disks, so three JVMs are needed to use two cores. -->
-    <test.forks>3</test.forks>
+    <!-- Many tests wait for timeouts and disks, so four JVMs are needed to use two cores. -->
+    <test.forks>4</test.forks>
     <it.forks>2</it.forks>
     <!-- These tests measure cost or time, or need the optimizing JIT. They run after the others, in one JVM. -->
     <test.exclusive>**/*CostTest.java</test.exclusive>
@@ -128,7 +128,10 @@
     <test.excludedTags>thorough</test.excludedTags>
     <!-- In most tests the optimizing JIT takes more processor time than it saves. -->
     <test.jvm.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.jit>
-    <test.jvm>${test.jvm.heap} -XX:+UseSerialGC -Dtest.thorough=${test.thorough} ${test.jvm.arguments}</test.jvm>
+    <!-- Planted bugs need much metaspace. Huge pages save page faults, but only Linux has that option. -->
+    <test.jvm.memory>-XX:+UseSerialGC -XX:MetaspaceSize=256m
+      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.memory>
+    <test.jvm>${test.jvm.heap} ${test.jvm.memory} -Dtest.thorough=${test.thorough} ${test.jvm.arguments}</test.jvm>
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
     <test.jvm.arguments/>
     <!-- Autodetection registers LeakGate. A test that hangs fails with a thread dump. -->
@@ -576,6 +579,8 @@
                 <id>default-test</id>
                 <configuration>
                   <forkCount>${test.forks}</forkCount>
+                  <!-- The longest classes, PlantedBugsTest and TlsOperationsTest, must not start last. -->
+                  <runOrder>reversealphabetical</runOrder>
                   <argLine>${test.jvm} ${test.jvm.jit} -XX:+EnableDynamicAgentLoading</argLine>
                   <excludes>
                     <exclude>**/*$*</exclude>
