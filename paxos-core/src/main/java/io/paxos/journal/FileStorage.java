@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * @deprecated pass the path to {@link JournalInspection#of(Path)} or {@code SnapshotInspection.of(Path)}
  */
 @Deprecated
-public final class FileStorage extends io.paxos.storage.FileStorage {
+public final class FileStorage extends io.paxos.storage.FileStorage implements Storage {
 
     /** Creates a storage without opening any file. */
     public FileStorage(Path directory) {

@@ -213,7 +213,18 @@ public record JournalInspection(
      * @param label the row of the recovery table
      * @param detail a description for operators
      */
-    public record End(String file, long offset, long trailingBytes, boolean isTorn, String label, String detail) {}
+    public record End(String file, long offset, long trailingBytes, boolean isTorn, String label, String detail) {
+
+        /**
+         * Returns the number of bytes after the last record.
+         *
+         * @deprecated use {@link #trailingBytes()}
+         */
+        @Deprecated
+        public long bytesBehind() {
+            return trailingBytes;
+        }
+    }
 
     /**
      * The reason why startup would refuse the directory.
@@ -289,6 +300,17 @@ public record JournalInspection(
     /** Inspects an internal storage. Applications use {@link #of(Path, LongSupplier, Listener)}. */
     public static JournalInspection of(Storage storage, LongSupplier nanoClock, Listener listener) throws IOException {
         return new Inspector(storage, nanoClock, listener).run();
+    }
+
+    /**
+     * Inspects the directory of a {@link io.paxos.journal.FileStorage}.
+     *
+     * @deprecated use {@link #of(Path, LongSupplier, Listener)}
+     */
+    @Deprecated
+    public static JournalInspection of(io.paxos.journal.Storage storage, LongSupplier nanoClock, Listener listener)
+            throws IOException {
+        return of((Storage) storage, nanoClock, listener);
     }
 
     /** Returns the file name of a segment. */

@@ -66,6 +66,16 @@ public record SnapshotInspection(String file, long slot, long bytes, State state
         return reports;
     }
 
+    /**
+     * Inspects the directory of an {@code io.paxos.journal.FileStorage}.
+     *
+     * @deprecated use {@link #of(Path)}
+     */
+    @Deprecated
+    public static List<SnapshotInspection> of(io.paxos.journal.Storage storage) throws IOException {
+        return of((Storage) storage);
+    }
+
     private static SnapshotInspection inspectFile(Storage storage, String name, long slot) {
         long bytes = 0;
         try (SnapshotFile file = SnapshotFile.open(storage, name)) {

@@ -73,6 +73,9 @@ final class LayerTable {
     }
 
     String layerOf(JavaClass type) {
+        if (type.getName().equals(root + ".journal.Storage")) {
+            return "storage"; // the released name of storage.Storage
+        }
         String name = type.getPackageName();
         return name.equals(root)
                 ? HOST

@@ -40,9 +40,13 @@ public final class ExportedApi {
 
     private ExportedApi() {}
 
-    /** Checks the module in the working directory. {@code -Dapi.rewrite=true} records its API as released. */
-    public static void assertCompatibleWithRelease() throws IOException, ClassNotFoundException {
-        Set<String> current = signaturesOfModule();
+    /**
+     * Checks the module in the working directory. {@code -Dapi.rewrite=true} records its API as released.
+     *
+     * @param selected the API of those exported packages whose other public types are internal
+     */
+    public static void assertCompatibleWithRelease(Class<?>... selected) throws IOException, ClassNotFoundException {
+        Set<String> current = signaturesOfModule(List.of(selected));
         if (Boolean.getBoolean("api.rewrite")) {
             Files.writeString(RELEASED, String.join("\n", current) + "\n");
             fail(RELEASED + " was rewritten. Review the difference, and run again without -Dapi.rewrite");
@@ -68,12 +72,14 @@ public final class ExportedApi {
         return line.substring(0, line.indexOf(':'));
     }
 
-    private static Set<String> signaturesOfModule() throws IOException, ClassNotFoundException {
+    private static Set<String> signaturesOfModule(List<Class<?>> selected) throws IOException, ClassNotFoundException {
         List<String> packages = EXPORT.matcher(Files.readString(SOURCES.resolve("module-info.java")))
                 .results()
                 .map(export -> export.group(1))
+                .filter(name -> selected.stream().map(Class::getPackageName).noneMatch(name::equals))
                 .toList();
         Set<String> lines = new TreeSet<>();
+        selected.forEach(type -> lines.addAll(signatures(type)));
         for (String exported : packages) {
             try (var files = Files.newDirectoryStream(SOURCES.resolve(exported.replace('.', '/')), "[A-Z]*.java")) {
                 for (Path file : files) {

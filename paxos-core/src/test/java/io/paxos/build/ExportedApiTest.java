@@ -3,6 +3,10 @@ package io.paxos.build;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.journal.JournalDamage;
+import io.paxos.journal.JournalException;
+import io.paxos.journal.JournalInspection;
+import io.paxos.snapshot.SnapshotInspection;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +47,8 @@ class ExportedApiTest {
 
     @Test
     void theReleasedApiIsIntact() throws Exception {
-        ExportedApi.assertCompatibleWithRelease();
+        ExportedApi.assertCompatibleWithRelease(
+                JournalInspection.class, JournalDamage.class, JournalException.class, SnapshotInspection.class);
     }
 
     @Test
