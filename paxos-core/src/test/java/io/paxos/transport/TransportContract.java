@@ -351,21 +351,24 @@ public abstract class TransportContract {
         Node hub = start(1, 1);
         List<Node> peers = List.of(start(2, 1), start(3, 1), start(4, 1), start(5, 1));
         AtomicBoolean enough = new AtomicBoolean();
+        Set<Frame> seen = ConcurrentHashMap.newKeySet();
         List<Thread> threads = new ArrayList<>();
         for (Node peer : peers) {
             Thread thread = new Thread(() -> {
+                // Resend only missing frames, and slowly. A flood could keep a slow hub from greeting the last peer.
                 while (!enough.get()) {
                     for (int i = 1; i <= 100; i++) {
-                        peer.transport.send(N1, heartbeat(peer, i));
+                        if (!seen.contains(heartbeat(peer, i))) {
+                            peer.transport.send(N1, heartbeat(peer, i));
+                        }
                     }
                     peer.transport.flush();
-                    pause();
+                    awaitAtMost(new CountDownLatch(1), 100);
                 }
             });
             thread.start();
             threads.add(thread);
         }
-        Set<Frame> seen = ConcurrentHashMap.newKeySet();
         try {
             until("every frame of every peer", () -> {
                 hub.arrived.drainTo(seen);
