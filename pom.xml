@@ -724,7 +724,12 @@
               <quiet>true</quiet>
               <notimestamp>true</notimestamp>
               <detectOfflineLinks>false</detectOfflineLinks>
-              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              <additionalJOptions>
+                <option>-J-XX:TieredStopAtLevel=1</option>
+                <!-- Without these options, the locale of the machine decides how the tool reads and writes text. -->
+                <option>-J-Dfile.encoding=UTF-8</option>
+                <option>-J-Duser.language=en</option>
+              </additionalJOptions>
             </configuration>
             <executions>
               <execution>
