@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.journal.JournalInspection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +40,23 @@ class ReleasedDataIT {
             assertEquals("5", client.callUntilAnswered(cluster.port(1), "GET invoices"));
             assertEquals(":6", client.callUntilAnswered(cluster.port(2), "ONCE billing-7 6 incr invoices"));
         }
+    }
+
+    /**
+     * The first release reports these counts. A running cluster cannot show them: all votes of this sample were chosen,
+     * so it would also serve the right values if it mistook votes for chosen values.
+     */
+    @Test
+    void recordsOfFormatOneKeepTheirTypes() throws IOException {
+        Archives.extract(ARCHIVES.resolve("format-1.zip"), home);
+        Map<String, Integer> counts = new TreeMap<>();
+        JournalInspection.of(home.resolve("n1"), () -> 0, new JournalInspection.Listener() {
+            @Override
+            public void record(JournalInspection.Line line) {
+                counts.merge(line.type(), 1, Integer::sum);
+            }
+        });
+        assertEquals(Map.of("promise", 1, "accept", 852, "known chosen", 827, "idle mark", 10), counts);
     }
 
     /** The log of this sample is trimmed, so the values prove that each node has read a snapshot. */
