@@ -113,7 +113,7 @@
       -Xep:TypeEquals:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF
       -Xep:WakelockReleasedDangerously:OFF</errorprone.irrelevant>
     <errorprone.tests>-Xplugin:ErrorProne -Xep:NullAway:OFF ${errorprone.irrelevant}</errorprone.tests>
-    <errorprone.enabled>true</errorprone.enabled>
+    <compiler.checks>true</compiler.checks>
 
     <!-- Many tests wait for timeouts and disks, so four JVMs are needed to use two cores. -->
     <test.forks>4</test.forks>
@@ -395,6 +395,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
+          <!-- A build without checks only installs the jars. A new warning of a newer JDK must not prevent that. -->
+          <failOnWarning>${compiler.checks}</failOnWarning>
           <showWarnings>true</showWarnings>
           <showDeprecation>true</showDeprecation>
           <parameters>true</parameters>
@@ -423,7 +425,6 @@
                 <arg>-Xlint:all,-exports,-requires-automatic</arg>
                 <!-- Finds the Javadoc errors that would stop a release. -->
                 <arg>-Xdoclint:all/protected,-missing</arg>
-                <arg>-Werror</arg>
                 <!-- Error Prone requires these two options. -->
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
@@ -441,7 +442,6 @@
               <useModulePath>false</useModulePath>
               <compilerArgs>
                 <arg>-Xlint:all</arg>
-                <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- NullAway is off, because tests pass null on purpose and JUnit injects fields. -->
@@ -464,7 +464,7 @@
             </goals>
             <phase>process-test-classes</phase>
             <configuration>
-              <skip>${errorprone.enabled}</skip>
+              <skip>${compiler.checks}</skip>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
@@ -672,7 +672,7 @@
       <properties>
         <skipITs>true</skipITs>
         <test.sources>${test.shared}</test.sources>
-        <errorprone.enabled>false</errorprone.enabled>
+        <compiler.checks>false</compiler.checks>
         <errorprone.main/>
         <errorprone.tests/>
         <spotless.check.skip>true</spotless.check.skip>
@@ -690,7 +690,7 @@
       <properties>
         <skipITs>true</skipITs>
         <test.sources>${test.shared}</test.sources>
-        <errorprone.enabled>false</errorprone.enabled>
+        <compiler.checks>false</compiler.checks>
         <errorprone.main/>
         <errorprone.tests/>
         <spotless.check.skip>true</spotless.check.skip>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.storage;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -49,7 +48,7 @@ public final class DirectFile implements StorageFile {
     public static @Nullable DirectFile openIfPossible(Path path) {
         try {
             return FILE_SYSTEMS.contains(Files.getFileStore(path).type()) ? open(path) : null;
-        } catch (IOException | UnsupportedOperationException | LinkageError refused) {
+        } catch (IOException | UnsupportedOperationException refused) {
             LOG.warn(
                     "{} is written through the page cache, because direct writes are unavailable: {}",
                     path,
@@ -58,9 +57,23 @@ public final class DirectFile implements StorageFile {
         }
     }
 
+    /**
+     * Returns the option for {@code O_DIRECT}.
+     *
+     * @throws UnsupportedOperationException if the Java runtime lacks the module {@code jdk.unsupported}
+     */
+    public static OpenOption directOption() {
+        try {
+            // Newer compilers warn about any direct reference to this class, and no annotation suppresses that.
+            Class<?> options = Class.forName("com.sun.nio.file.ExtendedOpenOption");
+            return (OpenOption) options.getField("DIRECT").get(null);
+        } catch (ReflectiveOperationException missing) {
+            throw new UnsupportedOperationException("the Java runtime lacks the module jdk.unsupported", missing);
+        }
+    }
+
     private static DirectFile open(Path path) throws IOException {
-        // Throws a LinkageError if the Java runtime lacks the module jdk.unsupported.
-        OpenOption direct = ExtendedOpenOption.DIRECT;
+        OpenOption direct = directOption();
         FileChannel reader = FileChannel.open(path, StandardOpenOption.READ);
         try {
             FileChannel writer = FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, direct);

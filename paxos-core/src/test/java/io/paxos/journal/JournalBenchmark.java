@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Value;
+import io.paxos.storage.DirectFile;
 import io.paxos.storage.FileStorage;
 import io.paxos.storage.StorageIo;
 import java.io.IOException;
@@ -290,7 +290,7 @@ final class JournalBenchmark {
         static BareFile usedAgainDirectly(Path path) throws IOException {
             try (BareFile written = usedAgain(path)) {
                 FileChannel channel = FileChannel.open(
-                        path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT);
+                        path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, DirectFile.directOption());
                 return new BareFile(
                         channel,
                         written.bytesMax,

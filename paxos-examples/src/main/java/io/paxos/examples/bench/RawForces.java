@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
-import com.sun.nio.file.ExtendedOpenOption;
+import io.paxos.storage.DirectFile;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -34,7 +34,7 @@ final class RawForces {
 
         OpenOption[] options() {
             return this == WRITE_OVER_DIRECTLY
-                    ? new OpenOption[] {StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT}
+                    ? new OpenOption[] {StandardOpenOption.WRITE, StandardOpenOption.DSYNC, DirectFile.directOption()}
                     : new OpenOption[] {StandardOpenOption.WRITE};
         }
 
