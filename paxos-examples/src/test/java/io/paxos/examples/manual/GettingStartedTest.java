@@ -86,6 +86,8 @@ class GettingStartedTest {
         String versions = "(?s)<dependency>.*?<version>(.*?)<";
         assertEquals(List.of(library), MarkdownPage.findAll(versions, readme.text()));
         assertEquals(List.of(library, slf4j), MarkdownPage.findAll(versions, guide.text()));
+        MarkdownPage testing = MarkdownPage.read("docs/testing.md");
+        assertEquals(List.of(library), MarkdownPage.findAll(versions, testing.text()));
     }
 
     private static MarkdownPage withFreePorts(MarkdownPage page) {
