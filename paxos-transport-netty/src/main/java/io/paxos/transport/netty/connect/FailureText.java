@@ -11,12 +11,17 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.CertPathBuilderException;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Describes failures of sockets, TLS and certificate files in one line for operators. */
 public final class FailureText {
     private static final int LENGTH_MAX = 400;
     private static final int CAUSES_MAX = 16;
+
+    /** Newer JDKs put the name of the TLS alert before the reason. The log lines must be the same on every JDK. */
+    private static final Pattern ALERT_PREFIX = Pattern.compile("^\\([a-z_]+\\) ");
 
     private FailureText() {}
 
@@ -32,6 +37,9 @@ public final class FailureText {
         }
         Throwable unwrapped = unwrap(failure);
         String message = unwrapped.getMessage();
+        if (message != null && unwrapped instanceof SSLException) {
+            message = ALERT_PREFIX.matcher(message).replaceFirst("");
+        }
         return printable(message == null || message.isBlank() ? unwrapped.toString() : message);
     }
 
