@@ -142,6 +142,19 @@ class DamagedLogTest {
             return node(number).status();
         }
 
+        /**
+         * Returns a status without lost values. A ready node can still report one: a read that overlaps the write of
+         * the repaired value finds the damage again, and the node fetches the value once more.
+         */
+        NodeStatus awaitRepair(int number) {
+            NodeStatus[] last = new NodeStatus[1];
+            eventually("n" + number + " has repaired its log", () -> {
+                last[0] = status(number);
+                return last[0].heldUpAt().isEmpty() && last[0].unknownSlots().isEmpty();
+            });
+            return last[0];
+        }
+
         Placing machine(int number) {
             return machines.get(number - 1);
         }
@@ -223,7 +236,7 @@ class DamagedLogTest {
         try (Nodes nodes = new Nodes(3)) {
             nodes.awaitReady();
             assertEquals(NEEDLE, nodes.machine(2).bySlot.get(slot));
-            NodeStatus status = nodes.status(2);
+            NodeStatus status = nodes.awaitRepair(2);
             assertEquals(List.of(), nodes.status(1).journalDamage());
             List<JournalFinding> damage = status.journalDamage();
             assertTrue(damage.size() >= 1, damage::toString);
@@ -234,8 +247,6 @@ class DamagedLogTest {
             assertEquals(List.of(new SlotRange(slot, slot)), finding.slots());
             assertEquals(List.of(), finding.unknown());
             assertEquals(List.of(new SlotRange(slot, slot)), finding.refilled());
-            assertEquals(List.of(), status.unknownSlots());
-            assertEquals(OptionalLong.empty(), status.heldUpAt());
             assertTrue(status.toString().contains("damaged places in the log " + damage.size() + ", unknown slots []"));
             assertEquals("live, ready", nodes.node(2).health().toString());
         }
@@ -273,8 +284,7 @@ class DamagedLogTest {
             nodes.awaitReady();
             for (int number = 1; number <= 3; number++) {
                 assertEquals(NEEDLE, nodes.machine(number).bySlot.get(slot));
-                assertEquals(OptionalLong.empty(), nodes.status(number).heldUpAt());
-                assertEquals(List.of(), nodes.status(number).unknownSlots());
+                nodes.awaitRepair(number);
             }
             assertEquals("at last", text(nodes.node(3).submitAndWait(bytes("at last"), PATIENCE)));
         }
