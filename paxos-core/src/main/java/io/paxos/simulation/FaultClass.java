@@ -88,7 +88,24 @@ public enum FaultClass {
      * {@link #MEMBERSHIP} have such reads. Turning {@code MEMBERSHIP} off then disables both classes, so a seed that
      * was recorded without them replays unchanged.
      */
-    BOUNDED_READS;
+    BOUNDED_READS,
+    /**
+     * The faults and the clients pause for up to two minutes. Afterwards, leaders fail while their proposals are in
+     * flight. If the seed decides, one run in 16 has it.
+     */
+    IDLE_PERIODS,
+    /**
+     * Clients send bursts of commands near the size limit, and links stay slow after the other faults end. If the seed
+     * decides, one run in 16 has it.
+     */
+    SLOW_LINKS,
+    /** Nodes restart at new addresses. If the seed decides, half of the runs with {@link #MEMBERSHIP} have it. */
+    MOVING_ADDRESSES,
+    /**
+     * The cluster is lost, and an operator restores a new one from a backup or from a surviving directory. If the seed
+     * decides, one run in eight has it.
+     */
+    RESTORES;
 
     private final boolean survivable;
     private final boolean needsSnapshots;

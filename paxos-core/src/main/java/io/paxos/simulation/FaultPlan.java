@@ -36,8 +36,7 @@ public final class FaultPlan {
         }
     }
 
-    private static final Set<FaultClass> GENERAL_CLASSES =
-            EnumSet.complementOf(EnumSet.of(FaultClass.MEMBERSHIP, FaultClass.BOUNDED_READS));
+    private static final Set<FaultClass> GENERAL_CLASSES = EnumSet.range(FaultClass.LOSS, FaultClass.CLOCKS_OUT_OF_BOUND);
 
     static {
         GENERAL_CLASSES.removeAll(SNAPSHOT_DAMAGE_CLASSES);
@@ -191,6 +190,26 @@ public final class FaultPlan {
             enabled.add(FaultClass.BOUNDED_READS);
         }
         return enabled;
+    }
+
+    /**
+     * Picks the classes that change the course of a whole run.
+     *
+     * @param changesMembers whether the run has {@link FaultClass#MEMBERSHIP}
+     */
+    Set<FaultClass> drawRunKinds(SplittableRandom random, boolean changesMembers) {
+        Set<FaultClass> enabled = EnumSet.noneOf(FaultClass.class);
+        addIfOn(FaultClass.IDLE_PERIODS, random.nextInt(16) == 0, enabled);
+        addIfOn(FaultClass.SLOW_LINKS, random.nextInt(16) == 0, enabled);
+        addIfOn(FaultClass.MOVING_ADDRESSES, random.nextBoolean() && changesMembers, enabled);
+        addIfOn(FaultClass.RESTORES, random.nextInt(8) == 0, enabled);
+        return enabled;
+    }
+
+    private void addIfOn(FaultClass fault, boolean drawnOn, Set<FaultClass> enabled) {
+        if (isOn(fault, drawnOn)) {
+            enabled.add(fault);
+        }
     }
 
     private boolean isOn(FaultClass fault, boolean drawnOn) {

@@ -120,6 +120,7 @@ final class RunConfig {
                 drifts[i] = random.nextLong(-OUT_OF_BOUND_PARTS_PER_MILLION, OUT_OF_BOUND_PARTS_PER_MILLION + 1);
             }
         }
+        faults.addAll(options.faults().drawRunKinds(separateRandom, changesMembers));
     }
 
     private void drawClock(int index, SplittableRandom random) {
