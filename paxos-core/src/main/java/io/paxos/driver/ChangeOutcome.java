@@ -38,7 +38,7 @@ public sealed interface ChangeOutcome {
         CHANGE_IN_PROGRESS,
         /** A new voter does not answer. */
         UNREACHABLE,
-        /** A new voter, or the node that was asked, lacks part of the log. */
+        /** A new voter, a voter that the new quorum needs, or the node that was asked lacks part of the log. */
         NOT_CAUGHT_UP,
         /** The reachable voters of the new membership form no quorum. */
         NO_QUORUM,

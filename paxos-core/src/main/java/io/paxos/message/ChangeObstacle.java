@@ -14,7 +14,10 @@ public enum ChangeObstacle {
     CHANGE_IN_PROGRESS(3),
     /** A new voter does not answer. */
     UNREACHABLE(4),
-    /** A new voter lacks slots that the leader knew as committed one election timeout ago. */
+    /**
+     * A voter lacks slots that the leader knew as committed one election timeout ago. The voter is new, or the
+     * requested membership has no phase-2 quorum without it.
+     */
     NOT_CAUGHT_UP(5),
     /** Too few voters of the requested membership answer to form a quorum. */
     NO_QUORUM(6),

@@ -103,12 +103,33 @@ final class Reconfiguration {
                         request, isReachable ? ChangeObstacle.NOT_CAUGHT_UP : ChangeObstacle.UNREACHABLE, voter);
             }
         }
-        VoterSet reachable = next.votersAmong(next.voters().stream()
-                .filter(voter -> polls.prefixOf(voter) >= 0)
-                .toList());
-        return next.isPhase1Quorum(reachable) && next.isPhase2Quorum(reachable)
-                ? null
-                : answerTo(request, ChangeObstacle.NO_QUORUM, polls.slowest(next.voters()));
+        return obstacleToQuorums(request);
+    }
+
+    /** Checks that the requested voters can elect a leader and choose values. */
+    private @Nullable ChangeAnswer obstacleToQuorums(ChangeRequest request) {
+        Membership next = request.next();
+        VoterSet reachable = next.votersAmong(votersStoring(next, 0));
+        if (!next.isPhase1Quorum(reachable) || !next.isPhase2Quorum(reachable)) {
+            return answerTo(request, ChangeObstacle.NO_QUORUM, polls.slowest(next.voters()));
+        }
+        // A lagging voter answers polls and promises, but casts no votes once it holds openVotesMax open ones.
+        // The leader never lags, although it reports a short prefix while it repairs a lost value.
+        VoterSet caughtUp = next.add(next.votersAmong(votersStoring(next, polls.recentPrefix())), memberships.self());
+        if (next.isPhase2Quorum(caughtUp)) {
+            return null;
+        }
+        List<MemberId> others = votersStoring(next, 0).stream()
+                .filter(voter -> !voter.equals(memberships.self()))
+                .toList();
+        return answerTo(request, ChangeObstacle.NOT_CAUGHT_UP, polls.slowest(others));
+    }
+
+    /** Returns the reachable voters that store all slots up to {@code prefixMin}. */
+    private List<MemberId> votersStoring(Membership membership, long prefixMin) {
+        return membership.voters().stream()
+                .filter(voter -> polls.prefixOf(voter) >= prefixMin)
+                .toList();
     }
 
     /**
