@@ -51,6 +51,9 @@ public record MembershipHistory(
     /**
      * Returns the membership that governs the slot. The answer is reliable up to α slots beyond the log that this
      * history covers. A change that is not yet known could govern later slots.
+     *
+     * <p>The history holds at most two memberships, and returns the older one for all earlier slots. So equal answers
+     * for two slots do not prove that the same voters governed the slots in between.
      */
     public Membership forSlot(long slot) {
         return previous != null && slot < effectiveFrom ? previous : current;

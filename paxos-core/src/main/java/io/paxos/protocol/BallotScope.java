@@ -10,6 +10,10 @@ import io.paxos.model.Membership;
  * <p>Suppose a change from A, B, C to D, E, F takes effect in slot 14. B is elected with C's promise, and finds the
  * change among the reported votes. D and E may have chosen a value in slot 14, which neither B nor C has seen. So B
  * must not propose there.
+ *
+ * <p>The ballot stays invalid if A, B and C return in slot 28. Their promises say nothing about the slots that D, E and
+ * F decided, and B's ballot may be higher than theirs. So the scope compares {@linkplain Memberships#epochOf epochs},
+ * not voters.
  */
 final class BallotScope {
     /**
@@ -21,18 +25,21 @@ final class BallotScope {
 
     private final Memberships memberships;
     private Membership membership;
+    private long epoch;
     private long firstSlot = 1;
     private long lastSlot = Long.MAX_VALUE;
 
     BallotScope(Memberships memberships) {
         this.memberships = memberships;
         this.membership = memberships.forSlot(firstSlot);
+        this.epoch = memberships.epochOf(firstSlot);
     }
 
     /** Starts the scope of a new ballot, whose phase 1 asks the voters of this slot. */
     void begin(long slot) {
         InvariantViolation.require(memberships.votesIn(slot), "a candidate has no vote in its first slot", slot);
         membership = memberships.forSlot(slot);
+        epoch = memberships.epochOf(slot);
         firstSlot = slot;
         lastSlot = Long.MAX_VALUE;
     }
@@ -59,20 +66,11 @@ final class BallotScope {
      * index.
      */
     boolean covers(long slot) {
-        return slot <= lastSlot && hasSameVoters(memberships.forSlot(slot));
+        return slot <= lastSlot && memberships.epochOf(slot) == epoch;
     }
 
-    @SuppressWarnings("ReferenceEquality") // each step asks several times, nearly always about the same instance
-    private boolean hasSameVoters(Membership other) {
-        return other == membership || other.votesLike(membership);
-    }
-
-    /**
-     * Whether the ballot can choose no further value. The first slot is checked too, because a leader that catches up
-     * can learn a membership change and its reversal at once. The next slot then has the same voters again, although
-     * others decided the slots in between.
-     */
+    /** Whether the ballot can choose no further value. */
     boolean hasEnded(long knownChosen) {
-        return !covers(knownChosen + 1) || !covers(firstSlot);
+        return !covers(knownChosen + 1);
     }
 }

@@ -61,6 +61,11 @@ final class EffectsBuilder {
         chosen.add(proposal);
     }
 
+    /** Returns the slots that this step has added to the known-chosen prefix so far. */
+    List<Proposal> chosen() {
+        return chosen;
+    }
+
     void notice(Notice notice) {
         notices = mutable(notices);
         notices.add(notice);

@@ -172,7 +172,7 @@ final class LeadershipTransfer {
             offer(out);
         } else if (drainTimedOut) {
             end(Result.NO_SUCCESSOR, out);
-            if (health.mayVote() && !proposer.hasLeftScope()) {
+            if (health.mayVote() && (!proposer.hasLeftScope() || proposer.mayRenewBallot(out.nowMillis()))) {
                 proposer.setDraining(false);
             } else {
                 proposer.stepDown();

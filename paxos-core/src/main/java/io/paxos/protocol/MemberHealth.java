@@ -35,7 +35,12 @@ final class MemberHealth {
 
     /** Whether this replica may start an election or continue to lead. */
     boolean canLead() {
-        return fitToLead && mayVote && !blocksOthers;
+        return fitToLead && canLeadSlowly();
+    }
+
+    /** Whether this replica may lead if no healthy member can. A slow leader is better than none. */
+    boolean canLeadSlowly() {
+        return mayVote && !blocksOthers;
     }
 
     /**

@@ -27,6 +27,11 @@ final class Memberships {
     private List<NodeId> otherVoters = List.of();
     private List<NodeId> learners = List.of();
 
+    /** The {@linkplain #epochOf epochs} of the current and the previous membership. */
+    private long currentEpoch;
+
+    private long previousEpoch;
+
     /** Whether the journal lacks the latest history. */
     private boolean unwritten;
 
@@ -56,12 +61,25 @@ final class Memberships {
     }
 
     private void set(MembershipHistory next) {
+        Membership previous = next.previous();
+        previousEpoch = previous == null ? 0 : epochOnAdoption(previous);
+        currentEpoch = epochOnAdoption(next.current());
         history = next;
         List<NodeId> voters = next.voterNodes();
         otherVoters = voters.stream().filter(node -> !node.equals(self.node())).toList();
         learners = next.current().learners().stream()
                 .filter(node -> !voters.contains(node))
                 .toList();
+    }
+
+    /** Continues the current epoch only if no version was skipped, because a skipped one may have had other voters. */
+    private long epochOnAdoption(Membership next) {
+        if (history == null) {
+            return next.version();
+        }
+        Membership known = history.current();
+        boolean continues = next.version() <= known.version() + 1 && next.votesLike(known);
+        return continues ? currentEpoch : next.version();
     }
 
     /**
@@ -119,8 +137,18 @@ final class Memberships {
         return self;
     }
 
+    /** See {@link MembershipHistory#forSlot}, which does not remember the voters of old slots. */
     Membership forSlot(long slot) {
         return history().forSlot(slot);
+    }
+
+    /**
+     * Identifies the <em>epoch</em> of {@link #forSlot}: a run of versions with the same voters and quorums, which no
+     * other voters interrupt. Voters that return start a new epoch. The number has a meaning only in this process.
+     */
+    long epochOf(long slot) {
+        MembershipHistory known = history();
+        return known.isComplete() || slot >= known.effectiveFrom() ? currentEpoch : previousEpoch;
     }
 
     /** Whether this replica's vote counts in the slot. */

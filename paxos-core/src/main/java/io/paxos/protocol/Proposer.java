@@ -83,6 +83,9 @@ final class Proposer {
     private long failures;
     private boolean draining;
 
+    /** Whether this attempt continues a leadership whose ballot had reached the end of its scope. */
+    private boolean renewsBallot;
+
     /** Until this time, chosen slots are announced without delay. See {@link #announcePromptly}. */
     private long announcePromptlyUntilMillis;
 
@@ -127,6 +130,7 @@ final class Proposer {
     void begin(EffectsBuilder out) {
         long round = Math.max(acceptor.promised().round(), highestSeen.round());
         InvariantViolation.require(round < Ballot.ROUND_MAX, "ballot rounds are used up", round);
+        renewsBallot = hasLeftScope();
         window.clear();
         pending.forgetProposed();
         draining = false;
@@ -309,9 +313,19 @@ final class Proposer {
                 restartBackoff.reset();
             }
         }
-        if (hasLeftScope() && !draining && health.canLead() && memberships.votesIn(learner.knownChosen() + 1)) {
+        if (hasLeftScope() && !draining && mayRenewBallot(out.nowMillis())) {
             begin(out);
         }
+    }
+
+    /**
+     * Whether a leader at the end of its scope repeats phase 1, instead of transferring leadership. A slow disk permits
+     * this only if there is no successor, because then no other voter would start an election.
+     */
+    boolean mayRenewBallot(long nowMillis) {
+        boolean isBestLeader = health.canLead()
+                || (health.canLeadSlowly() && successor(null, timing.electionTimeoutMinMillis(), nowMillis) == null);
+        return isBestLeader && memberships.votesIn(learner.knownChosen() + 1);
     }
 
     /** Proposes a membership command in the next free slot, unless an earlier membership command is not yet chosen. */
@@ -326,7 +340,7 @@ final class Proposer {
         switch (state) {
             case IDLE -> {}
             case PREPARING -> {
-                if (now - lastProgressMillis >= timing.electionTimeoutMaxMillis() || !health.canLead()) {
+                if (now - lastProgressMillis >= timing.electionTimeoutMaxMillis() || !mayPrepare()) {
                     fail();
                 } else if (now >= nextPrepareMillis) {
                     prepareOthers(out);
@@ -352,6 +366,10 @@ final class Proposer {
         }
     }
 
+    private boolean mayPrepare() {
+        return renewsBallot ? health.canLeadSlowly() : health.canLead();
+    }
+
     private void keepLeading(EffectsBuilder out) {
         if (out.nowMillis() >= restartMillis && (draining || !health.canLead())) {
             resign();
@@ -375,6 +393,27 @@ final class Proposer {
     /** Ends the attempt, because the local acceptor has promised another member's higher ballot. */
     void onPreempted() {
         if (state != State.IDLE) {
+            resign();
+        }
+    }
+
+    /**
+     * Resigns if a higher ballot has chosen one of the slots that this step added to the prefix. Another leader then
+     * exists, and this one's next slot and clock do not continue the log.
+     */
+    void resignIfOvertaken(EffectsBuilder out) {
+        List<Proposal> chosen = out.chosen();
+        for (int i = 0; i < chosen.size() && state == State.LEADING; i++) {
+            if (chosen.get(i).ballot().isAbove(ballot)) {
+                noteBallot(chosen.get(i).ballot());
+                resign();
+            }
+        }
+    }
+
+    /** Resigns because a snapshot has moved the prefix. A snapshot does not show which ballots chose its slots. */
+    void onSlotsSkipped() {
+        if (state == State.LEADING) {
             resign();
         }
     }

@@ -143,8 +143,7 @@ public final class Replica {
                 requireRole();
                 shared.onSnapshotTaken(taken.floor(), out);
             } else if (event instanceof SnapshotInstalled installed) {
-                requireRole();
-                shared.onSnapshotInstalled(installed, out);
+                onSnapshotInstalled(installed, out);
             } else if (event instanceof CommandsSubmitted submitted) {
                 onCommands(submitted, out);
             } else if (event instanceof NextExpiry expiry) {
@@ -197,6 +196,15 @@ public final class Replica {
         if (voter != null) {
             shared.grants.onTime(nowMillis);
             voter.onTime(out);
+        }
+    }
+
+    private void onSnapshotInstalled(SnapshotInstalled installed, EffectsBuilder out) {
+        requireRole();
+        boolean skipsSlots = installed.slot() > shared.learner.knownChosen();
+        shared.onSnapshotInstalled(installed, out);
+        if (voter != null && skipsSlots) {
+            voter.onSlotsSkipped();
         }
     }
 

@@ -201,14 +201,17 @@ final class SlotWindow {
     }
 
     /**
-     * Whether the voters of this ballot are certain to decide the slot. A membership change takes effect {@code alpha}
-     * slots after its own slot. So the voters are known only up to {@code alpha} slots beyond the commit index.
+     * Whether the slot is open, and the voters of this ballot are certain to decide it. A membership change takes
+     * effect {@code alpha} slots after its own slot. So the voters are known only that far beyond the commit index.
      */
     private boolean mayPropose(long slot) {
-        return slot <= learner.knownChosen() + scope.membership().alpha() && scope.covers(slot);
+        return !learner.knows(slot)
+                && slot <= learner.knownChosen() + scope.membership().alpha()
+                && scope.covers(slot);
     }
 
     private void open(Proposal proposal, EffectsBuilder out) {
+        InvariantViolation.require(proposal.slot() > learner.knownChosen(), "a proposal in a chosen slot", proposal);
         inFlight.put(proposal.slot(), new OpenSlot(proposal, out.nowMillis()));
         bytesInFlight += proposal.value().length();
         Accept accept = new Accept(proposal);

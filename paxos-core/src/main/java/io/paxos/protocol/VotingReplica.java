@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each step ends with these actions:
  * <ol>
- *   <li>The proposer stops if the local acceptor has promised a higher ballot.
+ *   <li>The proposer stops if the local acceptor has promised a higher ballot, or if one has chosen a value.
  *   <li>An elected proposer that has fetched all missing values starts phase 2.
  *   <li>The leader completes a membership change if it can.
  *   <li>The leader announces chosen slots and proposes new ones.
@@ -150,6 +150,11 @@ final class VotingReplica {
     void onHealthChanged(EffectsBuilder out) {
         transfer.onTime(out);
         proposer.onTime(out);
+    }
+
+    /** Called after a snapshot has moved the known-chosen prefix. */
+    void onSlotsSkipped() {
+        proposer.onSlotsSkipped();
     }
 
     void onTransferRequested(@Nullable NodeId target, EffectsBuilder out) {
@@ -344,6 +349,7 @@ final class VotingReplica {
         if (!proposer.isIdle() && acceptor.promised().isAbove(proposer.ballot())) {
             proposer.onPreempted();
         }
+        proposer.resignIfOvertaken(out);
         proposer.leadWhenFetched(out);
         reconfiguration.completeIfStored(out);
         proposer.propose(out);

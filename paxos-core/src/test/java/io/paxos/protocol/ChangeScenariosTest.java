@@ -282,6 +282,48 @@ class ChangeScenariosTest {
     }
 
     @Test
+    void aChangeWaitsIfItsPhase2QuorumNeedsALaggingVoter() {
+        cluster.lose(packet -> packet.to().equals(C)
+                && (packet.message() instanceof ChosenNotice || packet.message() instanceof CatchUpPage));
+        cluster.awaitService(A, B);
+        Membership removal = cluster.next(A, C);
+        Membership demotion = cluster.next(List.of(A, C), List.of(B));
+        Membership withoutLeader = cluster.next(B, C);
+        Membership largerQuorum =
+                new Membership(2, List.of(A, B, C), List.of(), new QuorumSystem.FlexibleSizes(1, 3), 4);
+        for (Membership next : List.of(removal, demotion, withoutLeader, largerQuorum)) {
+            cluster.request(B, next, false, cluster.after(500));
+            assertDeferred(B, ChangeObstacle.NOT_CAUGHT_UP, C);
+            assertEquals(0, cluster.replica(A).history().featureLevel());
+        }
+        cluster.heal();
+        cluster.change(B, removal);
+        cluster.awaitService(A, C);
+    }
+
+    @Test
+    void aLaggingVoterCanBeRemoved() {
+        cluster.lose(packet -> packet.to().equals(C)
+                && (packet.message() instanceof ChosenNotice || packet.message() instanceof CatchUpPage));
+        cluster.awaitService(A, B);
+        cluster.change(A, cluster.next(A, B));
+        assertEquals(A, cluster.awaitService(A, B));
+    }
+
+    @Test
+    void aLeaderKeepsLeadingThroughAChangeIfAllDisksAreSlow() {
+        cluster.addLearners(A, D);
+        Stream.of(D, C, B).forEach(member -> cluster.step(member, new Event.HealthChanged(false, true, true)));
+        cluster.run(200);
+        cluster.step(A, new Event.HealthChanged(false, true, true));
+        cluster.lose(packet -> packet.message() instanceof Prepare);
+        cluster.choose(A, cluster.next(A, B, C, D));
+        cluster.run(50);
+        cluster.heal();
+        assertEquals(A, cluster.awaitService(A, B, C, D));
+    }
+
+    @Test
     void theReportOfOneDirectoryDoesNotCountForAnother() {
         cluster.request(A, cluster.next(A, B, NEW_C), false, cluster.after(500));
         assertDeferred(A, ChangeObstacle.UNREACHABLE, C);
@@ -297,6 +339,7 @@ class ChangeScenariosTest {
 
     @Test
     void theFirstChangeWaitsUntilAQuorumHasStoredTheFeatureLevel() {
+        cluster.awaitService(A, B, C);
         cluster.lose(packet -> packet.message() instanceof ChosenNotice || packet.message() instanceof CatchUpPage);
         cluster.request(A, cluster.next(A, B), false, cluster.after(500));
         assertEquals(1, cluster.replica(A).history().featureLevel());
