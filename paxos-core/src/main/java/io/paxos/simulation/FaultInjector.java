@@ -18,7 +18,8 @@ final class FaultInjector {
                 new LinkFaults(cluster, faultScheduler),
                 new ProcessFaults(cluster, faultScheduler),
                 new DiskFaults(cluster, faultScheduler),
-                new SnapshotFaults(cluster));
+                new SnapshotFaults(cluster),
+                new AddressFaults(cluster));
     }
 
     void begin() {

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries frames between nodes. Each directed link has a delay, a bandwidth and a bounded queue, as set in
  * {@link EnvironmentConditions}. A frame that is already in flight arrives even if its link is cut.
+ *
+ * <p>The sender must know the receiver's address, and the receiver must admit the sender. {@link SimulatedTransport}
+ * has the rules. Otherwise the frame is lost as if the link were cut.
  */
 final class SimulatedNetwork {
 
@@ -31,13 +34,29 @@ final class SimulatedNetwork {
     private record Packet(SimulatedNode from, SimulatedNode to, int bytes, Payload payload) {}
 
     /** A protocol message between two nodes. Its delivery or loss becomes a trace event. */
-    private record TracedFrame(EventRecorder recorder, long id, NodeId from, SimulatedNode to, Frame frame, int bytes)
-            implements Payload {
+    private final class TracedFrame implements Payload {
+        private final long id;
+        private final SimulatedTransport from;
+        private final SimulatedNode to;
+        private final String address;
+        private final Frame frame;
+        private final int bytes;
+
+        TracedFrame(long id, SimulatedTransport from, SimulatedNode to, Frame frame, int bytes) {
+            this.id = id;
+            this.from = from;
+            this.to = to;
+            this.address = addresses.addressOf(to.id());
+            this.frame = frame;
+            this.bytes = bytes;
+        }
+
         @Override
         public void onArrival() {
-            Loss loss = to.receive(frame, bytes);
+            boolean refused = to.isUp() && !connections.isAccepted(from, to.id(), address);
+            Loss loss = refused ? Loss.CUT : to.receive(frame, bytes);
             if (loss == null) {
-                recorder.recordDelivered(id, from, to.id(), frame.message());
+                recorder.recordDelivered(id, from.self(), to.id(), frame.message());
             } else {
                 onLoss(loss);
             }
@@ -45,7 +64,7 @@ final class SimulatedNetwork {
 
         @Override
         public void onLoss(Loss loss) {
-            recorder.recordDropped(id, from, to.id(), frame.message(), loss);
+            recorder.recordDropped(id, from.self(), to.id(), frame.message(), loss);
         }
     }
 
@@ -56,6 +75,8 @@ final class SimulatedNetwork {
     private final List<SimulatedNode> nodes;
     private final EnvironmentConditions conditions;
     private final boolean encodes;
+    private final AddressBook addresses = new AddressBook();
+    private final PeerConnections connections = new PeerConnections(this::isCut);
     private final int[][] cutCounts;
     private final long[][] busyUntilMicros;
     private final long[][] lastArrivalMicros;
@@ -102,6 +123,20 @@ final class SimulatedNetwork {
         regions = placement;
     }
 
+    AddressBook addresses() {
+        return addresses;
+    }
+
+    PeerConnections connections() {
+        return connections;
+    }
+
+    /** Returns whether the peer is running, and the sender can connect to it unless the link is cut. */
+    boolean reaches(SimulatedTransport sender, NodeId peer) {
+        String address = addresses.addressOf(peer);
+        return sender.connectsTo(peer, address) && connections.isAccepted(sender, peer, address);
+    }
+
     // ---- cuts -----------------------------------------------------------------------------------------------
 
     /** Cuts one direction. Each cut needs its own {@link #restore}. */
@@ -111,12 +146,17 @@ final class SimulatedNetwork {
 
     void restore(TraceEvent.Link link) {
         cutCounts[link.from().number() - 1][link.to().number() - 1]--;
+        connections.reconcile();
+    }
+
+    private boolean isCut(NodeId from, NodeId to) {
+        return cutCounts[from.number() - 1][to.number() - 1] > 0;
     }
 
     // ---- frames ---------------------------------------------------------------------------------------------
 
-    void send(SimulatedNode from, NodeId address, Frame frame) {
-        SimulatedNode to = nodes.get(address.number() - 1);
+    void send(SimulatedTransport from, NodeId receiver, Frame frame) {
+        SimulatedNode to = nodes.get(receiver.number() - 1);
         Frame carried = conditions.damagedPiecesPerMille > 0
                 ? pieceCorruption.maybeCorrupt(frame, conditions.damagedPiecesPerMille)
                 : frame;
@@ -128,8 +168,13 @@ final class SimulatedNetwork {
             bytes = FrameCodec.encodedLength(carried);
         }
         long id = ++lastFrameId;
-        recorder.recordSent(id, from.id(), address, carried.message(), bytes);
-        carry(from, to, bytes, new TracedFrame(recorder, id, from.id(), to, carried, bytes));
+        recorder.recordSent(id, from.self(), receiver, carried.message(), bytes);
+        TracedFrame traced = new TracedFrame(id, from, to, carried, bytes);
+        if (from.connectsTo(receiver, traced.address)) {
+            carry(nodes.get(from.self().number() - 1), to, bytes, traced);
+        } else {
+            traced.onLoss(Loss.CUT);
+        }
     }
 
     /** Sends any payload, subject to the current cuts and conditions. */

@@ -36,6 +36,7 @@ import io.paxos.simulation.SimulatedRelease.UnmarkingReceiver;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
 import io.paxos.snapshot.SnapshotStore;
+import io.paxos.transport.Peer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -69,6 +70,7 @@ final class SimulatedProcess implements DriverPorts {
     private final SimulatedApplyWorker applyWorker;
     private final SimulatedSnapshots snapshots;
     private final SimulatedRelease release;
+    private final SimulatedTransport transport;
     private final Driver driver;
 
     private List<Input> inputs = new ArrayList<>();
@@ -95,6 +97,7 @@ final class SimulatedProcess implements DriverPorts {
         this.snapshots = new SimulatedSnapshots(this, node, cluster, SnapshotStore.open(node.disk()));
         this.release = SimulatedRelease.draw(scheduler, node.id(), recovered.boot());
         this.applyWorker = new SimulatedApplyWorker(this, node, cluster, snapshots, release, recovered);
+        this.transport = cluster.network().addresses().newTransport(node, recovered.activated());
         Replica replica = new Replica(
                 recovered,
                 node.plan(),
@@ -113,12 +116,13 @@ final class SimulatedProcess implements DriverPorts {
                 this,
                 random.nextLong());
         driver.snapshots().resumeFrom(applyWorker.partialSnapshot());
-        driver.advertise(new NodeAddress(IntendedChange.addressOf(node.id()), ""));
+        driver.advertise(new NodeAddress(transport.address(), ""));
     }
 
     // ---- iterations ----------------------------------------------------------------------------------------
 
     void begin() {
+        cluster.network().connections().onStarted(transport);
         scheduleIterationBy(scheduler.nowMicros());
     }
 
@@ -294,7 +298,8 @@ final class SimulatedProcess implements DriverPorts {
     /** Requests a membership change. It completes once, even if the process ends. */
     void changeMembership(MembershipEdits request, long timeoutMillis, Consumer<ChangeOutcome> operator) {
         operators.add(operator);
-        enqueue(target -> target.changeMembership(request, timeoutMillis, outcome -> answer(operator, outcome)));
+        MembershipEdits addressed = cluster.network().addresses().withCurrentAddresses(request);
+        enqueue(target -> target.changeMembership(addressed, timeoutMillis, outcome -> answer(operator, outcome)));
     }
 
     private void answer(Consumer<ChangeOutcome> operator, ChangeOutcome outcome) {
@@ -320,14 +325,14 @@ final class SimulatedProcess implements DriverPorts {
 
     /** Kills the process. The outcome of its pending commands stays unknown. */
     void die() {
-        dead = true;
+        markDead();
         snapshots.interruptCurrentTask();
         journalWriter.die();
         notifyCallers(new CommandOutcome.Failed("the process was killed", null));
     }
 
     void close() {
-        dead = true;
+        markDead();
         driver.close();
         notifyCallers(NodeOutcomes.CLOSED);
     }
@@ -335,10 +340,15 @@ final class SimulatedProcess implements DriverPorts {
     /** Stops the process after a fatal error. */
     void fail(String reason, boolean explainedByFault) {
         if (!dead) {
-            dead = true;
+            markDead();
             node.onProcessStopped(this, reason, explainedByFault);
             notifyCallers(new CommandOutcome.Failed(reason, null));
         }
+    }
+
+    private void markDead() {
+        dead = true;
+        cluster.network().connections().onStopped(transport);
     }
 
     // ---- ports ----------------------------------------------------------------------------------------------
@@ -360,7 +370,12 @@ final class SimulatedProcess implements DriverPorts {
 
     @Override
     public boolean isReachable(NodeId peer) {
-        return cluster.node(peer).isUp();
+        return cluster.network().reaches(transport, peer);
+    }
+
+    @Override
+    public void setPeers(List<Peer> peers) {
+        cluster.network().connections().setPeers(transport, peers);
     }
 
     @Override
@@ -371,7 +386,7 @@ final class SimulatedProcess implements DriverPorts {
     @Override
     public void send(NodeId to, Frame frame) {
         if (!dead) {
-            cluster.network().send(node, to, frame);
+            cluster.network().send(transport, to, frame);
         }
     }
 

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.driver.MembershipEdits;
+import io.paxos.driver.MembershipEdits.Edit;
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The operator's records: the address of each node, and the peer list in its configuration. A peer list becomes
+ * outdated when members change or move, because the operator seldom edits it.
+ */
+final class AddressBook {
+
+    private record PeerList(MemberId owner, Map<NodeId, String> addresses) {}
+
+    private final Map<NodeId, String> currentAddresses = new TreeMap<>();
+    private final Map<NodeId, PeerList> peerLists = new TreeMap<>();
+
+    String addressOf(NodeId node) {
+        return currentAddresses.computeIfAbsent(node, IntendedChange::addressOf);
+    }
+
+    /** Sets the address for the node's next start. The node must be down. */
+    void move(NodeId node, String address) {
+        currentAddresses.put(node, address);
+    }
+
+    /** Replaces the node's peer list with these nodes and their current addresses. Takes effect at the next start. */
+    void configure(SimulatedNode node, List<NodeId> peers) {
+        Map<NodeId, String> addresses = new TreeMap<>();
+        peers.forEach(peer -> addresses.put(peer, addressOf(peer)));
+        peerLists.put(node.id(), new PeerList(node.member(), addresses));
+    }
+
+    /** Returns whether the node's peer list has the peer's current address. */
+    boolean listsCurrentAddress(SimulatedNode node, NodeId peer) {
+        PeerList list = peerLists.get(node.id());
+        return list != null && addressOf(peer).equals(list.addresses().get(peer));
+    }
+
+    /**
+     * Creates the transport of a starting process. A node with a new directory gets a new peer list. So does a node
+     * that still waits to be added.
+     */
+    SimulatedTransport newTransport(SimulatedNode node, boolean hasJoined) {
+        PeerList list = peerLists.get(node.id());
+        if (list == null || !list.owner().equals(node.member()) || (node.isJoining() && !hasJoined)) {
+            FoundingPlan plan = node.plan();
+            configure(
+                    node,
+                    Stream.concat(plan.voters().stream(), plan.learners().stream())
+                            .toList());
+        }
+        Map<NodeId, String> peers =
+                Objects.requireNonNull(peerLists.get(node.id())).addresses();
+        return new SimulatedTransport(node.id(), addressOf(node.id()), peers, node.runsOldRelease());
+    }
+
+    /** Returns the request as the operator types it now, with the current addresses of its nodes. */
+    MembershipEdits withCurrentAddresses(MembershipEdits request) {
+        List<Edit> edits = request.edits().stream()
+                .map(edit ->
+                        edit.address().isEmpty() ? edit : new Edit(edit.kind(), edit.node(), addressOf(edit.node())))
+                .toList();
+        return new MembershipEdits(request.baseVersion(), edits, request.quorums(), request.force());
+    }
+}
