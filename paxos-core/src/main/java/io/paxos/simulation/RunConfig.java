@@ -68,10 +68,11 @@ final class RunConfig {
         this.quorums =
                 Objects.requireNonNullElse(overrides.quorums(), quorums(random, voterCount, options.flexibleQuorums()));
         boolean changesMembers = faults.contains(FaultClass.MEMBERSHIP);
-        // A membership change takes effect only after alpha further slots, which take time to simulate. So only a few
-        // runs with such changes use the largest alpha.
-        int alphaMax = changesMembers && separateRandom.nextInt(8) > 0 ? 4 : 1_024;
-        this.alpha = defaults ? 1_024 : pick(random, 1, 2, 8, 64, alphaMax);
+        // A membership change takes effect only after alpha further slots, which take time to simulate. So runs with
+        // such changes use the default alpha less often than other runs.
+        boolean changesAtDefaultAlpha = changesMembers && separateRandom.nextInt(8) == 0;
+        int drawnAlpha = defaults ? 1_024 : pick(random, 1, 2, 8, 64, changesMembers ? 4 : 1_024);
+        this.alpha = changesAtDefaultAlpha ? 1_024 : drawnAlpha;
         Timing timing = scaledTiming(options, overrides.exactTiming() ? 2 : pick(random, 1, 2, 4));
         // With the largest alpha, each change adds 1,024 slots. The slowest ways to catch up would then exceed the time
         // limit of ProgressAfterFaults.
@@ -185,6 +186,11 @@ final class RunConfig {
 
     boolean has(FaultClass fault) {
         return faults.contains(fault);
+    }
+
+    /** Returns whether the fault plan allows the class, even if this run has not drawn it. */
+    boolean permits(FaultClass fault) {
+        return options.faults().possible().contains(fault);
     }
 
     Set<FaultClass> faults() {
