@@ -20,6 +20,7 @@ final class Ledger {
         all.addAll(SnapshotMutants.all());
         all.addAll(ReadMutants.all());
         all.addAll(LearnerMutants.all());
+        all.addAll(AddressMutants.all());
         all.addAll(SessionMutants.all());
         all.addAll(ClientSessionMutants.all());
         all.addAll(MembershipMutants.all());
