@@ -16,6 +16,7 @@ import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -26,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares the public and protected signatures of a module's exported packages with those of the last release.
+ * Compares the public and protected signatures of a module's exported packages with those of each release.
  *
  * <p>Each signature is one line of the form {@code TYPE: DECLARATION}. Additions are compatible, except for an abstract
  * method in a released type that users can implement.
@@ -34,27 +35,34 @@ import java.util.stream.Stream;
 public final class ExportedApi {
 
     private static final Path SOURCES = Path.of("src", "main", "java");
-    private static final Path RELEASED = Path.of("src", "test", "resources", "api.txt");
+    private static final Path LISTS = Path.of("src", "test", "resources", "api");
     private static final Pattern EXPORT = Pattern.compile("(?m)^\\s*exports\\s+([\\w.]+)\\s*;");
     private static final String ABSTRACT_METHOD = ": abstract ";
 
     private ExportedApi() {}
 
     /**
-     * Checks the module in the working directory. {@code -Dapi.rewrite=true} records its API as released.
+     * Checks the module in the working directory. {@code -Dapi.record=COMMIT} records its API as that of a new
+     * {@link Release}.
      *
      * @param selected the API of those exported packages whose other public types are internal
      */
     public static void assertCompatibleWithRelease(Class<?>... selected) throws IOException, ClassNotFoundException {
         Set<String> current = signaturesOfModule(List.of(selected));
-        if (Boolean.getBoolean("api.rewrite")) {
-            Files.writeString(RELEASED, String.join("\n", current) + "\n");
-            fail(RELEASED + " was rewritten. Review the difference, and run again without -Dapi.rewrite");
+        String newRelease = System.getProperty("api.record");
+        if (newRelease != null) {
+            Path list = LISTS.resolve(newRelease + ".txt");
+            Files.writeString(list, String.join("\n", current) + "\n", StandardOpenOption.CREATE_NEW);
+            fail(list + " was written. Add the commit to Release, and run again without -Dapi.record");
         }
-        List<String> released = Files.readAllLines(RELEASED);
-        assertFalse(released.isEmpty(), RELEASED + " is empty");
-        List<String> problems = incompatibilities(released, current);
-        assertTrue(problems.isEmpty(), () -> "these changes break the released API:\n" + String.join("\n", problems));
+        List<String> problems = new ArrayList<>();
+        for (Release release : Release.values()) {
+            Path list = LISTS.resolve(release.commit() + ".txt");
+            List<String> released = Files.readAllLines(list);
+            assertFalse(released.isEmpty(), list + " is empty");
+            incompatibilities(released, current).forEach(problem -> problems.add(release.commit() + ": " + problem));
+        }
+        assertTrue(problems.isEmpty(), () -> "these changes break a released API:\n" + String.join("\n", problems));
     }
 
     static List<String> incompatibilities(Collection<String> released, Set<String> current) {

@@ -4,26 +4,29 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.build.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Upgrades a cluster of the last release node by node under load, and rolls the upgrade back. */
+/** Upgrades a cluster of each release node by node under load, and rolls the upgrade back. */
 class MixedClusterIT {
 
     @TempDir
     Path home;
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(Release.class)
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void aRollingUpgradeAndItsRollbackLoseNothing() throws IOException {
-        List<String> released = ReleasedServer.program();
+    void aRollingUpgradeAndItsRollbackLoseNothing(Release release) throws IOException {
+        List<String> released = ReleasedServer.program(release);
         try (KvCluster cluster = new KvCluster(home)) {
             IntConsumer startCurrent = node -> cluster.embed(node, List.of());
             IntConsumer startReleased = node -> cluster.start(node, released, List.of());
@@ -35,7 +38,7 @@ class MixedClusterIT {
                     for (int node = 0; node < KvCluster.NODES; node++) {
                         replace(cluster, clients, node, start);
                         if (start == startCurrent && node == 1) {
-                            assertMembersCannotChange(cluster);
+                            tryToChangeMembers(cluster, clients, release);
                         }
                     }
                 }
@@ -57,7 +60,36 @@ class MixedClusterIT {
         assertEquals("0", cluster.info(node, "damaged_places"), () -> cluster.logText(node));
     }
 
-    /** Only n3 runs the released program. The rollback later shows that the attempt has changed no directory. */
+    /** Only n3 runs the released program. */
+    private static void tryToChangeMembers(KvCluster cluster, CountingClients clients, Release release) {
+        if (release == Release.FIRST) {
+            assertMembersCannotChange(cluster);
+        } else {
+            changeMembersAndBack(cluster, clients);
+        }
+    }
+
+    /**
+     * Each version leads one change. In between, every write needs the votes of both versions. The rollback later shows
+     * that the release reads the records of these changes.
+     */
+    private static void changeMembersAndBack(KvCluster cluster, CountingClients clients) {
+        cluster.makeLeader(0);
+        cluster.member(2, "demote n2").assertSucceeded();
+        awaitVoters(cluster, "[n1, n3]");
+        clients.awaitProgress();
+        cluster.makeLeader(2);
+        cluster.member(0, "promote n2").assertSucceeded();
+        awaitVoters(cluster, "[n1, n2, n3]");
+        clients.awaitProgress();
+    }
+
+    private static void awaitVoters(KvCluster cluster, String voters) {
+        KvCluster.await("voters " + voters + " on every node", () -> IntStream.range(0, KvCluster.NODES)
+                .allMatch(node -> cluster.info(node, "voters").equals(voters)));
+    }
+
+    /** The rollback later shows that the attempt has changed no directory. */
     private static void assertMembersCannotChange(KvCluster cluster) {
         cluster.makeLeader(0);
         cluster.member(1, "demote n2").assertFailed(3, "n3 runs a version without membership changes");

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 import redis.clients.jedis.Jedis;
 
 /** Starts this build on the data directories of released versions. See {@code resources/compatibility/README.md}. */
@@ -104,6 +105,57 @@ class ReleasedDataIT {
             cluster.stop(0); // the next write needs the votes of both nodes that joined
             assertEquals(":3", client.callUntilAnswered(cluster.port(1), "ONCE shipping-3 3 incr parcels"));
         }
+    }
+
+    /** The cluster was killed. Only n1 has a recent snapshot, so the other nodes replay their logs. */
+    @Test
+    void everyNodeOpensTheDataOfTheSecondReleaseCompletely() throws IOException {
+        Archives.extract(ARCHIVES.resolve("ff973116.zip"), home);
+        List<String> snapshotSlots = List.of("3581", "5", "5", "1024");
+        try (KvCluster cluster = new KvCluster(home);
+                KvClient client = new KvClient()) {
+            cluster.embed(3, List.of("--advertise", cluster.memberAddress(3)));
+            IntStream.range(0, KvCluster.NODES).forEach(node -> cluster.embed(node, List.of()));
+            for (int node = 0; node < snapshotSlots.size(); node++) {
+                cluster.awaitReady(node);
+                SecondReleaseData.assertStateOfCluster(cluster.port(node));
+                assertEquals(snapshotSlots.get(node), cluster.info(node, "snapshot_slot"));
+                assertEquals("0", cluster.info(node, "damaged_places"));
+                assertEquals("[n1, n2, n4]", cluster.info(node, "voters"));
+                assertEquals("[n3]", cluster.info(node, "learners"));
+            }
+            cluster.stop(0); // the next writes need the vote of the node that joined
+            assertSessionContinues(client, cluster.port(2));
+        }
+    }
+
+    @Test
+    void theBackupOfTheSecondReleaseIsRestoredCompletely() throws Exception {
+        Archives.extract(ARCHIVES.resolve("ff973116.zip"), home);
+        String backup = home.resolve("n1.backup").toString();
+        String data = home.resolve("restored").toString();
+        CommandRun.of("restore", "--from", backup, "--to", data, "--id=n1", "--cluster-name=restored")
+                .assertSucceeded();
+        int[] ports = KvCluster.freePorts(2);
+        KvServer server = CommandLine.populateCommand(
+                        new ServerCommand(),
+                        "--id=n1",
+                        "--cluster=n1=127.0.0.1:" + ports[1],
+                        "--cluster-name=restored",
+                        "--data=" + data,
+                        "--port=" + ports[0])
+                .start();
+        try (server;
+                KvClient client = new KvClient()) {
+            assertEquals("5", client.callUntilAnswered(ports[0], "GET invoices"));
+            SecondReleaseData.assertStateOfBackup(ports[0]);
+            assertSessionContinues(client, ports[0]);
+        }
+    }
+
+    private static void assertSessionContinues(KvClient client, int port) {
+        assertEquals(":5", client.callUntilAnswered(port, "ONCE billing-7 5 incr invoices"));
+        assertEquals(":6", client.callUntilAnswered(port, "ONCE billing-7 6 incr invoices"));
     }
 
     private static void assertValues(int port) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.build.Release;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,40 +9,43 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Compiles the server of the last release from the git history, against the third-party libraries of this build. */
+/** Compiles the server of a release from the git history, against the third-party libraries of this build. */
 final class ReleasedServer {
 
-    private static final String COMMIT = "9140e4e";
-    private static final Path HOME = Path.of("target", "release-" + COMMIT).toAbsolutePath();
     private static final List<String> MODULES = List.of("paxos-core", "paxos-transport-netty", "paxos-examples");
+
+    private static final String[] LIBRARIES = {
+        "netty", "slf4j-api", "logback", "picocli", "HdrHistogram", "jspecify", "micrometer", "prometheus"
+    };
 
     private ReleasedServer() {}
 
     /** Returns the JVM arguments that start the released program. Skips the calling test if the history is missing. */
-    static List<String> program() throws IOException {
-        Path jar = HOME.resolve("server.jar");
-        String libraries = Tools.libraries("netty", "slf4j-api", "logback", "picocli", "HdrHistogram", "jspecify");
+    static List<String> program(Release release) throws IOException {
+        Path home = Path.of("target", "release-" + release.commit()).toAbsolutePath();
+        Path jar = home.resolve("server.jar");
+        String libraries = Tools.libraries(LIBRARIES);
         if (!Files.exists(jar)) {
-            build(jar, libraries);
+            build(release.commit(), home, jar, libraries);
         }
         return List.of("-cp", jar + File.pathSeparator + libraries, "io.paxos.examples.kv.Main");
     }
 
-    private static void build(Path jar, String libraries) throws IOException {
-        Path sources = Files.createDirectories(HOME).resolve("sources.zip");
-        Tools.Run export = Tools.run("git", "-C", "..", "archive", "--output=" + sources, COMMIT, "*/src/main/*");
+    private static void build(String commit, Path home, Path jar, String libraries) throws IOException {
+        Path sources = Files.createDirectories(home).resolve("sources.zip");
+        Tools.Run export = Tools.run("git", "-C", "..", "archive", "--output=" + sources, commit, "*/src/main/*");
         if (!export.isFine()) {
-            Tools.skip("MixedClusterIT", "git cannot provide the released commit " + COMMIT + ": " + export.output());
+            Tools.skip("MixedClusterIT", "git cannot provide the released commit " + commit + ": " + export.output());
         }
-        Archives.extract(sources, HOME);
+        Archives.extract(sources, home);
         List<String> sourcePath = new ArrayList<>();
         for (String module : MODULES) {
-            Path root = HOME.resolve(module + "/src/main/java");
+            Path root = home.resolve(module + "/src/main/java");
             Files.deleteIfExists(root.resolve("module-info.java"));
             sourcePath.add(root.toString());
         }
-        String classes = HOME.resolve("classes").toString();
-        String examples = HOME + "/paxos-examples/src/main/";
+        String classes = home.resolve("classes").toString();
+        String examples = home + "/paxos-examples/src/main/";
         Tools.runJdkTool(
                 "javac",
                 "-proc:none",

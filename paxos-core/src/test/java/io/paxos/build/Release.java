@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.build;
+
+/** The released commits, oldest first. Their API, data and wire format must keep working. */
+public enum Release {
+    /** Has no membership changes. */
+    FIRST("9140e4e"),
+    /** Adds membership changes and backups. */
+    SECOND("ff973116");
+
+    private final String commit;
+
+    Release(String commit) {
+        this.commit = commit;
+    }
+
+    public String commit() {
+        return commit;
+    }
+}
