@@ -309,6 +309,9 @@ public final class Driver {
         snapshots.onApplied(report);
         feed.applied(report.slot(), report.bytes());
         session.onApplied(report, clock.iterationMillis());
+        if (report.agreedTimeMillis() > replica.agreedTimeMillis()) {
+            core.step(new Event.TimeApplied(report.agreedTimeMillis()));
+        }
         reportNextExpiry(report.nothingExpiresBeforeMillis());
         members.onApplied(report.members());
         MembershipHistory missed = members.historyMissedByCore();

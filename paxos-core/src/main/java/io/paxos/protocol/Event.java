@@ -105,6 +105,12 @@ public sealed interface Event {
     record NextExpiry(long agreedMillis) implements Event {}
 
     /**
+     * The applied log holds a higher timestamp than {@link Replica#agreedTimeMillis}. A restarted replica knows only
+     * the timestamp of its last chosen slot, and an earlier slot can hold a much higher one.
+     */
+    record TimeApplied(long agreedMillis) implements Event {}
+
+    /**
      * Requests a read point (Raft: read index): the slot that must be applied before a linearizable read. The answer is
      * {@link Notice.ReadPointReady}. If no leader answers, there is no notice and the driver retries.
      *

@@ -64,6 +64,11 @@ final class Learner {
         return agreedTimeMillis;
     }
 
+    /** Records a timestamp from the part of the prefix that this process has not learned slot by slot. */
+    void raiseAgreedTime(long timeMillis) {
+        agreedTimeMillis = Math.max(agreedTimeMillis, timeMillis);
+    }
+
     /** Whether the disk has space for fetched values. */
     boolean canStoreValues() {
         return health.mayVote();
@@ -167,7 +172,7 @@ final class Learner {
      * because they may be part of a quorum.
      */
     void install(long slot, long timeMillis, EffectsBuilder out) {
-        agreedTimeMillis = Math.max(agreedTimeMillis, timeMillis); // the log may hold no batch with a timestamp
+        raiseAgreedTime(timeMillis); // the log may hold no batch with a timestamp
         if (slot > knownChosen) {
             knownChosen = slot;
             votes.forgetUpTo(slot);

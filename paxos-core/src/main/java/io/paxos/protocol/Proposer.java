@@ -63,6 +63,7 @@ final class Proposer {
     private final MemberHealth health;
     private final Heartbeats heartbeats;
     private final BallotScope scope;
+    private final LeaderClock clock;
     private final SlotWindow window;
     private final SplittableRandom random;
     private final ElectionBackoff restartBackoff;
@@ -117,8 +118,9 @@ final class Proposer {
         this.restartBackoff = new ElectionBackoff(random);
         this.heartbeats = new Heartbeats(timing, memberships);
         this.scope = new BallotScope(memberships);
+        this.clock = new LeaderClock(learner);
         this.window = new SlotWindow(
-                limits, timing, memberships, scope, acceptor, learner, pending, replication, expiry, health);
+                limits, timing, memberships, scope, acceptor, learner, clock, pending, replication, expiry, health);
     }
 
     // ---- phase 1 ---------------------------------------------------------------------------------------------
@@ -214,7 +216,7 @@ final class Proposer {
             Proposal chosen = known != null ? known : pages.chosen().get(slot);
             Proposal demanded = chosen != null ? chosen : pages.highestVotes().get(slot);
             if (demanded != null) {
-                timestamp = Math.max(timestamp, Batch.agreedTimeMillisOf(demanded.value()));
+                timestamp = clock.limit(Math.max(timestamp, Batch.agreedTimeMillisOf(demanded.value())));
             }
             if (known == null) {
                 values.put(
@@ -226,7 +228,8 @@ final class Proposer {
         }
         promises = null;
         state = State.LEADING;
-        window.start(ballot, values, last + 1, timestamp, out.nowMillis());
+        clock.start(timestamp, out);
+        window.start(ballot, values, last + 1, timestamp);
     }
 
     // ---- refusals --------------------------------------------------------------------------------------------
@@ -301,6 +304,7 @@ final class Proposer {
      */
     void propose(EffectsBuilder out) {
         if (state == State.LEADING) {
+            clock.advance(out.nowMillis());
             window.removeChosen();
             // Announce first. A member at its limit of open votes can vote again once it learns which slots are chosen.
             boolean atOnce =
@@ -363,6 +367,13 @@ final class Proposer {
                     window.retransmit(out);
                 }
             }
+        }
+    }
+
+    /** Called after the process was paused, before the time advances. */
+    void onPause() {
+        if (state == State.LEADING) {
+            clock.onPause();
         }
     }
 

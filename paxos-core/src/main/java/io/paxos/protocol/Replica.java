@@ -158,6 +158,8 @@ public final class Replica {
                 onTransferRequested(transfer, out);
             } else if (event instanceof ChangeRequested requested) {
                 onChangeRequested(requested, out);
+            } else if (event instanceof Event.TimeApplied applied) {
+                shared.learner.raiseAgreedTime(applied.agreedMillis());
             } else if (event instanceof Event.SnapshotLost) {
                 shared.onSnapshotLost();
             } else if (event instanceof Event.MembershipApplied applied) {
@@ -229,7 +231,7 @@ public final class Replica {
 
     private void onPauseDetected() {
         if (voter != null) {
-            voter.readRounds().onPause();
+            voter.onPause();
         }
     }
 
@@ -314,6 +316,11 @@ public final class Replica {
             shared.memberships.onFounded(agreed.membership());
             voter = new VotingReplica(shared, agreed);
         }
+    }
+
+    /** Returns the highest timestamp that this replica has seen in its known-chosen prefix. */
+    public long agreedTimeMillis() {
+        return shared.learner.agreedTimeMillis();
     }
 
     /** Returns the current status, for monitoring. */

@@ -40,6 +40,7 @@ final class SlotWindow {
     private final BallotScope scope;
     private final Acceptor acceptor;
     private final Learner learner;
+    private final LeaderClock clock;
     private final PendingCommands pending;
     private final SessionExpiry expiry;
     private final MemberHealth health;
@@ -52,8 +53,6 @@ final class SlotWindow {
     private Ballot ballot = Ballot.NONE;
     private long nextSlot;
     private long lastRecoverySlot;
-    private long timeBaseMillis;
-    private long startedMillis;
 
     /** A membership command that waits for a slot. */
     private @Nullable Command membershipCommand;
@@ -87,6 +86,7 @@ final class SlotWindow {
             BallotScope scope,
             Acceptor acceptor,
             Learner learner,
+            LeaderClock clock,
             PendingCommands pending,
             LearnerReplication replication,
             SessionExpiry expiry,
@@ -97,6 +97,7 @@ final class SlotWindow {
         this.scope = scope;
         this.acceptor = acceptor;
         this.learner = learner;
+        this.clock = clock;
         this.pending = pending;
         this.replication = replication;
         this.expiry = expiry;
@@ -109,19 +110,17 @@ final class SlotWindow {
      *
      * @param values the values that phase 1 requires, by slot; may exceed the window size
      * @param firstFreeSlot the first free slot
-     * @param timeBase the minimum timestamp of new batches
+     * @param timestamp the timestamp of the no-op in that slot
      */
-    void start(Ballot ballot, SortedMap<Long, Value> values, long firstFreeSlot, long timeBase, long nowMillis) {
+    void start(Ballot ballot, SortedMap<Long, Value> values, long firstFreeSlot, long timestamp) {
         clear();
         this.ballot = ballot;
         recovered.putAll(values);
         nextSlot = firstFreeSlot;
-        timeBaseMillis = timeBase;
-        startedMillis = nowMillis;
         timeoutMillis = timing.retransmitMillis();
         expiry.onElected();
         // A no-op at the new ballot shows that the leader can get values chosen, even without commands.
-        recovered.put(nextSlot, Batch.noOp(timeBase).encode());
+        recovered.put(nextSlot, Batch.noOp(timestamp).encode());
         lastRecoverySlot = nextSlot;
         nextSlot++;
     }
@@ -139,7 +138,8 @@ final class SlotWindow {
     private boolean hasCapacity() {
         return inFlight.size() < limits.inFlightSlotsMax()
                 && bytesInFlight < limits.inFlightBytesMax()
-                && health.mayOpenSlots();
+                && health.mayOpenSlots()
+                && !clock.mustWait();
     }
 
     /** Whether {@link #fill} would propose a recovered value or queued commands. */
@@ -171,11 +171,11 @@ final class SlotWindow {
                 }
             } else if (membershipCommand != null && mayPropose(nextSlot)) {
                 membershipSlot = nextSlot;
-                propose(MembershipCommands.batchOf(membershipCommand, timestamp(out)), out);
+                propose(MembershipCommands.batchOf(membershipCommand, clock.takeTimestamp(nextSlot)), out);
                 membershipCommand = null;
             } else if (!pending.isEmpty() && mayPropose(nextSlot)) {
                 propose(pending.takeBatch(), out);
-            } else if (expiry.isDue(timestamp(out)) && mayPropose(nextSlot)) {
+            } else if (expiry.isDue(clock.peek(nextSlot)) && mayPropose(nextSlot)) {
                 propose(List.of(Command.tick()), out);
             } else if (nextSlot < memberships.history().effectiveFrom() && mayPropose(nextSlot)) {
                 propose(List.of(Command.noOp()), out); // lets a membership change take effect in an idle cluster
@@ -186,18 +186,13 @@ final class SlotWindow {
     }
 
     private void propose(List<Command> commands, EffectsBuilder out) {
-        propose(new Batch(0, timestamp(out), 0, commands), out);
+        propose(new Batch(0, clock.takeTimestamp(nextSlot), 0, commands), out);
     }
 
     private void propose(Batch batch, EffectsBuilder out) {
         expiry.onProposed(batch.agreedTimeMillis());
         open(new Proposal(nextSlot, ballot, batch.encode()), out);
         nextSlot++;
-    }
-
-    /** Returns the timestamp for a new batch: the highest one found in the log, plus the time since {@link #start}. */
-    private long timestamp(EffectsBuilder out) {
-        return timeBaseMillis + (out.nowMillis() - startedMillis);
     }
 
     /**

@@ -152,6 +152,11 @@ final class VotingReplica {
         proposer.onTime(out);
     }
 
+    void onPause() {
+        readRounds.onPause();
+        proposer.onPause();
+    }
+
     /** Called after a snapshot has moved the known-chosen prefix. */
     void onSlotsSkipped() {
         proposer.onSlotsSkipped();

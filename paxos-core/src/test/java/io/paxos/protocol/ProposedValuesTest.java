@@ -194,17 +194,19 @@ class ProposedValuesTest {
         Prepare prepare = prepareIn(leader.stand(B));
         leader.force();
         Ballot mine = prepare.ballot();
-        Effects leads = leader.hear(B, report(prepare, 0, new Proposal(6, ballot(1, B), value("x", 500))));
+        leader.hear(B, report(prepare, 0, new Proposal(6, ballot(1, B), value("x", 300))));
+        assertEquals(List.of(), acceptsTo(B, leader.later(199)), "the inherited value is 200 ms ahead of the prefix");
+        Effects leads = leader.later(1);
         assertEquals(
                 List.of(
                         new Proposal(5, mine, noOp(100)),
-                        new Proposal(6, mine, value("x", 500)),
-                        new Proposal(7, mine, noOp(500))),
+                        new Proposal(6, mine, value("x", 300)),
+                        new Proposal(7, mine, noOp(300))),
                 acceptsTo(B, leads));
 
         leader.later(30);
         Effects batch = leader.submit(command(1, "y"));
-        assertEquals(List.of(new Proposal(8, mine, value("y", 530))), acceptsTo(B, batch));
+        assertEquals(List.of(new Proposal(8, mine, value("y", 330))), acceptsTo(B, batch));
     }
 
     /** The timestamp of a chosen value after a gap counts, although no member reports a vote for it. */
@@ -213,8 +215,8 @@ class ProposedValuesTest {
         Prepare prepare = prepareIn(a.stand(B));
         a.force();
         Ballot mine = prepare.ballot();
-        Effects leads =
-                a.hear(B, report(prepare, 0, List.of(), List.of(new Proposal(2, ballot(1, B), value("two", 1_000)))));
-        assertEquals(List.of(new Proposal(1, mine, noOp(0)), new Proposal(3, mine, noOp(1_000))), acceptsTo(B, leads));
+        a.hear(B, report(prepare, 0, List.of(), List.of(new Proposal(2, ballot(1, B), value("two", 100)))));
+        Effects leads = a.later(100);
+        assertEquals(List.of(new Proposal(1, mine, noOp(0)), new Proposal(3, mine, noOp(100))), acceptsTo(B, leads));
     }
 }

@@ -11,7 +11,6 @@ import io.paxos.message.Message.CanvassReply;
 import io.paxos.message.Message.Prepare;
 import io.paxos.message.Message.Promise;
 import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
@@ -54,8 +53,8 @@ final class ReportedValueTest {
         DurableState remembered =
                 new DurableState(A, 2, founding, true, Ballot.NONE, 0, 0, 0, 0, List.of(), List.of(), List.of());
         Replica a = new Replica(remembered, plan, FoundingId.NONE, Timing.DEFAULT, ONE_OF_EACH, 1);
-        Value third = Batch.noOp(33).encode();
-        Value fifth = Batch.noOp(55).encode();
+        Value third = Given.value("third", 0);
+        Value fifth = Given.value("fifth", 0);
 
         Map<Long, Value> proposed = new TreeMap<>();
         ArrayDeque<Envelope> inbox = new ArrayDeque<>();
