@@ -33,6 +33,11 @@ final class HealthReasons {
             reasons.add(
                     "has no vote, so the cluster tolerates fewer failures: run `member replace " + status.node() + "`");
         }
+        List<NodeId> slowPeers = status.driverStatus().cluster().slowPeers();
+        if (!slowPeers.isEmpty()) {
+            reasons.add("slow link: data to or from " + slowPeers
+                    + " is queued, and delays elections and commands; write less, or add bandwidth");
+        }
         status.divergence().ifPresent(reasons::add);
         return reasons;
     }

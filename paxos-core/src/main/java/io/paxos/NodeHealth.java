@@ -53,8 +53,8 @@ public final class NodeHealth {
     }
 
     /**
-     * Returns the reasons why the node is not live or not ready. A ready node also reports problems here: a slow disk,
-     * a damaged log, a state that differs from another member's, or a mistake in the configured members.
+     * Returns the reasons why the node is not live or not ready. A ready node also reports problems here: a slow disk
+     * or link, a damaged log, a state that differs from another member's, or a mistake in the configured members.
      */
     public List<String> reasons() {
         return reasons;

@@ -14,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param replacedVoters the voters that cannot vote because they run on a new data directory; empty while a leader is
  *     known
  * @param members the members' addresses and progress; null in the same case as {@code membership}
+ * @param slowPeers the peers whose link has had a backlog for an election timeout
  */
 public record ClusterView(
         @Nullable Membership membership,
         @Nullable Membership refusingMembership,
         List<NodeId> replacedVoters,
-        @Nullable MembersView members) {
+        @Nullable MembersView members,
+        List<NodeId> slowPeers) {
 
     /** The view of a node that has received nothing from other members. */
-    public static final ClusterView EMPTY = new ClusterView(null, null, List.of(), null);
+    public static final ClusterView EMPTY = new ClusterView(null, null, List.of(), null, List.of());
 }

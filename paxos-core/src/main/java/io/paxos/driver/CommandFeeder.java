@@ -3,14 +3,18 @@ package io.paxos.driver;
 
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Command;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import io.paxos.protocol.Backlog;
 import io.paxos.protocol.Event;
+import io.paxos.protocol.Timing;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Passes commands to the core (the protocol logic) at the end of each {@link Driver} iteration. They come from local
  * callers, through the {@link NodeSession}, and from remote clients. Splits the commands into chunks that fit into the
- * leader's queue.
+ * leader's queue. While the link to the leader has a {@link Backlog}, timeouts cause no second copy of a command.
  *
  * <p>Used only by the driver's thread.
  */
@@ -20,19 +24,44 @@ final class CommandFeeder {
     private final NodeSession session;
     private final PauseAwareClock clock;
     private final int chunkBytesMax;
+    private final Backlog backlog;
+    private final ForwardedCommands forwarded;
+    private NodeId leader = NodeId.NONE;
 
     /** Client commands that arrived in this iteration. */
     private final List<Command> clientCommands = new ArrayList<>();
 
-    CommandFeeder(EffectExecutor core, NodeSession session, PauseAwareClock clock, int chunkBytesMax) {
+    CommandFeeder(EffectExecutor core, NodeSession session, PauseAwareClock clock, int chunkBytesMax, Timing timing) {
         this.core = core;
         this.session = session;
         this.clock = clock;
         this.chunkBytesMax = chunkBytesMax;
+        this.backlog = new Backlog(timing.electionTimeoutMinMillis());
+        this.forwarded = new ForwardedCommands(backlog);
+    }
+
+    void onLeaderChanged(NodeId newLeader) {
+        leader = newLeader;
+        backlog.clear();
+        forwarded.clear();
+    }
+
+    void onBacklog(NodeId peer) {
+        if (peer.equals(leader)) {
+            backlog.report(clock.iterationMillis());
+        }
+    }
+
+    void onClientRefused(SessionId client) {
+        forwarded.onRefused(client);
     }
 
     void addClientCommands(List<Command> commands) {
-        clientCommands.addAll(commands);
+        for (int i = 0; i < commands.size(); i++) {
+            if (forwarded.admit(commands.get(i), clock.iterationMillis())) {
+                clientCommands.add(commands.get(i));
+            }
+        }
     }
 
     void endIteration() {
@@ -41,6 +70,7 @@ final class CommandFeeder {
     }
 
     private void feedOwnCommands() {
+        session.deferProbeDuring(backlog, clock.iterationMillis());
         List<Command> chunk = session.nextChunk(clock.iterationMillis());
         while (!chunk.isEmpty() && !core.isStopped()) {
             RefusalReason refusal = core.submit(session.id(), chunk);

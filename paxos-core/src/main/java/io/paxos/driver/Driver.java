@@ -76,6 +76,7 @@ public final class Driver {
     private final ChosenValueDispatcher chosenDispatcher;
     private final KnownMembers members;
     private final PendingChanges changes;
+    private final BacklogMonitor backlogs;
 
     /**
      * The reason to stop because this node's state has diverged, or null. The stop waits for the next iteration, so
@@ -134,7 +135,7 @@ public final class Driver {
                 chunkBytesMax,
                 limiter,
                 new RetryBackoff(options.retryMillis(), options.retryMillisMax(), seed));
-        this.commandFeeder = new CommandFeeder(core, session, clock, chunkBytesMax);
+        this.commandFeeder = new CommandFeeder(core, session, clock, chunkBytesMax, options.timing());
         this.reads = new ReadScheduler(
                 core::stepAndDrain,
                 ports::read,
@@ -161,6 +162,7 @@ public final class Driver {
         var reports = new ProgressReports(self, clock, 2 * options.timing().electionTimeoutMaxMillis());
         this.members = new KnownMembers(self, ports, filter, snapshots, divergenceDetector, reports);
         this.changes = new PendingChanges(members, core, outbox, session, feed, clock, options.timing());
+        this.backlogs = new BacklogMonitor(ports, outbox, clock, options.timing(), this::onBacklog);
         outbox.setSnapshotStatusSource(snapshots::status);
         members.recover(recovered, restored);
     }
@@ -220,7 +222,7 @@ public final class Driver {
         }
     }
 
-    /** Passes a message to its handler. Snapshots and hashes bypass the core, and {@link AppliedDigest} is ignored. */
+    /** Passes a message to its handler. Some bypass the core, and {@link AppliedDigest} is ignored. */
     private void route(MemberId from, Message message) {
         if (message instanceof SnapshotRequest request) {
             if (!snapshots.onRequest(from.node(), request)) {
@@ -230,6 +232,8 @@ public final class Driver {
             snapshots.onPiece(from.node(), piece);
         } else if (message instanceof StateHashes hashes) {
             divergenceDetector.onHashes(from, hashes);
+        } else if (message instanceof Message.Receiving) {
+            backlogs.report(from.node());
         } else if (!(message instanceof AppliedDigest)) {
             if (message instanceof Heartbeat heartbeat) {
                 leaderMonitor.onHeartbeatReceived(heartbeat);
@@ -397,6 +401,9 @@ public final class Driver {
 
     /** Ends an iteration. Handles timers after a pause, deadlines, commands, snapshots, reads and disk health. */
     public void endIteration() {
+        if (!core.isStopped()) {
+            backlogs.pollIfDue();
+        }
         if (clock.wasPaused()) {
             core.step(new Event.PauseDetected());
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
@@ -474,6 +481,7 @@ public final class Driver {
         if (notice instanceof Notice.LeaderChanged changed) {
             leaderMonitor.onLeaderChanged(changed);
             snapshots.leader(changed.leader().owner().node());
+            commandFeeder.onLeaderChanged(changed.leader().owner().node());
             reads.leaderChanged(clock.iterationMillis());
             session.onLeaderChanged(leaderMonitor.takesCommands());
         } else if (notice instanceof Notice.CommandsRefused refused) {
@@ -481,6 +489,7 @@ public final class Driver {
                 session.onRejectedRemotely(refused.firstSequence(), refused.reason(), clock.iterationMillis());
                 return;
             }
+            commandFeeder.onClientRefused(refused.session());
         } else if (notice instanceof Notice.ReadPointReady ready) {
             boolean byLease = ready.leaseEndMillis() != 0;
             long leaseEndMillis = byLease ? clock.iterationMillis() + ready.leaseEndMillis() - clock.coreMillis() : 0;
@@ -511,6 +520,12 @@ public final class Driver {
             return;
         }
         ports.onNotice(notice);
+    }
+
+    private void onBacklog(NodeId peer) {
+        core.stepAndDrain(new Event.LinkBacklogged(peer));
+        commandFeeder.onBacklog(peer);
+        snapshots.onBacklog(peer);
     }
 
     /** Reports a changed session expiry time to the core. */
@@ -602,6 +617,6 @@ public final class Driver {
         Membership membership = view == null ? null : view.history().current();
         List<NodeId> replaced =
                 membership == null || leaderMonitor.isKnown() ? List.of() : filter.replacedVoters(membership);
-        return new ClusterView(membership, refusingMembership, replaced, view);
+        return new ClusterView(membership, refusingMembership, replaced, view, backlogs.slowPeers());
     }
 }

@@ -11,6 +11,7 @@ import io.paxos.model.Proposal;
 import io.paxos.protocol.Notice;
 import io.paxos.transport.Peer;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The operations that a driver needs from its runtime. Called on the driver's thread during an iteration.
@@ -37,6 +38,11 @@ public interface DriverPorts {
     /** Whether the transport seems to reach the node. Only then is its {@link #frameVersion} meaningful. */
     default boolean isReachable(NodeId node) {
         return true;
+    }
+
+    /** See {@link io.paxos.transport.Transport#backloggedPeers}. */
+    default Set<NodeId> backloggedPeers() {
+        return Set.of();
     }
 
     /**

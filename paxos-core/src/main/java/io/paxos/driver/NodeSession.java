@@ -10,6 +10,7 @@ import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
+import io.paxos.protocol.Backlog;
 import io.paxos.session.SessionResult;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.RetryBackoff;
@@ -73,6 +74,7 @@ final class NodeSession {
     private boolean leaderWasOverloaded;
     private long pausedUntilMillis = Long.MIN_VALUE;
     private long probeAtMillis = Long.MAX_VALUE;
+    private boolean isProbeDeferred;
     private long nextDeadlineMillis = Long.MAX_VALUE;
 
     /**
@@ -145,7 +147,7 @@ final class NodeSession {
         if (!leaderTakesCommands || nowMillis < pausedUntilMillis) {
             return List.of();
         }
-        if (nowMillis >= probeAtMillis && cursor == nextSequence && !sent.isEmpty()) {
+        if (nowMillis >= probeAtMillis && !isProbeDeferred && cursor == nextSequence && !sent.isEmpty()) {
             if (!isNextProbeDue()) { // a timeout causes this probe
                 timedOutBelow = nextSequence;
             }
@@ -187,6 +189,25 @@ final class NodeSession {
     }
 
     /** Whether the applied commands end exactly with the last probe, and later commands have timed out too. */
+    /** Defers the probe of a timeout while the link to the leader may still carry a large first copy. */
+    void deferProbeDuring(Backlog backlog, long nowMillis) {
+        isProbeDeferred = nowMillis >= probeAtMillis
+                && backlog.excuses(probeAtMillis, nowMillis)
+                && !isNextProbeDue()
+                && isProbeLarge();
+    }
+
+    private boolean isProbeLarge() {
+        long bytes = 0;
+        for (Pending pending : sent) {
+            bytes += Command.OVERHEAD_BYTES + pending.payload.length;
+            if (bytes > Backlog.SMALL_BYTES_MAX) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean isNextProbeDue() {
         return firstUnapplied() == probedBelow && probedBelow < timedOutBelow;
     }

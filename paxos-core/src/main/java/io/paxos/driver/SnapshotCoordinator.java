@@ -157,6 +157,10 @@ public final class SnapshotCoordinator {
         fetch.leader(current);
     }
 
+    void onBacklog(NodeId peer) {
+        fetch.onBacklog(peer, nowMillis);
+    }
+
     /**
      * Counts newly applied slots. Call it before {@link ApplyFeed#applied}, because it needs the previous applied slot.
      */

@@ -6,6 +6,7 @@ import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
+import io.paxos.protocol.Backlog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,7 @@ final class SnapshotFetch {
     private final SnapshotPorts ports;
     private final BiConsumer<NodeId, SnapshotRequest> send;
     private final SplittableRandom random;
+    private final Backlog backlog;
 
     private List<NodeId> members = List.of();
 
@@ -118,6 +120,14 @@ final class SnapshotFetch {
         this.ports = ports;
         this.send = send;
         this.random = new SplittableRandom(seed);
+        this.backlog = new Backlog(timeoutMillis);
+    }
+
+    /** Lets the source's answers take longer, because they wait on a slow link. */
+    void onBacklog(NodeId peer, long nowMillis) {
+        if (peer.equals(source)) {
+            backlog.report(nowMillis);
+        }
     }
 
     /** Records a partial snapshot found at startup, so that its transfer can resume. */
@@ -194,6 +204,7 @@ final class SnapshotFetch {
         }
         state = State.ASKING;
         source = target;
+        backlog.clear();
         sourceAnswered = false;
         requests.clear();
         arrivedPieces.clear();
@@ -377,7 +388,9 @@ final class SnapshotFetch {
         if (state == State.ASKING || state == State.NONE) {
             failedAttempts = nowMillis - sourceAskedAtMillis >= timeoutMillis ? 0 : failedAttempts;
         }
-        if (state == State.ASKING && nowMillis - sourceAskedAtMillis >= timeoutMillis) {
+        if (state == State.ASKING
+                && nowMillis - sourceAskedAtMillis >= timeoutMillis
+                && !backlog.excuses(sourceAskedAtMillis, nowMillis)) {
             if (!sourceAnswered) {
                 silentMembers.add(source);
             }
@@ -397,7 +410,7 @@ final class SnapshotFetch {
 
     private void repeatOverdueRequests(long nowMillis) {
         Map.Entry<Long, PieceRequest> first = requests.firstEntry();
-        if (first == null) {
+        if (first == null || backlog.excuses(lastProgressMillis, nowMillis)) {
             return;
         }
         if (nowMillis - lastProgressMillis >= 4 * timeoutMillis) {

@@ -48,7 +48,7 @@ public final class FrameCodec {
     public static final int VERSION = 1;
 
     /** The highest frame version that this class reads and writes. */
-    public static final int VERSION_MAX = 3;
+    public static final int VERSION_MAX = 4;
 
     /** The lowest frame version of a node that supports membership changes. */
     public static final int MEMBERSHIP_VERSION = 3;

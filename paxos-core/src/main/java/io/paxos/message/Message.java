@@ -686,6 +686,14 @@ public sealed interface Message {
         }
     }
 
+    // ---- slow links ------------------------------------------------------------------------------------------
+
+    /**
+     * Reports that data from the receiver of this message keeps arriving, and that more is waiting. Repeated while that
+     * lasts. The receiver then expects late answers, and does not send its data again.
+     */
+    record Receiving() implements Message {}
+
     // ---- rollback detection ----------------------------------------------------------------------------------
 
     /**

@@ -319,7 +319,9 @@ enum MessageKind {
                     ChangeObstacle.ofCode(in.getByte()),
                     in.getLong(),
                     in.getNode(),
-                    in.getLong()));
+                    in.getLong())),
+
+    RECEIVING(130, 4, Message.Receiving.class, (m, out) -> {}, in -> new Message.Receiving());
 
     private static final MessageKind[] ALL = values();
 

@@ -7,6 +7,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
+import io.paxos.model.Value;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -38,6 +39,10 @@ final class CatchUp {
     private long highestReported;
     private boolean urgent;
     private NodeId source = NodeId.NONE;
+
+    /** The size of the proposed values that the source has sent since the current request. */
+    private long otherBytes;
+
     private long lastPrefix;
     private long prefixMovedMillis;
 
@@ -75,6 +80,28 @@ final class CatchUp {
         }
     }
 
+    /**
+     * Lets the current request wait for a slow link. A busy leader's link always has a backlog. If that link has
+     * carried more values than fit in front of the page, the page was lost.
+     */
+    void onBacklog(NodeId peer, long nowMillis) {
+        if (peer.equals(source) && otherBytes <= 2 * limits.inFlightBytesMax()) {
+            requests.onBacklog(nowMillis);
+        }
+    }
+
+    /** Counts a value that arrived outside a page. */
+    void onOtherValue(NodeId from, Value value) {
+        if (requests.isInFlight() && from.equals(source)) {
+            otherBytes += value.length();
+        }
+    }
+
+    /** Whether the requested page may still be on a slow link. */
+    boolean isDelayed(long nowMillis) {
+        return requests.isDelayed(nowMillis);
+    }
+
     /** Returns the highest slot that any member reported as chosen, or 0. */
     long highestReported() {
         return highestReported;
@@ -105,7 +132,11 @@ final class CatchUp {
             requests.end();
             return;
         }
+        if (!from.equals(source)) {
+            requests.forgetBacklog();
+        }
         source = from;
+        otherBytes = 0;
         long nonce = requests.begin(out.nowMillis());
         long first = learner.knownChosen() + 1;
         long last = Math.min(first + limits.pageSlotsMax() - 1, peerPrefixes.getOrDefault(from, first));

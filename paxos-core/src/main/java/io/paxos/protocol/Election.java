@@ -52,6 +52,10 @@ final class Election {
 
     private Ballot lastPrepareBallot = Ballot.NONE;
     private long lastPrepareSlot;
+    private long lastPrepareMillis;
+
+    /** Whether the owner of {@link #lastPrepareBallot} may still be in phase 1. */
+    private boolean candidateIsPreparing;
 
     /** Until this time, a candidate counts as still collecting the pages of this member's promise. */
     private long pagingUntilMillis = Long.MIN_VALUE;
@@ -124,6 +128,8 @@ final class Election {
      * timeout. A member with a short promise would time out and restart phase 1, and no candidate would ever finish.
      */
     void onCanvass(MemberId from, Canvass canvass, EffectsBuilder out) {
+        followed.onCanvass(from);
+        onCandidacyEnded(from);
         boolean wouldPromise = health.mayVote()
                 && !followed.isLive(out.nowMillis())
                 && !grants.isBound(out.nowMillis())
@@ -178,6 +184,26 @@ final class Election {
             }
             lastPrepareBallot = prepare.ballot();
             lastPrepareSlot = prepare.from();
+            lastPrepareMillis = nowMillis;
+            candidateIsPreparing = true;
+            postpone(nowMillis);
+        }
+    }
+
+    /** Records that the member is not in phase 1, because it canvasses or leads. */
+    void onCandidacyEnded(MemberId member) {
+        candidateIsPreparing &= !member.equals(lastPrepareBallot.owner());
+    }
+
+    /** Resets the election timer while a slow link delays the leader's heartbeats, or a page for a candidate. */
+    void onBacklog(NodeId peer, long nowMillis) {
+        boolean delaysPage = candidateIsPreparing
+                && peer.equals(lastPrepareBallot.owner().node())
+                && nowMillis - lastPrepareMillis < Backlog.DELAY_MILLIS_MAX;
+        if (delaysPage) {
+            pagingUntilMillis = nowMillis + timing.electionTimeoutMinMillis();
+        }
+        if (delaysPage || (peer.equals(followed.nextHop()) && followed.isDelayed(nowMillis))) {
             postpone(nowMillis);
         }
     }

@@ -124,6 +124,9 @@ public sealed interface Event {
      */
     record PauseDetected() implements Event {}
 
+    /** The link to or from this peer has a {@link Backlog}. The driver repeats the event while the backlog lasts. */
+    record LinkBacklogged(NodeId peer) implements Event {}
+
     /**
      * The disk's health has changed. All flags are initially true, and the driver reports only changes.
      *

@@ -2,6 +2,7 @@
 package io.paxos.protocol;
 
 import io.paxos.model.Ballot;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 
 /**
@@ -18,6 +19,8 @@ import io.paxos.model.NodeId;
  * (Raft: pre-votes). A <em>relay</em> is another member that can reach the leader. A leader known through a relay is
  * only used for forwarding. Example: B leads, and A reaches B and C, but C cannot reach B. C forwards its commands
  * through A.
+ *
+ * <p>Heartbeats can wait behind large values. While the link has a {@link Backlog}, the last heartbeat stays valid.
  */
 final class FollowedLeader {
 
@@ -27,9 +30,14 @@ final class FollowedLeader {
     private long lastContactMillis;
     private long quorumReportedMillis;
     private boolean quorumReported;
+    private final Backlog backlog;
+
+    /** Whether the leader's last message has shown that it no longer leads with a quorum. */
+    private boolean hasLostQuorum;
 
     FollowedLeader(Timing timing) {
         this.timing = timing;
+        this.backlog = new Backlog(timing.electionTimeoutMinMillis());
     }
 
     /** Records a heartbeat. Returns whether this replica follows its sender. */
@@ -39,7 +47,9 @@ final class FollowedLeader {
         }
         if (!senderBallot.equals(ballot)) {
             quorumReported = false;
+            backlog.clear();
         }
+        hasLostQuorum = !hasQuorum;
         ballot = senderBallot;
         nextHop = senderBallot.owner().node();
         lastContactMillis = nowMillis;
@@ -58,8 +68,25 @@ final class FollowedLeader {
         }
         ballot = leader;
         nextHop = relay;
+        hasLostQuorum = false;
         lastContactMillis = nowMillis;
         quorumReported = false;
+    }
+
+    void onBacklog(NodeId peer, long nowMillis) {
+        if (peer.equals(nextHop)) {
+            backlog.report(nowMillis);
+        }
+    }
+
+    /** A member that canvasses does not lead, so a backlog on its link excuses no missing heartbeat. */
+    void onCanvass(MemberId from) {
+        hasLostQuorum |= from.equals(ballot.owner());
+    }
+
+    /** Whether the heartbeats of a leader with a quorum may be waiting on a slow link. */
+    boolean isDelayed(long nowMillis) {
+        return quorumReported && !hasLostQuorum && backlog.excuses(quorumReportedMillis, nowMillis);
     }
 
     /** Forgets the leader, for example after a new promise or when this replica becomes a candidate. */
@@ -67,6 +94,7 @@ final class FollowedLeader {
         ballot = Ballot.NONE;
         nextHop = NodeId.NONE;
         quorumReported = false;
+        backlog.clear();
     }
 
     void forgetIfSilent(long nowMillis) {
@@ -75,13 +103,15 @@ final class FollowedLeader {
         }
     }
 
-    /** Whether a heartbeat that reported a quorum arrived within the minimum election timeout. */
+    /** Whether a heartbeat that reported a quorum arrived within the minimum election timeout, or is delayed. */
     boolean isLive(long nowMillis) {
-        return quorumReported && nowMillis - quorumReportedMillis < timing.electionTimeoutMinMillis();
+        return (quorumReported && nowMillis - quorumReportedMillis < timing.electionTimeoutMinMillis())
+                || isDelayed(nowMillis);
     }
 
     private boolean isKnown(long nowMillis) {
-        return !ballot.isNone() && nowMillis - lastContactMillis < 2 * timing.electionTimeoutMaxMillis();
+        boolean isRecent = nowMillis - lastContactMillis < 2 * timing.electionTimeoutMaxMillis();
+        return !ballot.isNone() && (isRecent || (!hasLostQuorum && backlog.excuses(lastContactMillis, nowMillis)));
     }
 
     /**

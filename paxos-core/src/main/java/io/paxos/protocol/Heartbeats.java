@@ -15,12 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the leader's heartbeats and tracks whether it still has a quorum. An acknowledgement counts from the time its
  * heartbeat was <em>sent</em>. It counts only if the member's promise equals the leader's ballot, because a member with
- * a higher promise rejects the next accept.
+ * a higher promise rejects the next accept. It keeps counting while a {@link Backlog} delays the next one.
  */
 final class Heartbeats {
-
-    /** Minimum number of send times to keep. The leader keeps more if an election timeout spans more heartbeats. */
-    private static final int SEND_TIMES_MIN = 256;
 
     private static final int SEND_TIMES_MAX = 65_536;
 
@@ -28,6 +25,7 @@ final class Heartbeats {
 
     private final Timing timing;
     private final Memberships memberships;
+    private final Backlogs backlogs;
     private final TreeMap<Long, Long> sentMillis = new TreeMap<>();
     private final TreeMap<MemberId, Confirmed> latestAcks = new TreeMap<>();
     private Ballot ballot = Ballot.NONE;
@@ -46,9 +44,10 @@ final class Heartbeats {
      */
     private record Confirmed(long sentMillis, long knownChosen, boolean canLead, long roundTripMillisMin) {}
 
-    Heartbeats(Timing timing, Memberships memberships) {
+    Heartbeats(Timing timing, Memberships memberships, Backlogs backlogs) {
         this.timing = timing;
         this.memberships = memberships;
+        this.backlogs = backlogs;
     }
 
     /** Starts heartbeats for a new ballot. Each promise counts as a first acknowledgement. */
@@ -82,8 +81,8 @@ final class Heartbeats {
         }
         sequence++;
         sentMillis.put(sequence, out.nowMillis());
-        long heartbeatsPerTimeout = timing.electionTimeoutMaxMillis() / timing.heartbeatMillis() + 1;
-        if (sentMillis.size() > Math.max(SEND_TIMES_MIN, Math.min(SEND_TIMES_MAX, heartbeatsPerTimeout))) {
+        long ageMillisMax = Math.max(timing.electionTimeoutMaxMillis(), Backlog.DELAY_MILLIS_MAX);
+        if (sentMillis.size() > Math.min(SEND_TIMES_MAX, ageMillisMax / timing.heartbeatMillis() + 1)) {
             sentMillis.pollFirstEntry();
         }
         boolean quorum = hasQuorum(slot, timing.electionTimeoutMinMillis(), out.nowMillis());
@@ -112,11 +111,12 @@ final class Heartbeats {
         }
     }
 
-    /** Whether a phase-2 quorum for the slot has {@linkplain #isRecent recent} acknowledgements. */
+    /** Whether a phase-2 quorum for the slot has {@linkplain #isRecent recent} or delayed acknowledgements. */
     boolean hasQuorum(long slot, long withinMillis, long nowMillis) {
         VoterSet set = memberships.addIfVoter(slot, VoterSet.EMPTY, memberships.self());
         for (var each : latestAcks.entrySet()) {
-            if (isRecent(each.getValue(), withinMillis, nowMillis)) {
+            if (isRecent(each.getValue(), withinMillis, nowMillis)
+                    || backlogs.excuses(each.getKey().node(), each.getValue().sentMillis, nowMillis)) {
                 set = memberships.addIfVoter(slot, set, each.getKey());
             }
         }

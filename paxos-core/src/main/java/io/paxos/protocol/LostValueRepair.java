@@ -64,6 +64,12 @@ final class LostValueRepair {
         }
     }
 
+    void onBacklog(NodeId peer, long nowMillis) {
+        if (peer.equals(source)) {
+            requests.onBacklog(nowMillis);
+        }
+    }
+
     /** Returns the lowest slot with a lost value, or 0. */
     long lowestLostSlot() {
         return lostValues.lowestFrom(1);
@@ -91,6 +97,9 @@ final class LostValueRepair {
             requests.end();
             nextRequestMillis = out.nowMillis() + timing.heartbeatMillis();
             return;
+        }
+        if (!from.equals(source)) {
+            requests.forgetBacklog();
         }
         source = from;
         long nonce = requests.begin(out.nowMillis());

@@ -144,6 +144,10 @@ final class NonVotingReplica {
         }
     }
 
+    void onBacklog(NodeId peer, long nowMillis) {
+        repair.onBacklog(peer, nowMillis);
+    }
+
     /** The next node after the one asked last, in cyclic order. */
     private NodeId nextVoter() {
         List<NodeId> others = nodesToPoll();

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  *
  * <p>The timeout is twice the last response time. It stays between a given minimum and {@link #TIMEOUT_FACTOR_MAX}
  * times that minimum. With a fixed timeout, a slow page would be requested repeatedly, and each copy would delay the
- * others. A lost request does not change the timeout.
+ * others. A lost request does not change the timeout. A request is not overdue while a {@link Backlog} excuses it.
  */
 final class PageRequests {
 
@@ -31,6 +31,7 @@ final class PageRequests {
 
     private final SplittableRandom random;
     private final long timeoutMillisMin;
+    private final Backlog backlog;
     /** Send times of the requests that timed out, by nonce. */
     private final TreeMap<Long, Long> lateRequests = new TreeMap<>();
 
@@ -45,6 +46,7 @@ final class PageRequests {
         this.timeoutMillisMin = timeoutMillisMin;
         this.timeoutMillis = timeoutMillisMin;
         this.random = random;
+        this.backlog = new Backlog(timeoutMillisMin);
     }
 
     /** Starts a request, which replaces the current one, and returns its nonce. */
@@ -70,7 +72,21 @@ final class PageRequests {
     }
 
     boolean isOverdue(long nowMillis) {
-        return nonce != 0 && nowMillis - sentMillis >= timeoutMillis;
+        return nonce != 0 && nowMillis - sentMillis >= timeoutMillis && !isDelayed(nowMillis);
+    }
+
+    /** Records a backlog on the link to the member that has the current request. */
+    void onBacklog(long nowMillis) {
+        backlog.report(nowMillis);
+    }
+
+    void forgetBacklog() {
+        backlog.clear();
+    }
+
+    /** Whether the answer to the current request may still be on a slow link. */
+    boolean isDelayed(long nowMillis) {
+        return nonce != 0 && backlog.excuses(sentMillis, nowMillis);
     }
 
     Answer onAnswer(long toNonce, long nowMillis) {

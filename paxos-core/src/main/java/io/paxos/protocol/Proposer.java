@@ -12,10 +12,12 @@ import io.paxos.model.Command;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
+import io.paxos.model.Slots;
 import io.paxos.model.Value;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,7 @@ final class Proposer {
     private final CatchUp catchUp;
     private final PendingCommands pending;
     private final MemberHealth health;
+    private final Backlogs backlogs;
     private final Heartbeats heartbeats;
     private final BallotScope scope;
     private final LeaderClock clock;
@@ -116,7 +119,8 @@ final class Proposer {
         this.health = health;
         this.random = random;
         this.restartBackoff = new ElectionBackoff(random);
-        this.heartbeats = new Heartbeats(timing, memberships);
+        this.backlogs = new Backlogs(timing);
+        this.heartbeats = new Heartbeats(timing, memberships, backlogs);
         this.scope = new BallotScope(memberships);
         this.clock = new LeaderClock(learner);
         this.window = new SlotWindow(
@@ -147,17 +151,17 @@ final class Proposer {
         lastProgressMillis = out.nowMillis();
         prepareIntervalMillis = timing.retransmitMillis();
         acceptor.onPrepare(memberships.self(), new Prepare(ballot, attempt, from), out);
-        prepareOthers(out);
+        prepareOthers(voter -> true, out);
     }
 
     /**
      * Requests the next part (page) of each incomplete promise. The retry interval doubles, because a page may be slow
      * to transfer and each copy delays the next page.
      */
-    private void prepareOthers(EffectsBuilder out) {
+    private void prepareOthers(Predicate<MemberId> isDue, EffectsBuilder out) {
         PromiseTally pages = requireTally();
         for (MemberId voter : scope.membership().voters()) {
-            if (!voter.equals(memberships.self()) && !pages.isComplete(voter)) {
+            if (!voter.equals(memberships.self()) && !pages.isComplete(voter) && isDue.test(voter)) {
                 out.sendAfterWrites(voter.node(), new Prepare(ballot, attempt, pages.nextPageSlot(voter)));
             }
         }
@@ -261,8 +265,9 @@ final class Proposer {
         if (ack.promised().isAbove(ballot)) {
             onHigherPromise(ack.promised(), ack.leader(), out);
         } else if (ballot.isAbove(ack.promised())) {
-            // The member missed phase 1. Its acknowledgements count only after it has promised.
-            out.sendNow(from.node(), new Prepare(ballot, attempt, learner.knownChosen() + 1));
+            // The member missed phase 1. Its acknowledgements count only after it has promised. Its votes are not
+            // needed any more, so the request names no slot that has one.
+            out.sendNow(from.node(), new Prepare(ballot, attempt, Slots.MAX));
         } else {
             heartbeats.confirm(from, ack);
         }
@@ -344,10 +349,12 @@ final class Proposer {
         switch (state) {
             case IDLE -> {}
             case PREPARING -> {
-                if (now - lastProgressMillis >= timing.electionTimeoutMaxMillis() || !mayPrepare()) {
+                boolean isOverdue = now - lastProgressMillis >= timing.electionTimeoutMaxMillis()
+                        && scope.membership().voters().stream().noneMatch(voter -> isPageDelayed(voter, now));
+                if (isOverdue || !mayPrepare()) {
                     fail();
                 } else if (now >= nextPrepareMillis) {
-                    prepareOthers(out);
+                    prepareOthers(voter -> !isPageDelayed(voter, now), out);
                 }
             }
             case FETCHING -> {
@@ -355,7 +362,7 @@ final class Proposer {
                     prefixAtLastProgress = learner.knownChosen();
                     lastProgressMillis = now;
                 }
-                if (now - lastProgressMillis >= 2 * timing.electionTimeoutMaxMillis()) {
+                if (now - lastProgressMillis >= 2 * timing.electionTimeoutMaxMillis() && !catchUp.isDelayed(now)) {
                     fail();
                 } else {
                     keepLeading(out);
@@ -364,10 +371,19 @@ final class Proposer {
             case LEADING -> {
                 keepLeading(out);
                 if (state == State.LEADING) {
-                    window.retransmit(out);
+                    window.retransmit(backlogs, out);
                 }
             }
         }
+    }
+
+    void onBacklog(NodeId peer, long nowMillis) {
+        backlogs.report(peer, nowMillis);
+    }
+
+    /** Whether a missing page of the voter's promise may still be on a slow link. */
+    private boolean isPageDelayed(MemberId voter, long nowMillis) {
+        return !requireTally().isComplete(voter) && backlogs.excuses(voter.node(), lastProgressMillis, nowMillis);
     }
 
     /** Called after the process was paused, before the time advances. */

@@ -160,6 +160,8 @@ public final class Replica {
                 onChangeRequested(requested, out);
             } else if (event instanceof Event.TimeApplied applied) {
                 shared.learner.raiseAgreedTime(applied.agreedMillis());
+            } else if (event instanceof Event.LinkBacklogged backlogged) {
+                onBacklog(backlogged.peer());
             } else if (event instanceof Event.SnapshotLost) {
                 shared.onSnapshotLost();
             } else if (event instanceof Event.MembershipApplied applied) {
@@ -235,6 +237,16 @@ public final class Replica {
         }
     }
 
+    private void onBacklog(NodeId peer) {
+        shared.followed.onBacklog(peer, nowMillis);
+        shared.catchUp.onBacklog(peer, nowMillis);
+        if (nonVoter != null) {
+            nonVoter.onBacklog(peer, nowMillis);
+        } else if (voter != null) {
+            voter.onBacklog(peer, nowMillis);
+        }
+    }
+
     private void onPeerStarted(MemberId peer, EffectsBuilder out) {
         if (voter != null) {
             voter.onPeerStarted(peer, out);
@@ -301,6 +313,9 @@ public final class Replica {
     }
 
     private void onMessage(MemberId from, Message message, EffectsBuilder out) {
+        if (message instanceof Message.Accept accept) {
+            shared.catchUp.onOtherValue(from.node(), accept.proposal().value());
+        }
         if (nonVoter != null) {
             nonVoter.onMessage(from, message, out);
         } else if (founding.onMessage(from, message, out)) {

@@ -12,7 +12,6 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import io.paxos.model.Value;
-import io.paxos.model.VoterSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -29,13 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotWindow {
 
-    private static final int RESENDS_PER_ITERATION_MAX = 64;
-
-    /** Upper bound of the retransmission timeout, as a multiple of {@code retransmitMillis}. */
-    private static final int TIMEOUT_FACTOR_MAX = 8;
-
     private final ProtocolLimits limits;
-    private final Timing timing;
     private final Memberships memberships;
     private final BallotScope scope;
     private final Acceptor acceptor;
@@ -49,6 +42,7 @@ final class SlotWindow {
     private final LearnerReplication replication;
     private final List<Proposal> chosenInStep = new ArrayList<>();
     private final ChosenNotifier notifier;
+    private final AcceptRetransmitter retransmitter;
     private long bytesInFlight;
     private Ballot ballot = Ballot.NONE;
     private long nextSlot;
@@ -59,25 +53,6 @@ final class SlotWindow {
 
     /** The slot of this ballot's last membership command, or 0. */
     private long membershipSlot;
-
-    /**
-     * The retransmission timeout: twice the time that the last slot took, within bounds. On a slow link, resending
-     * accepts that are still in flight would only add delay.
-     */
-    private long timeoutMillis;
-
-    private static final class OpenSlot {
-        final Proposal proposal;
-        final long openedMillis;
-        VoterSet votes = VoterSet.EMPTY;
-        long sentMillis;
-
-        OpenSlot(Proposal proposal, long openedMillis) {
-            this.proposal = proposal;
-            this.openedMillis = openedMillis;
-            this.sentMillis = openedMillis;
-        }
-    }
 
     SlotWindow(
             ProtocolLimits limits,
@@ -92,7 +67,6 @@ final class SlotWindow {
             SessionExpiry expiry,
             MemberHealth health) {
         this.limits = limits;
-        this.timing = timing;
         this.memberships = memberships;
         this.scope = scope;
         this.acceptor = acceptor;
@@ -103,6 +77,7 @@ final class SlotWindow {
         this.expiry = expiry;
         this.health = health;
         this.notifier = new ChosenNotifier(timing.noticeMillis());
+        this.retransmitter = new AcceptRetransmitter(timing, scope, acceptor);
     }
 
     /**
@@ -117,7 +92,7 @@ final class SlotWindow {
         this.ballot = ballot;
         recovered.putAll(values);
         nextSlot = firstFreeSlot;
-        timeoutMillis = timing.retransmitMillis();
+        retransmitter.start();
         expiry.onElected();
         // A no-op at the new ballot shows that the leader can get values chosen, even without commands.
         recovered.put(nextSlot, Batch.noOp(timestamp).encode());
@@ -218,7 +193,8 @@ final class SlotWindow {
 
     /** Counts votes at this ballot for open slots. Each voter in the slot's membership counts once. */
     void onAccepted(MemberId from, Accepted accepted, EffectsBuilder out) {
-        if (!accepted.ballot().equals(ballot)) {
+        int voter = scope.membership().indexOf(from);
+        if (!accepted.ballot().equals(ballot) || voter < 0) {
             return;
         }
         SlotRange slots = accepted.slots();
@@ -227,30 +203,14 @@ final class SlotWindow {
         for (OpenSlot openSlot : votedSlots) {
             long slot = openSlot.proposal.slot();
             openSlot.votes = scope.membership().add(openSlot.votes, from);
+            retransmitter.onVote(voter, openSlot);
             if (scope.membership().isPhase2Quorum(openSlot.votes)) {
                 inFlight.remove(slot);
                 bytesInFlight -= openSlot.proposal.value().length();
-                adjustTimeout(openSlot, out.nowMillis());
+                retransmitter.onChosen(openSlot, out.nowMillis());
                 learner.learn(openSlot.proposal, out);
                 chosenInStep.add(openSlot.proposal);
             }
-        }
-    }
-
-    /**
-     * Derives the retransmission timeout from a chosen slot. A vote that promptly follows a retransmission suggests a
-     * lost accept, so the timeout shrinks. Otherwise each loss would double it.
-     */
-    private void adjustTimeout(OpenSlot chosen, long nowMillis) {
-        long minMillis = timing.retransmitMillis();
-        boolean wasResent = chosen.sentMillis > chosen.openedMillis;
-        if (wasResent && nowMillis - chosen.sentMillis < minMillis / 2) {
-            // The lower bound varies by slot. Otherwise a steady round trip just above it would always look like a
-            // loss.
-            timeoutMillis = Math.max(timeoutMillis / 2, minMillis + chosen.proposal.slot() % minMillis);
-        } else {
-            long durationMillis = nowMillis - chosen.openedMillis;
-            timeoutMillis = Math.min(TIMEOUT_FACTOR_MAX * minMillis, Math.max(minMillis, 2 * durationMillis));
         }
     }
 
@@ -280,30 +240,8 @@ final class SlotWindow {
     }
 
     /** Resends overdue accepts to the voters that have not voted. */
-    void retransmit(EffectsBuilder out) {
-        int resends = 0;
-        for (OpenSlot openSlot : inFlight.values()) {
-            if (out.nowMillis() - openSlot.sentMillis < timeoutMillis) {
-                continue;
-            }
-            openSlot.sentMillis = out.nowMillis();
-            for (MemberId voter : scope.membership().voters()) {
-                int index = scope.membership().indexOf(voter);
-                if (openSlot.votes.contains(index)) {
-                    continue;
-                }
-                if (!voter.equals(memberships.self())) {
-                    out.sendNow(voter.node(), new Accept(openSlot.proposal));
-                } else if (!acceptor.hasVoted(openSlot.proposal)) {
-                    // The local acceptor skipped this vote, for example because it held too many votes. Ask it again,
-                    // because the quorum may need its vote.
-                    acceptor.onAccept(voter, new Accept(openSlot.proposal), out);
-                }
-            }
-            if (++resends >= RESENDS_PER_ITERATION_MAX) {
-                return;
-            }
-        }
+    void retransmit(Backlogs backlogs, EffectsBuilder out) {
+        retransmitter.resendOverdue(inFlight.values(), backlogs, out);
     }
 
     int openSlots() {

@@ -152,6 +152,12 @@ final class VotingReplica {
         proposer.onTime(out);
     }
 
+    void onBacklog(NodeId peer, long nowMillis) {
+        repair.onBacklog(peer, nowMillis);
+        proposer.onBacklog(peer, nowMillis);
+        election.onBacklog(peer, nowMillis);
+    }
+
     void onPause() {
         readRounds.onPause();
         proposer.onPause();
@@ -330,6 +336,7 @@ final class VotingReplica {
         if (!heartbeat.ballot().owner().equals(from)) {
             return;
         }
+        election.onCandidacyEnded(from);
         // A leader without a quorum must not postpone elections. If leader C can send but not receive, its heartbeats
         // would otherwise keep A from replacing it.
         if (followed.onHeartbeat(heartbeat.ballot(), heartbeat.hasQuorum(), out.nowMillis()) && heartbeat.hasQuorum()) {

@@ -25,6 +25,7 @@ import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -220,6 +221,11 @@ final class CoreLoop implements DriverPorts {
     @Override
     public boolean isReachable(NodeId node) {
         return transport.isReachable(node);
+    }
+
+    @Override
+    public Set<NodeId> backloggedPeers() {
+        return transport.backloggedPeers();
     }
 
     @Override

@@ -60,6 +60,18 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Returns the peers whose data is queued on a slow link. Their bytes are still arriving, and have done so without a
+     * break for some tens of milliseconds. The node then waits for their messages, instead of starting an election or
+     * sending its data again. Safety never depends on the answer.
+     *
+     * <p>With the default, the link must carry a page or a batch within an election timeout. The node calls this method
+     * twice per heartbeat interval. It must not block.
+     */
+    default Set<NodeId> backloggedPeers() {
+        return Set.of();
+    }
+
+    /**
      * Returns the nodes for which this transport has an address, or an empty optional if it needs no addresses. The set
      * may contain the local node. A node calls this before {@link #start}, to report members without an address.
      */

@@ -52,7 +52,7 @@ class FrameCodecTest {
         assertEquals(
                 List.of(
                         1, 2, 3, 4, 5, 6, 7, 16, 17, 32, 33, 48, 49, 50, 64, 65, 66, 67, 80, 81, 82, 83, 84, 85, 90, 91,
-                        92, 93, 94, 96, 97, 98, 104, 105, 112, 120, 121, 122, 123, 124),
+                        92, 93, 94, 96, 97, 98, 104, 105, 112, 120, 121, 122, 123, 124, 130),
                 Stream.of(MessageKind.values()).map(MessageKind::code).toList());
         assertEquals(1, MessageKind.codeOf(RefusalReason.NO_LEADER));
         assertEquals(2, MessageKind.codeOf(RefusalReason.OVERLOADED));
@@ -151,15 +151,20 @@ class FrameCodecTest {
     @Test
     void anotherVersionIsRefusedByName() {
         assertEquals(
-                "frame version: 4 is unknown to this version, which knows 1..3",
-                refused(damaged(bytes -> bytes.putShort(4, (short) 4), true)));
+                "frame version: 5 is unknown to this version, which knows 1..4",
+                refused(damaged(bytes -> bytes.putShort(4, (short) 5), true)));
     }
 
     @Test
-    void onlyStateHashesAndMembershipChangesNeedHigherVersions() {
+    void eachMessageNeedsTheVersionThatIntroducedIt() {
         for (Message message : SampleFrames.messages()) {
-            boolean isAboutChanges = MessageKind.of(message).code() >= MessageKind.ADMISSION.code();
-            int expected = isAboutChanges ? 3 : message instanceof Message.StateHashes ? 2 : 1;
+            int expected =
+                    switch (MessageKind.of(message)) {
+                        case RECEIVING -> 4;
+                        case ADMISSION, PROGRESS_REQUEST, DURABLE_PROGRESS, CHANGE_REQUEST, CHANGE_ANSWER -> 3;
+                        case STATE_HASHES -> 2;
+                        default -> 1;
+                    };
             ByteBuffer bytes = ByteBuffer.wrap(SampleFrames.encoded(message));
             assertEquals(expected, FrameCodec.versionOf(message), message::toString);
             assertEquals(expected, bytes.getShort(4), message::toString);

@@ -178,6 +178,7 @@ class FrameRoundTripTest {
                                 members().map(MemberId::node),
                                 prefixes())
                         .as(Message.ChangeAnswer::new);
+            case RECEIVING -> Arbitraries.just(new Message.Receiving());
         };
     }
 

@@ -121,7 +121,8 @@ final class SampleFrames {
                 new Message.DurableProgress(46, 1, HIGH, 1_000, 1_234),
                 new Message.ChangeRequest(1, N3.node(), 0x7070707070707070L, true, MEMBERSHIP),
                 new Message.ChangeAnswer(
-                        N3.node(), 0x7070707070707070L, ChangeObstacle.NOT_CAUGHT_UP, 4, N2.node(), 12_345));
+                        N3.node(), 0x7070707070707070L, ChangeObstacle.NOT_CAUGHT_UP, 4, N2.node(), 12_345),
+                new Message.Receiving());
     }
 
     static Frame frame(Message message) {

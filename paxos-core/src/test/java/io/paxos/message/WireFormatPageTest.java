@@ -115,7 +115,9 @@ class WireFormatPageTest {
 
     /** Splits a row into fields. Each has a name, a type, and optionally the word "list". */
     private static Stream<String[]> fields(String row) {
-        return Arrays.stream(row.split("\\|")).map(field -> field.strip().split(" "));
+        return row.equals("no fields")
+                ? Stream.empty()
+                : Arrays.stream(row.split("\\|")).map(field -> field.strip().split(" "));
     }
 
     /** The row of fields under each heading of a message, in the order of the page. */

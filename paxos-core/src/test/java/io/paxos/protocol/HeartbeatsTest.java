@@ -43,7 +43,7 @@ class HeartbeatsTest {
     private static final Ballot MINE = ballot(4, A);
 
     private static Heartbeats started(Membership membership, long nowMillis, MemberId... promisers) {
-        Heartbeats heartbeats = new Heartbeats(TIMING, new Memberships(A, membership));
+        Heartbeats heartbeats = new Heartbeats(TIMING, new Memberships(A, membership), new Backlogs(TIMING));
         heartbeats.start(MINE, List.of(promisers), nowMillis);
         return heartbeats;
     }
@@ -135,13 +135,13 @@ class HeartbeatsTest {
     @Test
     void answersToHeartbeatsLongPastAreForgotten() {
         Heartbeats heartbeats = started(members(3), 0, A);
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < 1_245; i++) { // the leader remembers 60 s of heartbeats
             beat(heartbeats, 50L * i);
         }
         heartbeats.confirm(B, ack(MINE, 44, MINE));
-        assertFalse(heartbeats.hasQuorum(8, 1_000_000, 15_000));
+        assertFalse(heartbeats.hasQuorum(8, 1_000_000, 62_250));
         heartbeats.confirm(B, ack(MINE, 45, MINE));
-        assertTrue(heartbeats.hasQuorum(8, 1_000_000, 15_000));
+        assertTrue(heartbeats.hasQuorum(8, 1_000_000, 62_250));
     }
 
     // ---- a leader with and without a quorum -----------------------------------------------------------------

@@ -31,6 +31,7 @@ import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.MemberId;
 import io.paxos.model.Proposal;
+import io.paxos.model.Slots;
 import io.paxos.protocol.ReplicaStatus.Role;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,7 +168,7 @@ class RefusedLeaderTest {
         Prepare prepare = prepareIn(a.stand(B));
         a.force();
         a.hear(B, nothing(prepare));
-        wanted().now(C, new Prepare(prepare.ballot(), prepare.attempt(), 1))
+        wanted().now(C, new Prepare(prepare.ballot(), prepare.attempt(), Slots.MAX))
                 .of(a.hear(C, new HeartbeatAck(prepare.ballot(), 1, Ballot.NONE, prepare.ballot(), 0, true)));
     }
 }

@@ -48,7 +48,8 @@ enum MessageStyle {
     PROGRESS_REQUEST(Message.ProgressRequest.class, "membership", "#b58aa5"),
     DURABLE_PROGRESS(Message.DurableProgress.class, "membership", "#d9b8cc"),
     CHANGE_REQUEST(Message.ChangeRequest.class, "membership", "#c2187b"),
-    CHANGE_ANSWER(Message.ChangeAnswer.class, "membership", "#f062b2");
+    CHANGE_ANSWER(Message.ChangeAnswer.class, "membership", "#f062b2"),
+    RECEIVING(Message.Receiving.class, "slow links", "#a39b8b");
 
     private static final int TEXT_LENGTH_MAX = 600;
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Isolates members that run the first release of paxos-kv, once the log contains an <em>extended</em> operation: one
@@ -45,6 +46,13 @@ final class FencedTransport implements Transport {
     @Override
     public boolean isReachable(NodeId node) {
         return delegate.isReachable(node) && !isFenced(node);
+    }
+
+    @Override
+    public Set<NodeId> backloggedPeers() {
+        return delegate.backloggedPeers().stream()
+                .filter(node -> !isFenced(node))
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -82,6 +82,11 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private List<Frame> decodedFrames = new ArrayList<>();
 
     private volatile long lastReadNanos = System.nanoTime();
+    private final BacklogDetector backlog = new BacklogDetector();
+
+    /** Whether the current socket read has yielded bytes. With TLS, a part of a record yields none. */
+    private boolean hasReadBytes;
+
     private volatile boolean active;
     private volatile ConnectionSecurity security = ConnectionSecurity.NOT_CONNECTED;
 
@@ -95,6 +100,11 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         long silentNanos = System.nanoTime() - lastReadNanos;
         return active
                 && silentNanos < TimeUnit.MILLISECONDS.toNanos(local.limits().deadPeerMillis());
+    }
+
+    @Override
+    public boolean hasBacklog() {
+        return active && backlog.hasBacklog(System.nanoTime());
     }
 
     @Override
@@ -310,6 +320,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) throws Exception {
         lastReadNanos = System.nanoTime();
+        hasReadBytes = true;
         super.channelRead(ctx, msg);
         if (state == State.IDENTIFIED && receiptTimer == null) {
             receiptTimer = ctx.executor()
@@ -319,6 +330,12 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+        if (hasReadBytes) {
+            backlog.onRead(actualReadableBytes() > 0, lastReadNanos);
+        } else if (security == ConnectionSecurity.TLS) {
+            backlog.onEmptyRead(System.nanoTime());
+        }
+        hasReadBytes = false;
         deliver(ctx);
         super.channelReadComplete(ctx);
     }

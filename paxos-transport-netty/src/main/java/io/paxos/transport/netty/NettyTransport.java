@@ -317,6 +317,12 @@ public final class NettyTransport implements Transport {
         return link == null ? FrameCodec.VERSION : link.frameVersion();
     }
 
+    @Override
+    public Set<NodeId> backloggedPeers() {
+        Running current = running;
+        return current == null || closed ? Set.of() : current.local().registry().backloggedPeers();
+    }
+
     private @Nullable OutboundLink linkTo(NodeId peer) {
         Running current = running;
         return current == null || closed ? null : current.links().get(peer);

@@ -47,6 +47,11 @@ final class PeerRegistry {
     interface AdmittedConnection {
         boolean isAlive();
 
+        /** See {@link BacklogDetector}. */
+        default boolean hasBacklog() {
+            return false;
+        }
+
         /** Returns the remote address for log and error messages. */
         String remote();
 
@@ -176,6 +181,20 @@ final class PeerRegistry {
             AdmittedConnection connection = known == null ? null : known.connection();
             return connection == null ? ConnectionSecurity.NOT_CONNECTED : connection.security();
         }
+    }
+
+    /** Returns the peers whose inbound connection has a backlog. */
+    Set<NodeId> backloggedPeers() {
+        Set<NodeId> peers = new TreeSet<>();
+        synchronized (registrations) {
+            registrations.forEach((node, known) -> {
+                AdmittedConnection connection = known.connection();
+                if (connection != null && connection.hasBacklog()) {
+                    peers.add(node);
+                }
+            });
+        }
+        return peers;
     }
 
     private @Nullable Refusal refusalIfIncompatible(HandshakeInfo theirs, boolean isPeer) {

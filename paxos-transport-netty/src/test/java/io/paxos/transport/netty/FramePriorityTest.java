@@ -71,6 +71,7 @@ class FramePriorityTest {
                         Message.Admission.class,
                         Message.ChangeRequest.class,
                         Message.ChangeAnswer.class,
+                        Message.Receiving.class,
                         Message.ProgressRequest.class,
                         Message.DurableProgress.class,
                         Message.Remembered.class));

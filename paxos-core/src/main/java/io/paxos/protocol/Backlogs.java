@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.model.NodeId;
+import java.util.TreeMap;
+
+/** The {@link Backlog} of each link of a leader or candidate. */
+final class Backlogs {
+    private final long validMillis;
+    private final TreeMap<NodeId, Backlog> byPeer = new TreeMap<>();
+
+    Backlogs(Timing timing) {
+        this.validMillis = timing.electionTimeoutMinMillis();
+    }
+
+    void report(NodeId peer, long nowMillis) {
+        byPeer.values().removeIf(backlog -> !backlog.excuses(nowMillis, nowMillis));
+        byPeer.computeIfAbsent(peer, absent -> new Backlog(validMillis)).report(nowMillis);
+    }
+
+    /** See {@link Backlog#excuses}. */
+    boolean excuses(NodeId peer, long sinceMillis, long nowMillis) {
+        Backlog backlog = byPeer.get(peer);
+        return backlog != null && backlog.excuses(sinceMillis, nowMillis);
+    }
+}
