@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.backup.BackupObserver;
+import io.paxos.backup.BackupWriter;
+import io.paxos.backup.RestoreWriter;
+import io.paxos.backup.RestoredSlots;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
+import io.paxos.model.SnapshotId;
 import io.paxos.runtime.WallClock;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotSource;
@@ -29,6 +34,18 @@ import java.util.Objects;
 public final class Backup {
     private static final BackupListener LOGGING = new BackupListener() {};
 
+    private record ListenerObserver(BackupListener listener) implements BackupObserver {
+        @Override
+        public void warning(String text) {
+            listener.warning(text);
+        }
+
+        @Override
+        public void progress(long bytesRead, long bytesTotal) {
+            listener.progress(bytesRead, bytesTotal);
+        }
+    }
+
     private Backup() {}
 
     /**
@@ -43,7 +60,7 @@ public final class Backup {
 
     /** Like {@link #copy(Path, Path)}, and reports to the listener. */
     public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener) throws IOException {
-        return new BackupWriter(nodeDirectory, listener).writeToFile(target);
+        return infoOf(writerOf(nodeDirectory, listener).writeToFile(nodeDirectory, target));
     }
 
     /**
@@ -51,7 +68,7 @@ public final class Backup {
      * the snapshot twice, because it must be verified before the first byte is written.
      */
     public static BackupInfo copy(Path nodeDirectory, OutputStream target, BackupListener listener) throws IOException {
-        return new BackupWriter(nodeDirectory, listener).writeToStream(target);
+        return infoOf(writerOf(nodeDirectory, listener).writeToStream(target));
     }
 
     /**
@@ -106,15 +123,30 @@ public final class Backup {
                 node,
                 new SecureRandom(),
                 WallClock.epochMicros(),
-                listener);
+                new ListenerObserver(listener));
         if (Files.isDirectory(source)) {
-            return writer.restoreDirectory(new FileStorage(source));
+            return reportOf(writer.restoreDirectory(new FileStorage(source)));
         }
         try (SnapshotSource backup = open(source)) {
-            return writer.restoreBackup(backup);
+            return reportOf(writer.restoreBackup(backup));
         } catch (SnapshotException unusable) {
             throw explain(source, unusable);
         }
+    }
+
+    private static BackupWriter writerOf(Path nodeDirectory, BackupListener listener) throws IOException {
+        if (!Files.isDirectory(nodeDirectory)) {
+            throw new IOException(nodeDirectory + " is not a directory");
+        }
+        return new BackupWriter(new FileStorage(nodeDirectory), new ListenerObserver(listener));
+    }
+
+    private static BackupInfo infoOf(SnapshotId written) {
+        return new BackupInfo(written.slot(), written.bytes());
+    }
+
+    static RestoreReport reportOf(RestoredSlots slots) {
+        return new RestoreReport(slots.certain(), slots.uncertainCount(), slots.last(), slots.firstNew());
     }
 
     private static SnapshotSource open(Path backup) throws IOException {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.backup.RestoreWriter;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.storage.Storage;
@@ -16,13 +17,8 @@ public final class SeededRestore {
     public static RestoreReport run(
             Storage from, Storage to, ClusterId cluster, long epochMicros, Consumer<String> warnings)
             throws IOException {
-        BackupListener listener = new BackupListener() {
-            @Override
-            public void warning(String text) {
-                warnings.accept(text);
-            }
-        };
-        return new RestoreWriter(to, cluster, new NodeId(1), new Random(epochMicros), epochMicros, listener)
-                .restoreDirectory(from);
+        return Backup.reportOf(
+                new RestoreWriter(to, cluster, new NodeId(1), new Random(epochMicros), epochMicros, warnings::accept)
+                        .restoreDirectory(from));
     }
 }

@@ -8,6 +8,7 @@ import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.QuorumObserver;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Passes each event of a simulation to the {@link Trace}, the {@link Judges} and the {@link QuorumObserver}. */
@@ -19,6 +20,8 @@ final class EventRecorder {
     private final QuorumObserver observer;
     private Runnable membershipListener = () -> {};
     private LongConsumer executionListener = operation -> {};
+    private Consumer<TraceEvent> eventListener = event -> {};
+    private boolean countsVotes = true;
 
     EventRecorder(VirtualTimeScheduler scheduler, Trace trace, Judges judges) {
         this.scheduler = scheduler;
@@ -29,7 +32,9 @@ final class EventRecorder {
 
     void record(TraceEvent event) {
         dispatch(event);
-        observer.observe(event);
+        if (countsVotes || event instanceof TraceEvent.RunBegan) {
+            observer.observe(event);
+        }
         if (event instanceof TraceEvent.Executed executed) {
             executionListener.accept(executed.operation());
         }
@@ -38,6 +43,19 @@ final class EventRecorder {
     /** Sets the listener that receives an operation's number whenever a node executes that operation. */
     void setExecutionListener(LongConsumer listener) {
         executionListener = listener;
+    }
+
+    /** Sets the listener that receives every event after the judges. It must not change the cluster. */
+    void setEventListener(Consumer<TraceEvent> listener) {
+        eventListener = listener;
+    }
+
+    /**
+     * Stops deriving chosen values and membership changes from votes. The {@link QuorumObserver} cannot index the high
+     * slots of a restored cluster.
+     */
+    void ignoreVotes() {
+        countsVotes = false;
     }
 
     private void onDerived(TraceEvent event) {
@@ -63,6 +81,7 @@ final class EventRecorder {
     private void dispatch(TraceEvent event) {
         trace.record(event);
         judges.observe(event);
+        eventListener.accept(event);
     }
 
     void recordSent(long id, NodeId from, NodeId to, Message message, int bytes) {

@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** The nodes of one run, with their shared network and configuration. */
 final class SimulatedCluster {
 
     static final ClusterId NAME = new ClusterId("simulation");
 
+    private final ClusterId name;
     private final VirtualTimeScheduler scheduler;
     private final EventRecorder recorder;
     private final EnvironmentConditions conditions = new EnvironmentConditions();
@@ -40,20 +42,27 @@ final class SimulatedCluster {
             EventRecorder recorder,
             RunConfig config,
             Supplier<? extends StateMachine> stateMachines) {
+        this(scheduler, recorder, config, stateMachines, NAME, planOf(config), config.spareNodes());
+    }
+
+    /** Creates a cluster with another name and other members than the configuration has drawn. */
+    SimulatedCluster(
+            VirtualTimeScheduler scheduler,
+            EventRecorder recorder,
+            RunConfig config,
+            Supplier<? extends StateMachine> stateMachines,
+            ClusterId name,
+            FoundingPlan plan,
+            int spareNodes) {
+        this.name = name;
+        this.plan = plan;
         this.scheduler = scheduler;
         this.recorder = recorder;
         this.config = config;
         this.stateMachines = stateMachines;
         this.driverOptions = config.driverOptions();
         this.journalOptions = new JournalOptions(config.segmentBytesMax(), config.segmentBytesMax() <= 64 << 10);
-        List<NodeId> ids = new ArrayList<>();
-        for (int number = 1; number <= config.voters() + config.learners() + config.spareNodes(); number++) {
-            ids.add(new NodeId(number));
-        }
-        List<NodeId> voters = ids.subList(0, config.voters());
-        List<NodeId> learners = ids.subList(config.voters(), config.voters() + config.learners());
-        this.plan = new FoundingPlan(voters, learners, config.quorums(), config.alpha());
-        for (NodeId id : ids) {
+        for (NodeId id : firstIds(plan.voters().size() + plan.learners().size() + spareNodes)) {
             long drift = config.driftPartsPerMillion(id.number());
             SimulatedClock clock = new SimulatedClock(config.clockOriginMicros(id.number()), drift);
             SimulatedNode node = new SimulatedNode(id, this, clock, scheduler.newRandom());
@@ -61,6 +70,23 @@ final class SimulatedCluster {
             nodes.add(node);
         }
         this.network = new SimulatedNetwork(scheduler, recorder, nodes, conditions, config.encodesFrames());
+    }
+
+    private static FoundingPlan planOf(RunConfig config) {
+        List<NodeId> ids = firstIds(config.voters() + config.learners());
+        return new FoundingPlan(
+                ids.subList(0, config.voters()),
+                ids.subList(config.voters(), ids.size()),
+                config.quorums(),
+                config.alpha());
+    }
+
+    private static List<NodeId> firstIds(int count) {
+        return IntStream.rangeClosed(1, count).mapToObj(NodeId::new).toList();
+    }
+
+    ClusterId name() {
+        return name;
     }
 
     VirtualTimeScheduler scheduler() {

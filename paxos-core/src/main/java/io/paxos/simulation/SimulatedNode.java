@@ -244,9 +244,9 @@ final class SimulatedNode {
     private void format(boolean voteless) {
         try {
             if (voteless) {
-                SegmentedJournal.formatVoteless(disk, SimulatedCluster.NAME, id, incarnation);
+                SegmentedJournal.formatVoteless(disk, cluster.name(), id, incarnation);
             } else {
-                SegmentedJournal.format(disk, SimulatedCluster.NAME, id, incarnation);
+                SegmentedJournal.format(disk, cluster.name(), id, incarnation);
             }
         } catch (IOException failed) {
             throw new IllegalStateException("a new disk cannot be formatted: " + failed, failed);
@@ -310,7 +310,7 @@ final class SimulatedNode {
         crash(false);
         formattedByMistake = false;
         try {
-            SegmentedJournal.renounceVote(disk, SimulatedCluster.NAME, id);
+            SegmentedJournal.renounceVote(disk, cluster.name(), id);
         } catch (IOException refused) {
             // Either the disk failed, or delayed bootstrap messages made this node create a second cluster.
             wipe(false);
@@ -345,7 +345,7 @@ final class SimulatedNode {
     private void startNow() {
         pausedUntilMicros = 0;
         try {
-            SegmentedJournal journal = SegmentedJournal.open(disk, SimulatedCluster.NAME, id, cluster.journalOptions());
+            SegmentedJournal journal = SegmentedJournal.open(disk, cluster.name(), id, cluster.journalOptions());
             cluster.recorder().record(new TraceEvent.Started(cluster.nowMicros(), journal.recovered()));
             joined = journal.recovered().activated();
             configuredVoters = plan().voters();
@@ -363,7 +363,7 @@ final class SimulatedNode {
     void crashDuringStart(int callNumber) {
         disk.losePowerAtCall(callNumber);
         try {
-            SegmentedJournal.open(disk, SimulatedCluster.NAME, id, cluster.journalOptions())
+            SegmentedJournal.open(disk, cluster.name(), id, cluster.journalOptions())
                     .close();
         } catch (IOException powerCut) {
             // The power cut scheduled above interrupted the recovery, as intended.

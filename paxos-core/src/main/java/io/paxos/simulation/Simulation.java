@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A run has a safety phase with faults, and a liveness phase without them. In the second phase, the cluster must
  * answer within ten election timeouts, and all replicas must converge. They must contain every acknowledged operation.
  * A quarter of the runs check this again after a power loss of all nodes. Finally, the clients' history must be
- * linearizable.
+ * linearizable. A run with {@link FaultClass#RESTORES} then restores new clusters from copies made during the faults.
  *
  * <p>The same seed, options and workload give the same events in any JVM of one version. Instances are immutable and
  * thread-safe. Each run uses only the caller's thread.
@@ -133,6 +133,7 @@ public final class Simulation<S, I, O> {
         private final SimulatedClients<I, O> clients;
         private final SimulatedReads<I, O> reads;
         private final MembershipFaults membershipFaults;
+        private final RestoreFaults restoreFaults;
         private long faultsEndedMicros;
         private long recoveryMillis = -1;
         private @Nullable String undecidedReason;
@@ -149,6 +150,7 @@ public final class Simulation<S, I, O> {
             this.reads = new SimulatedReads<>(
                     cluster, workload, clients.historyBuilder(), new SplittableRandom(seed ^ READS_SALT));
             this.membershipFaults = new MembershipFaults(cluster);
+            this.restoreFaults = new RestoreFaults(cluster, workload, seed);
             clients.setSlotListener(reads::onAcknowledged);
             recorder.setExecutionListener(clients::onExecuted);
         }
@@ -165,6 +167,9 @@ public final class Simulation<S, I, O> {
             if (!recorder.hasViolation()) {
                 checkHistory();
             }
+            if (!recorder.hasViolation()) {
+                restoreFaults.restoreAndCheck();
+            }
             for (SimulatedNode node : cluster.nodes()) {
                 recorder.addToFingerprint(node.disk().checksum());
             }
@@ -178,6 +183,7 @@ public final class Simulation<S, I, O> {
         }
 
         private void begin() {
+            restoreFaults.begin();
             cluster.begin();
             clients.start();
             reads.start();

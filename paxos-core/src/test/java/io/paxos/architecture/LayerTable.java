@@ -34,6 +34,7 @@ final class LayerTable {
         MAY_USE.put("storage", Set.of());
         MAY_USE.put("journal", Set.of("model", "storage"));
         MAY_USE.put("snapshot", Set.of("model", "storage"));
+        MAY_USE.put("backup", Set.of("model", "storage", "journal", "snapshot"));
         MAY_USE.put("session", Set.of("model"));
         MAY_USE.put("transport", Set.of("model", "message"));
         MAY_USE.put("apply", Set.of("model", "session", "snapshot"));

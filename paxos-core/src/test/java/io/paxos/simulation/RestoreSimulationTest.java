@@ -4,6 +4,7 @@ package io.paxos.simulation;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -150,6 +151,30 @@ final class RestoreSimulationTest {
         } finally {
             disk.powerLoss();
         }
+    }
+
+    private static Simulation<?, ?, ?> simulationWith(FaultPlan faults) {
+        return Simulation.of(new KeyValueWorkload(4)).with(SimulationOptions.DEFAULT.withFaults(faults));
+    }
+
+    @Test
+    void runsWithRestoresAreGood() {
+        Simulation<?, ?, ?> simulation = simulationWith(FaultPlan.drawn().with(FaultClass.RESTORES));
+        for (long seed = 1; seed <= Effort.of(10, 2_000); seed++) {
+            simulation.run(seed).assertGood();
+        }
+    }
+
+    @Test
+    void restoresAreDeterministicAndLeaveTheOldClusterUnchanged() {
+        SimulationResult without = simulationWith(FAULTS).run(1);
+        SimulationResult with = simulationWith(FAULTS.with(FaultClass.RESTORES)).run(1);
+        SimulationResult again =
+                simulationWith(FAULTS.with(FaultClass.RESTORES)).run(1);
+
+        assertEquals(without.trace().counts(), with.trace().counts());
+        assertNotEquals(without.trace().fingerprint(), with.trace().fingerprint());
+        assertEquals(with.trace().fingerprint(), again.trace().fingerprint());
     }
 
     @Test

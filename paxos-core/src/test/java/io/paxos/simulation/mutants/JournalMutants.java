@@ -164,22 +164,25 @@ final class JournalMutants {
                         .in("storage/StorageOutputStream", "file.force();", "")
                         .caughtBy(
                                 "io.paxos.simulation.RestoreSimulationTest#powerLossAtEachWriteLeavesADirectoryThatIsCompleteOrRefused",
-                                "ordinary runs restore no cluster"),
+                                "in a run, the operator repeats an interrupted restore before any start"),
                 Mutant.of("incomplete-restore-accepted", "R5", "a node starts on a partly restored directory")
                         .in("journal/RestoreDirectory", "if (files.contains(MARKER))", "if (false)")
                         .caughtBy(
                                 "io.paxos.simulation.RestoreSimulationTest#powerLossAtEachWriteLeavesADirectoryThatIsCompleteOrRefused",
-                                "ordinary runs restore no cluster"),
+                                "in a run, the operator repeats an interrupted restore before any start"),
                 Mutant.of("restore-repeats-positions", "S23", "two restores of one backup use the same slots")
-                        .in("RestoreWriter", "return epochMicros;", "return highestKnown + FALLBACK_GAP_SLOTS;")
+                        .in("backup/RestoreWriter", "return epochMicros;", "return highestKnown + FALLBACK_GAP_SLOTS;")
                         .caughtBy(
                                 "io.paxos.journal.RestoreFilesTest#laterRestoreOfTheSameDataUsesHigherSlots",
-                                "ordinary runs restore no cluster"),
+                                "a run restores each copy once"),
                 Mutant.of("restored-votes-called-certain", "S10", "a restore reports slots after a vote as certain")
-                        .in("RestoreWriter", "if (certain == last)", "if (true)")
+                        .in(
+                                "backup/LogCopy",
+                                "if (certain == last) {\n                    certain++;\n                    current++;",
+                                "if (true) {\n                    certain = last + 1;\n                    current = certain;")
                         .caughtBy(
                                 "io.paxos.journal.RestoreFilesTest#votesAreCopiedUpToTheFirstGap",
-                                "ordinary runs restore no cluster"),
+                                "a survivor rarely holds a chosen value after a vote that was replaced"),
                 Mutant.of("skipped-change-forgotten", "M8", "an upgraded node ignores changes below its mark")
                         .in("journal/DurableStateBuilder", "skippedChanges.note(proposal);", "")
                         .caughtBy(

@@ -147,6 +147,16 @@ final class SnapshotMutants {
                         .caughtBy(
                                 "io.paxos.apply.SnapshotFilesTest#aSnapshotHoldsTheMembershipInForceAndItsFounding",
                                 "the membership is fixed, so no node reads it from a snapshot"),
+                Mutant.of("restore-forgets-sessions", "S23", "a restored cluster starts with an empty session table")
+                        .in(APPLY, "readSessions(reader.sessions());", ""),
+                Mutant.of("restore-forgets-time", "R6", "agreed time restarts at 0 after the restore of a backup")
+                        .in("backup/RestoreWriter", "snapshot == null ? 0 : snapshot.meta().agreedTimeMillis(),", "0,"),
+                Mutant.of("restore-moves-commands", "S23", "restored commands take effect at other positions")
+                        .in(APPLY, "applied = old.slot() - 1;", "applied = old.slot();")
+                        .in(
+                                APPLY,
+                                "new Proposal(old.slot(), old.ballot(), value)",
+                                "new Proposal(old.slot() + 1, old.ballot(), value)"),
                 Mutant.of("promise-hides-the-prefix", "S22", "a promise reports the slots in a snapshot as empty")
                         .in("protocol/Acceptor", "learner.floor(),\n                prefix,", "0,\n                0,"),
                 Mutant.of(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.backup;
 
 import io.paxos.journal.JournalException;
 import io.paxos.journal.JournalInspection;
@@ -12,7 +12,6 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.snapshot.SnapshotCopy;
 import io.paxos.snapshot.SnapshotException;
@@ -29,14 +28,14 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link Backup#restore}. The new directory gets an empty log and one <em>restored snapshot</em>. That file
+ * Implements {@link io.paxos.Backup#restore}. The new directory gets an empty log and one <em>restored snapshot</em>. That file
  * holds the old state, if there is one, and the old log after it. A node that loads it applies this log, and then
  * continues at the snapshot's own, much higher slot.
  *
  * <p>The old commands must keep their positions. Suppose one command acquires a lock, and a later one releases it with
  * the first one's position as a fencing token. At other positions the release would fail, although it was acknowledged.
  */
-final class RestoreWriter {
+public final class RestoreWriter {
     /**
      * The number of slots to skip after the old log if the clock is unusable. At 20,000 slots per second, it covers 21
      * months.
@@ -48,7 +47,7 @@ final class RestoreWriter {
     private final MemberId voter;
     private final FoundingId foundingId;
     private final long epochMicros;
-    private final BackupListener listener;
+    private final BackupObserver observer;
 
     /**
      * Prepares one restore.
@@ -56,29 +55,31 @@ final class RestoreWriter {
      * @param random the source of the new ids of the directory and the cluster
      * @param epochMicros the time of day
      */
-    RestoreWriter(
-            Storage target, ClusterId cluster, NodeId node, Random random, long epochMicros, BackupListener listener) {
+    public RestoreWriter(
+            Storage target, ClusterId cluster, NodeId node, Random random, long epochMicros, BackupObserver observer) {
         this.target = target;
         this.cluster = cluster;
         // Setting the lowest bit avoids 0, which means NONE for both ids.
         this.voter = new MemberId(node, new Incarnation(random.nextLong() | 1));
         this.foundingId = new FoundingId(random.nextLong(), random.nextLong() | 1);
         this.epochMicros = epochMicros;
-        this.listener = listener;
+        this.observer = observer;
     }
 
-    RestoreReport restoreBackup(SnapshotSource backup) throws IOException {
+    /** Restores a backup, or a single snapshot file. */
+    public RestoredSlots restoreBackup(SnapshotSource backup) throws IOException {
         ClusterId oldCluster = backup.meta().cluster();
         if (oldCluster == null) {
-            listener.warning(
+            observer.warning(
                     "a plain snapshot does not name its cluster; make sure that '" + cluster + "' is a new name");
         } else {
             requireNewName(oldCluster);
         }
-        return write(backup.meta().membership(), backup, null, bytes -> listener.progress(bytes, backup.bytes()));
+        return write(backup.meta().membership(), backup, null, bytes -> observer.progress(bytes, backup.bytes()));
     }
 
-    RestoreReport restoreDirectory(Storage source) throws IOException {
+    /** Restores the directory of a stopped node. */
+    public RestoredSlots restoreDirectory(Storage source) throws IOException {
         if (SurvivingLog.isInUse(source)) {
             throw new IOException(source + " is in use by a running node; stop it first");
         }
@@ -88,8 +89,8 @@ final class RestoreWriter {
         FileStatus newest = snapshots.isEmpty() ? null : source.status(SnapshotSource.fileOf(snapshots.get(0)));
         long logBytes = SurvivingLog.bytesIn(source);
         long total = 2 * logBytes + (newest == null ? 0 : newest.bytes()); // the log is verified, and then copied
-        SurvivingLog log = new SurvivingLog(source, bytes -> listener.progress(bytes, total));
-        LongConsumer progress = bytes -> listener.progress(Math.min(logBytes + bytes, total), total);
+        SurvivingLog log = new SurvivingLog(source, bytes -> observer.progress(bytes, total));
+        LongConsumer progress = bytes -> observer.progress(Math.min(logBytes + bytes, total), total);
         for (long slot : snapshots) {
             try (SnapshotSource snapshot = SnapshotSource.open(source, SnapshotSource.fileOf(slot))) {
                 if (!snapshot.meta().founding().equals(oldFounding.id())) {
@@ -101,7 +102,7 @@ final class RestoreWriter {
                 if (failed.kind() != SnapshotException.Kind.DAMAGED) {
                     throw failed;
                 }
-                listener.warning("skipped the damaged snapshot of slot " + slot);
+                observer.warning("skipped the damaged snapshot of slot " + slot);
             }
         }
         if (log.chosenFrom(1).isEmpty() && log.voteIn(1) == null) {
@@ -138,7 +139,7 @@ final class RestoreWriter {
         }
     }
 
-    private RestoreReport write(
+    private RestoredSlots write(
             Membership old, @Nullable SnapshotSource snapshot, @Nullable SurvivingLog log, LongConsumer progress)
             throws IOException {
         long snapshotSlot = snapshot == null ? 0 : snapshot.meta().slot();
@@ -161,15 +162,16 @@ final class RestoreWriter {
             if (snapshot != null) {
                 snapshot.copyTo(copy, progress);
             }
-            RestoreReport report = new RestoreReport(snapshotSlot, 0, snapshotSlot, floor + 1);
+            RestoredSlots slots = new RestoredSlots(snapshotSlot, snapshotSlot, snapshotSlot, floor + 1);
             if (log != null) {
-                report = appendLog(log, report, copy, bytes -> progress.accept(snapshotBytes + bytes));
-                checkLog(log, report.lastSlot());
+                slots = new LogCopy(log, copy, snapshotSlot)
+                        .run(floor + 1, bytes -> progress.accept(snapshotBytes + bytes));
+                checkLog(log, slots.last());
             }
             copy.finish();
             out.flush();
             directory.complete(cluster, new Founding(foundingId, membership), floor);
-            return report;
+            return slots;
         }
     }
 
@@ -182,47 +184,18 @@ final class RestoreWriter {
         if (epochMicros > Math.max(highestKnown, FALLBACK_GAP_SLOTS)) {
             return epochMicros;
         }
-        listener.warning("the clock is wrong, or was wrong at an earlier restore;"
+        observer.warning("the clock is wrong, or was wrong at an earlier restore;"
                 + " another restore of this data may repeat positions");
         return highestKnown + FALLBACK_GAP_SLOTS;
-    }
-
-    /**
-     * Copies the log up to the first missing slot. If no value is known as chosen in a slot, copies the value that the
-     * old node voted for. That slot and all later ones count as uncertain.
-     */
-    private static RestoreReport appendLog(
-            SurvivingLog log, RestoreReport before, SnapshotCopy copy, LongConsumer progress) throws IOException {
-        long last = before.lastSlot();
-        long certain = last;
-        long bytes = 0;
-        while (true) {
-            List<Proposal> page = log.chosenFrom(last + 1);
-            if (page.isEmpty()) {
-                Proposal vote = log.voteIn(last + 1);
-                if (vote == null) {
-                    return new RestoreReport(certain, last - certain, last, before.firstNewSlot());
-                }
-                page = List.of(vote);
-            } else if (certain == last) {
-                certain += page.size();
-            }
-            for (Proposal each : page) {
-                copy.appendSlot(each.slot(), each.value());
-                bytes += each.value().length();
-            }
-            last += page.size();
-            progress.accept(bytes);
-        }
     }
 
     private void checkLog(SurvivingLog log, long lastCopied) throws IOException {
         if (log.isOutdated()) {
             throw new IOException("a node has started on the old directory during the restore; stop it first");
         }
-        log.damage().stream().findFirst().ifPresent(first -> listener.warning("the old log is damaged: " + first));
+        log.damage().stream().findFirst().ifPresent(first -> observer.warning("the old log is damaged: " + first));
         if (log.highestSlot() > lastCopied) {
-            listener.warning("slot " + (lastCopied + 1) + " is missing or damaged, so the slots up to "
+            observer.warning("slot " + (lastCopied + 1) + " is missing or damaged, so the slots up to "
                     + log.highestSlot() + " were left out; another survivor may have them");
         }
     }

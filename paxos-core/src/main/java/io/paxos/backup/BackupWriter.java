@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.backup;
 
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
@@ -22,38 +22,39 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Implements {@link Backup#copy}. A backup is a snapshot whose header also names the cluster. */
-final class BackupWriter {
-    private final Path directory;
+/** Implements {@link io.paxos.Backup#copy}. A backup is a snapshot whose header also names the cluster. */
+public final class BackupWriter {
     private final Storage storage;
     private final ClusterId cluster;
-    private final BackupListener listener;
+    private final BackupObserver observer;
 
     private interface CopyAttempt {
-        BackupInfo run(SnapshotSource source) throws IOException;
+        SnapshotId run(SnapshotSource source) throws IOException;
     }
 
-    BackupWriter(Path directory, BackupListener listener) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            throw new IOException(directory + " is not a directory");
-        }
-        this.directory = directory;
-        this.storage = new FileStorage(directory);
+    /** @param storage the directory of a running or stopped node */
+    public BackupWriter(Storage storage, BackupObserver observer) throws IOException {
+        this.storage = storage;
         this.cluster = SurvivingLog.ownerOf(storage).cluster();
-        this.listener = listener;
+        this.observer = observer;
     }
 
-    BackupInfo writeToFile(Path target) throws IOException {
-        Path parent = checkedParentOf(target);
+    /**
+     * Replaces the target atomically.
+     *
+     * @param directory the path of the node's directory, which must not contain the target
+     */
+    public SnapshotId writeToFile(Path directory, Path target) throws IOException {
+        Path parent = checkedParentOf(directory, target);
         return copyNewest(source -> {
             Path temporary = Files.createTempFile(parent, "backup-", ".new"); // has mode 0600
             temporary.toFile().deleteOnExit(); // in case a signal ends the process
             try (OutputStream out =
                     new StorageOutputStream(new ChannelFile(FileChannel.open(temporary, StandardOpenOption.WRITE)))) {
-                BackupInfo info = write(source, out, target.toString(), 0);
+                SnapshotId id = write(source, out, target.toString(), 0);
                 Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
                 new FileStorage(parent).force();
-                return info;
+                return id;
             } finally {
                 Files.deleteIfExists(temporary);
             }
@@ -64,7 +65,7 @@ final class BackupWriter {
      * Returns the target's parent directory, with symbolic links resolved. Refuses a target that a backup must not
      * replace.
      */
-    private Path checkedParentOf(Path target) throws IOException {
+    private static Path checkedParentOf(Path directory, Path target) throws IOException {
         Path parent = target.toAbsolutePath().getParent();
         if (parent == null || Files.isSymbolicLink(target) || (Files.exists(target) && !Files.isRegularFile(target))) {
             throw new IOException(target + " is not a regular file");
@@ -78,9 +79,10 @@ final class BackupWriter {
         return parent.toRealPath();
     }
 
-    BackupInfo writeToStream(OutputStream out) throws IOException {
+    /** Verifies the snapshot, and then writes it. The stream is flushed and stays open. */
+    public SnapshotId writeToStream(OutputStream out) throws IOException {
         return copyNewest(source -> {
-            source.verify(bytes -> listener.progress(bytes, 2 * source.bytes()));
+            source.verify(bytes -> observer.progress(bytes, 2 * source.bytes()));
             try {
                 return write(source, out, "(stream)", source.bytes());
             } catch (SnapshotException failed) {
@@ -90,25 +92,25 @@ final class BackupWriter {
         });
     }
 
-    private BackupInfo write(SnapshotSource source, OutputStream out, String name, long bytesBefore)
+    private SnapshotId write(SnapshotSource source, OutputStream out, String name, long bytesBefore)
             throws IOException {
         SnapshotCopy copy = new SnapshotCopy(source.meta().withCluster(cluster), out, name);
-        source.copyTo(copy, bytes -> listener.progress(bytesBefore + bytes, bytesBefore + source.bytes()));
+        source.copyTo(copy, bytes -> observer.progress(bytesBefore + bytes, bytesBefore + source.bytes()));
         SnapshotId id = copy.finish();
         out.flush();
-        return new BackupInfo(id.slot(), id.bytes());
+        return id;
     }
 
     /** Lists the directory for each attempt, because a running node replaces its snapshots. */
-    private BackupInfo copyNewest(CopyAttempt attempt) throws IOException {
+    private SnapshotId copyNewest(CopyAttempt attempt) throws IOException {
         List<Long> damagedSlots = new ArrayList<>();
         while (true) {
             long slot = newestExcept(damagedSlots);
             try (SnapshotSource source = SnapshotSource.open(storage, SnapshotSource.fileOf(slot))) {
-                BackupInfo info = attempt.run(source);
-                damagedSlots.forEach(each -> listener.warning(
+                SnapshotId id = attempt.run(source);
+                damagedSlots.forEach(each -> observer.warning(
                         "the snapshot of slot " + each + " is damaged; copied the one of slot " + slot));
-                return info;
+                return id;
             } catch (SnapshotException failed) {
                 if (failed.kind() == SnapshotException.Kind.DAMAGED) {
                     damagedSlots.add(slot);
@@ -127,7 +129,7 @@ final class BackupWriter {
             }
         }
         throw new IOException(
-                directory + (damagedSlots.isEmpty() ? " holds no snapshot yet" : " holds only damaged snapshots")
+                storage + (damagedSlots.isEmpty() ? " holds no snapshot yet" : " holds only damaged snapshots")
                         + "; take one with --server or PaxosNode.snapshot()");
     }
 }

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.NodeId;
+import java.util.Map;
+
+/**
+ * A copy of a node's directory, as it would remain if the cluster were lost at that moment.
+ *
+ * @param atMicros the virtual time of the copy
+ * @param files the contents by file name
+ * @param isDamaged whether an injected fault may have destroyed data that the node had stored
+ * @param knownChosen the highest commit index that the node had written durably
+ * @param snapshotSlot the slot of the newest snapshot, or 0
+ * @param promised the highest ballot that the node had promised durably
+ */
+record Survivor(
+        NodeId node,
+        long atMicros,
+        Map<String, byte[]> files,
+        boolean isDamaged,
+        long knownChosen,
+        long snapshotSlot,
+        Ballot promised) {
+
+    static Survivor copyOf(SimulatedNode node, long atMicros, Ballot promised) {
+        SimulatedDisk disk = node.disk();
+        return new Survivor(
+                node.id(),
+                atMicros,
+                disk.copy(),
+                node.isDamaged() || node.isLostPermanently(),
+                node.knownChosenDurably(),
+                disk.newestSnapshotSlot(),
+                promised);
+    }
+}
