@@ -147,7 +147,7 @@ final class SnapshotMutants {
                         .caughtBy(
                                 "io.paxos.apply.SnapshotFilesTest#aSnapshotHoldsTheMembershipInForceAndItsFounding",
                                 "the membership is fixed, so no node reads it from a snapshot"),
-                Mutant.of("restore-forgets-sessions", "S23", "a restored cluster starts with an empty session table")
+                Mutant.of("restore-forgets-sessions", "R6", "a restored cluster starts with an empty session table")
                         .in(APPLY, "readSessions(reader.sessions());", ""),
                 Mutant.of("restore-forgets-time", "R6", "agreed time restarts at 0 after the restore of a backup")
                         .in("backup/RestoreWriter", "snapshot == null ? 0 : snapshot.meta().agreedTimeMillis(),", "0,"),
