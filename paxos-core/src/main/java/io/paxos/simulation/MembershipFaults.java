@@ -9,8 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates the human operators for {@link FaultClass#MEMBERSHIP}. One or two operators request one change after
- * another. They repeat a request through other nodes, or abandon it. They destroy removed nodes, and reinstall them
- * later. In some runs, they also upgrade members from a release that does not support membership changes.
+ * another, and sometimes undo the last one. They repeat a request through other nodes, or abandon it. They
+ * destroy removed nodes, and reinstall them later. In some runs, they also upgrade members from a release that does not
+ * support membership changes.
+ *
+ * <p>If the fault plan permits partitions and pauses, some runs also have {@link MissedReversals} or
+ * {@link LaggingVoters}. These request changes of their own.
  *
  * <p>After the faults, each operator repeats its last request until the change is done or refused.
  */
@@ -24,7 +28,10 @@ final class MembershipFaults implements FaultScheduler.Fault {
     private final FaultScheduler faultScheduler;
     private final OperatorConsole console;
     private final RandomChanges changes;
+    private final MissedReversals missedReversals;
+    private final LaggingVoters laggingVoters;
     private final long pauseMillisMax;
+    private boolean missesReversals;
 
     /** The latest answer to each request that an operator still pursues. */
     private final Map<IntendedChange, String> openRequests = new LinkedHashMap<>();
@@ -35,6 +42,8 @@ final class MembershipFaults implements FaultScheduler.Fault {
                 new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("operators"));
         this.console = new OperatorConsole(cluster);
         this.changes = new RandomChanges(cluster, faultScheduler);
+        this.missedReversals = new MissedReversals(cluster, faultScheduler, changes, this::pursueOnce);
+        this.laggingVoters = new LaggingVoters(cluster, faultScheduler, changes, this::pursueOnce);
         // A change takes effect only after alpha further slots, which an idle leader fills with no-ops. With a large
         // alpha, operators pause longer between changes, so that the run stays fast.
         this.pauseMillisMax =
@@ -51,6 +60,12 @@ final class MembershipFaults implements FaultScheduler.Fault {
         }
         faultScheduler.repeat(REINSTALL_INTERVAL_MILLIS, this::reinstallSomeNode);
         cluster.recorder().setMembershipListener(this::onMembershipChanged);
+        if (cluster.config().permits(FaultClass.PARTITIONS)) {
+            missesReversals = cluster.config().permits(FaultClass.PAUSES) && faultScheduler.oneIn(3);
+            if (!missesReversals && faultScheduler.oneIn(3)) {
+                laggingVoters.begin();
+            }
+        }
         if (faultScheduler.oneIn(6)) {
             for (SimulatedNode node : cluster.liveMembers()) {
                 node.installRelease(faultScheduler.oneIn(3));
@@ -62,6 +77,8 @@ final class MembershipFaults implements FaultScheduler.Fault {
     @Override
     public void end() {
         faultScheduler.end();
+        missedReversals.end();
+        laggingVoters.end();
         cluster.nodes().forEach(this::upgrade);
     }
 
@@ -77,35 +94,40 @@ final class MembershipFaults implements FaultScheduler.Fault {
 
     private void scheduleChange() {
         faultScheduler.runWithin(pauseMillisMax, () -> {
-            IntendedChange change = changes.next();
+            IntendedChange change = faultScheduler.oneIn(6) ? changes.reversal() : changes.next();
             if (change == null) {
                 scheduleChange();
             } else {
-                openRequests.put(change, "no node has answered");
-                sendRequest(change);
+                pursue(change, this::scheduleChange);
             }
         });
     }
 
-    private void sendRequest(IntendedChange change) {
+    private void pursueOnce(IntendedChange change) {
+        pursue(change, () -> {});
+    }
+
+    /** Sends a request until it has a final answer or is abandoned, and then runs the operator's next action. */
+    private void pursue(IntendedChange change, Runnable next) {
+        openRequests.putIfAbsent(change, "no node has answered");
         long timeoutMillis = faultScheduler.logUniform(1, 16) * cluster.config().electionTimeoutMaxMillis() / 4;
         console.sendRequest(
                 cluster.drawNode(faultScheduler.random()),
                 change,
                 timeoutMillis,
-                outcome -> onOutcome(change, outcome));
+                outcome -> onOutcome(change, outcome, next));
     }
 
-    private void onOutcome(IntendedChange change, ChangeOutcome outcome) {
+    private void onOutcome(IntendedChange change, ChangeOutcome outcome, Runnable next) {
         if (outcome instanceof ChangeOutcome.Done && !faultScheduler.hasEnded() && faultScheduler.oneIn(2)) {
             destroyRemovedNodes(change.base());
         }
         if (shouldRepeat(change, outcome)) {
             openRequests.put(change, outcome.toString());
-            sendRequest(change);
+            pursue(change, next);
         } else {
             openRequests.remove(change);
-            scheduleChange();
+            next.run();
         }
     }
 
@@ -140,6 +162,9 @@ final class MembershipFaults implements FaultScheduler.Fault {
     private void onMembershipChanged() {
         cluster.scheduler().after(1, () -> cluster.liveMembers().forEach(SimulatedNode::restartIfPlanOutdated));
         faultScheduler.runWithin(faultScheduler.logUniform(1, 30), this::injectFaultDuringChange);
+        if (missesReversals) {
+            missedReversals.onMembershipChanged();
+        }
     }
 
     /** Injects a fault just after a step of a change. Faults at random times seldom hit these few milliseconds. */

@@ -4,6 +4,7 @@ package io.paxos.simulation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
+import io.paxos.model.QuorumSystem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,72 @@ final class RandomChanges {
             }
         }
         return null;
+    }
+
+    /** Returns the change that undoes the last change of voters or quorums, or null if there is none. */
+    @Nullable
+    IntendedChange reversal() {
+        Membership current = cluster.history().current();
+        MembershipHistory earlier = cluster.history();
+        while (earlier.lastChangeSlot() > 0 && earlier.current().votesLike(current)) {
+            earlier = cluster.recorder().historyAsOf(earlier.lastChangeSlot() - 1);
+        }
+        return backTo(earlier.current());
+    }
+
+    /** Returns a change that restores the voters and quorums of a membership, or null if no change can. */
+    @Nullable
+    IntendedChange backTo(Membership earlier) {
+        Membership base = cluster.history().current();
+        if (base.votesLike(earlier)) {
+            return null;
+        }
+        IntendedChange change = new IntendedChange(base);
+        for (SimulatedNode node : cluster.nodes()) {
+            boolean votedEarlier = LossBudget.listsAsVoter(earlier, node.id());
+            boolean votesNow = LossBudget.listsAsVoter(base, node.id());
+            if (votedEarlier && !votesNow) {
+                change.voter(node);
+            } else if (votesNow && !votedEarlier) {
+                takeVote(change, node);
+            }
+        }
+        Membership wanted = change.quorums(earlier.quorums()).wanted();
+        return wanted.votesLike(earlier) && isFeasible(base, wanted) ? change : null;
+    }
+
+    /** Returns an unforced change after which every phase-2 quorum contains the voter, or null if none was found. */
+    @Nullable
+    IntendedChange relyingOn(MemberId voter) {
+        Membership base = cluster.history().current();
+        List<SimulatedNode> others = faultScheduler.shuffled(base.voters()).stream()
+                .filter(other -> !other.equals(voter))
+                .map(other -> cluster.node(other.node()))
+                .toList();
+        if (!base.isVoter(voter) || others.isEmpty()) {
+            return null;
+        }
+        IntendedChange change = new IntendedChange(base);
+        if (flexibleQuorums && faultScheduler.oneIn(2)) {
+            int voters = base.voters().size();
+            change.quorums(
+                    new QuorumSystem.FlexibleSizes(faultScheduler.random().nextInt(1, voters + 1), voters));
+        } else if (faultScheduler.oneIn(3)) {
+            change.onlyVoters(List.of(cluster.node(voter.node()), others.get(0)));
+            change.quorums(new QuorumSystem.Majority());
+        } else {
+            others.stream().skip(1).forEach(node -> takeVote(change, node));
+            change.quorums(new QuorumSystem.Majority());
+        }
+        return isFeasible(base, change.wanted()) ? change : null;
+    }
+
+    private void takeVote(IntendedChange change, SimulatedNode node) {
+        if (faultScheduler.oneIn(3)) {
+            change.remove(node);
+        } else {
+            change.learner(node);
+        }
     }
 
     private IntendedChange drawMembers(Membership base) {

@@ -8,6 +8,7 @@ import io.paxos.model.Membership;
 import io.paxos.model.MembershipCommands;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
+import io.paxos.model.VoterSet;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a leader proposes a new voter only if that voter has caught up, unless the operator forces the change.
+ * The voters that have caught up must also form a phase-2 quorum of the new membership. A lagging voter may cast no
+ * votes, so the change could otherwise stop a working cluster.
  *
  * <p>A voter has caught up if it stores the log up to the leader's commit index of one election timeout ago. The trace
  * does not show when the leader tested this, so the check uses an earlier time: the proposal of the previous slot. From
@@ -97,7 +100,11 @@ public final class NewVotersWereCaughtUp implements Property {
                         + prefixes.highest(voter) + " and needs those up to " + prefixMin;
             }
         }
-        return null;
+        VoterSet caughtUp = ObservedMemberships.votersWhere(next, voter -> prefixes.highest(voter) >= prefixMin);
+        return ObservedMemberships.haveSameVoters(before, next) || next.isPhase2Quorum(caughtUp)
+                ? null
+                : "version " + next.version() + " needs a lagging voter: only " + caughtUp.size() + " of "
+                        + next.voters() + " stored the slots up to " + prefixMin + ", with " + next.quorums();
     }
 
     private long requiredPrefix(Proposal proposal) {

@@ -7,6 +7,7 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.VoterSet;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -61,6 +62,23 @@ final class ObservedMemberships {
 
     Membership forSlot(long slot) {
         return Objects.requireNonNull(byFirstSlot.floorEntry(slot)).getValue();
+    }
+
+    /** Returns the first slot after {@code slot} with other voters or quorums, or {@code Long.MAX_VALUE}. */
+    long firstSlotOfOtherVoters(long slot) {
+        Membership start = forSlot(slot);
+        for (Map.Entry<Long, Membership> later :
+                byFirstSlot.tailMap(slot, false).entrySet()) {
+            if (!haveSameVoters(start, later.getValue())) {
+                return later.getKey();
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+
+    /** Compares voters and quorums without {@link Membership#votesLike}, so that the checks do not share its bugs. */
+    static boolean haveSameVoters(Membership one, Membership other) {
+        return one.voters().equals(other.voters()) && one.quorums().equals(other.quorums());
     }
 
     @Nullable

@@ -24,6 +24,8 @@ public final class Properties {
                 new OnlyMembersVote(),
                 new OneChangeAtATime(),
                 new OneMembershipPerSlot(),
+                new ProposalsStayInScope(),
+                new OldReleasesAreExcluded(),
                 new CompletionIsTrue(),
                 new NewVotersWereCaughtUp(),
                 new RemovedMembersAreSilent(),

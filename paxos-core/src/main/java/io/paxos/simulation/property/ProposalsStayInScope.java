@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.property;
+
+import io.paxos.message.Message;
+import io.paxos.model.Ballot;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a ballot proposes only in open slots of the voters that its phase 1 asked. The ballot ends at the first
+ * slot with other voters or quorums, even if the same ones return later.
+ *
+ * <p>Suppose that A, B and C promise B's ballot, and D, E and F then decide some slots with a lower ballot. A vote for
+ * B's proposal in such a slot would outrank the chosen value. The check therefore rejects the proposal itself.
+ *
+ * <p>A ballot's first prepare names its first slot. A sole voter sends no prepare, so its first proposal names it.
+ */
+final class ProposalsStayInScope implements Property {
+
+    private final ObservedMemberships memberships = new ObservedMemberships();
+    private final Map<Ballot, Long> firstSlots = new TreeMap<>();
+
+    /** For each running node, the highest commit index that it has stored, applied or announced. */
+    private final Map<NodeId, Long> knownChosen = new TreeMap<>();
+
+    @Override
+    public Set<TraceEvent.Kind> watches() {
+        return ObservedMemberships.requiredKindsPlus(
+                TraceEvent.Kind.MESSAGE_SENT, TraceEvent.Kind.FORCED, TraceEvent.Kind.APPLIED, TraceEvent.Kind.STARTED);
+    }
+
+    @Override
+    public @Nullable String observe(TraceEvent event) {
+        if (event instanceof TraceEvent.MessageSent sent) {
+            return onSent(sent.from(), sent.message());
+        } else if (event instanceof TraceEvent.Forced forced) {
+            return onForced(forced);
+        } else if (event instanceof TraceEvent.Applied applied) {
+            raiseKnownChosen(applied.node(), applied.proposal().slot());
+        } else if (event instanceof TraceEvent.Started started) {
+            knownChosen.put(started.member().node(), started.remembered().knownChosen());
+        } else {
+            memberships.observe(event);
+        }
+        return null;
+    }
+
+    private @Nullable String onSent(NodeId from, Message message) {
+        if (message instanceof Message.Accept accept) {
+            String violation = checkVoters(accept.proposal());
+            return violation != null ? violation : checkIsOpen(from, accept.proposal());
+        } else if (message instanceof Message.Prepare prepare) {
+            firstSlots.putIfAbsent(prepare.ballot(), prepare.from());
+        } else if (message instanceof Message.Heartbeat heartbeat) {
+            raiseKnownChosen(from, heartbeat.knownChosen());
+        }
+        return null;
+    }
+
+    private @Nullable String onForced(TraceEvent.Forced forced) {
+        for (DurableRecord record : forced.records()) {
+            if (record instanceof DurableRecord.Accepted vote) {
+                String violation = checkVoters(vote.proposal());
+                if (violation != null) {
+                    return violation;
+                }
+            } else if (record instanceof DurableRecord.KnownChosen mark) {
+                raiseKnownChosen(forced.member().node(), mark.slot());
+            } else if (record instanceof DurableRecord.Trimmed trimmed) {
+                raiseKnownChosen(forced.member().node(), trimmed.floor());
+            }
+        }
+        return null;
+    }
+
+    private void raiseKnownChosen(NodeId node, long slot) {
+        knownChosen.merge(node, slot, Math::max);
+    }
+
+    private @Nullable String checkVoters(Proposal proposal) {
+        if (!memberships.allowsChanges()) {
+            firstSlots.putIfAbsent(proposal.ballot(), proposal.slot());
+            return null;
+        }
+        long firstSlot = firstSlots.computeIfAbsent(proposal.ballot(), ballot -> proposal.slot());
+        long changeSlot = memberships.firstSlotOfOtherVoters(firstSlot);
+        return proposal.slot() < changeSlot
+                ? null
+                : "ballot " + proposal.ballot() + " proposes slot " + proposal.slot()
+                        + ", but it asked the voters of slot " + firstSlot + ", and others took over in slot "
+                        + changeSlot;
+    }
+
+    private @Nullable String checkIsOpen(NodeId leader, Proposal proposal) {
+        long prefix = knownChosen.getOrDefault(leader, 0L);
+        return proposal.slot() > prefix
+                ? null
+                : leader + " proposes slot " + proposal.slot() + ", but knows all slots up to " + prefix + " as chosen";
+    }
+}
