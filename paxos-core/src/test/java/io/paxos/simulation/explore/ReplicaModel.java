@@ -50,8 +50,8 @@ import java.util.stream.Stream;
  * to lead, its disk forces the oldest write, or it crashes and restarts.
  *
  * <p>To keep the state space small, heartbeats, canvasses, refusals, forwards and progress reports are lost. So are
- * accepts above the last slot. Time passes for a member only when it starts an attempt, and all others then grant its
- * canvass.
+ * accepts above the last slot. Time passes for a member when it starts an attempt, and all others then grant its
+ * canvass. It also passes while a new leader waits for the timestamps that it has inherited.
  *
  * <p>Each leader gets one command, which can be a membership change. Each member starts with its own timestamp, so that
  * the no-ops of different members differ.
@@ -265,6 +265,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
         private long nowMillis;
         private long canvass;
         private boolean prepared;
+        private boolean waited;
 
         Turn(int member, ReplicaNode before, int attempts) {
             this.member = member;
@@ -301,8 +302,21 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
             Effects effects = replica.step(event);
             boolean recovered = !led && replica.status().role() == ReplicaStatus.Role.LEADING;
             take(effects);
+            awaitInheritedTime();
             if (next != null && recovered && next.succeeds(replica.history().current())) {
                 requestChange();
+            }
+        }
+
+        /** A new leader proposes nothing until its clock reaches the timestamps that it has inherited. */
+        private void awaitInheritedTime() {
+            if (replica.status().role() == ReplicaStatus.Role.RECOVERING) {
+                long waitMillis = StateBytes.number(replica, "voter", "proposer", "clock", "waitMillis");
+                if (waitMillis > 0 && !waited) {
+                    waited = true;
+                    nowMillis += waitMillis;
+                    step(new TimeIsNow(nowMillis));
+                }
             }
         }
 

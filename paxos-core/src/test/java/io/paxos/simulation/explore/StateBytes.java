@@ -28,11 +28,14 @@ import java.util.SplittableRandom;
  *       same number of draws. The nonce of a finished catch-up is omitted, so it can recur and match an old answer.
  *       This only adds behaviours.
  *   <li>A candidate's election deadline and backoff. The model advances time in steps that exceed every timeout.
+ *   <li>The bytes received while a page is awaited, which grow with each duplicate. They matter only if a link reports
+ *       a backlog, and no link of the model does.
  * </ul>
  */
 final class StateBytes {
     /** The qualified names of the omitted fields. */
     static final Set<String> LEFT_OUT = Set.of(
+            "io.paxos.protocol.CatchUp.otherBytes",
             "io.paxos.protocol.Election.dueMillis",
             "io.paxos.protocol.Election.failuresSeen",
             "io.paxos.protocol.Proposer.failures",
@@ -103,6 +106,12 @@ final class StateBytes {
             out.writeByte(8);
             out.writeInt(array.length);
             out.write(array);
+        } else if (object instanceof long[] array) {
+            out.writeByte(13);
+            out.writeInt(array.length);
+            for (long each : array) {
+                out.writeLong(each);
+            }
         } else if (object instanceof Collection<?> collection) {
             out.writeByte(9);
             out.writeInt(collection.size());

@@ -40,6 +40,7 @@ class StateBytesTest {
         assertDiffer(new Thing(1, "x"), new Thing(1, "y"));
         assertDiffer(new Thing(1, "x"), new Thing(1, null));
         assertDiffer(new Thing(1, 1), new Thing(1, 1L));
+        assertDiffer(new Thing(1, new long[] {1}), new Thing(1, new long[] {2}));
         assertDiffer(new Thing(1, List.of()), new Thing(1, new TreeMap<>()));
         assertDiffer(List.of(List.of("x"), List.of()), List.of(List.of(), List.of("x")));
     }
@@ -57,7 +58,7 @@ class StateBytesTest {
                 "no bytes for a class java.util.BitSet",
                 assertThrows(IllegalStateException.class, () -> StateBytes.of(odd))
                         .getMessage());
-        Thing array = new Thing(1, new long[1]);
+        Thing array = new Thing(1, new int[1]);
         assertThrows(IllegalStateException.class, () -> StateBytes.of(array));
     }
 
