@@ -7,7 +7,8 @@ package io.paxos;
  * @param certainSlot up to this slot, the new cluster has exactly the commands and results of the old one
  * @param uncertainSlots the number of further slots that the surviving node had voted for, but did not know as chosen
  *     (committed). These slots may hold commands that were never acknowledged. If that node had missed an election,
- *     they may also lack acknowledged commands
+ *     they may also lack acknowledged commands. {@link BackupListener#warning} names the first stale vote among them:
+ *     a vote for an earlier leader than the last one that the node knew
  * @param lastSlot the last restored slot. Commands in later slots are lost
  * @param firstNewSlot the first slot that the new cluster uses
  */

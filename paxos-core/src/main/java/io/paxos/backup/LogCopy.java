@@ -2,28 +2,48 @@
 package io.paxos.backup;
 
 import io.paxos.journal.SurvivingLog;
+import io.paxos.model.Ballot;
 import io.paxos.model.Proposal;
+import io.paxos.model.Value;
 import io.paxos.snapshot.SnapshotCopy;
+import io.paxos.snapshot.SnapshotMeta;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies a survivor's log into a restored snapshot, up to the first missing slot. If no value is known as chosen in a
  * slot, it copies the survivor's vote. That slot and all later ones are <em>uncertain</em>.
+ *
+ * <p>A vote is <em>stale</em> if the survivor knows a higher ballot. The later leader may have replaced the value,
+ * or the value may be chosen and acknowledged. One directory cannot show which is true. So the vote is kept and
+ * reported.
+ *
+ * <p>A vote that follows a slot of a higher ballot does not advance agreed time. Its timestamp comes from the clock of
+ * an earlier leader: see {@link RestoredClock}. All other votes keep their timestamps, because acknowledged results can
+ * depend on them.
  */
 final class LogCopy {
     private final SurvivingLog log;
     private final SnapshotCopy copy;
+    private final BackupObserver observer;
+    private final RestoredClock clock;
+    private final long snapshotSlot;
+    private Ballot highestCopied = Ballot.NONE;
     private long certain;
     private long current;
     private long last;
+    private long staleVotes;
     private long bytes;
 
-    /** @param snapshotSlot the last slot of the state that the copy already holds, or 0 */
-    LogCopy(SurvivingLog log, SnapshotCopy copy, long snapshotSlot) {
+    /** @param snapshot describes the state that the copy already holds, or is null if it holds none */
+    LogCopy(SurvivingLog log, SnapshotCopy copy, @Nullable SnapshotMeta snapshot, BackupObserver observer) {
         this.log = log;
         this.copy = copy;
+        this.observer = observer;
+        this.clock = new RestoredClock(snapshot == null ? 0 : snapshot.agreedTimeMillis());
+        this.snapshotSlot = snapshot == null ? 0 : snapshot.slot();
         this.certain = snapshotSlot;
         this.current = snapshotSlot;
         this.last = snapshotSlot;
@@ -36,24 +56,53 @@ final class LogCopy {
             if (page.isEmpty()) {
                 Proposal vote = log.voteIn(last + 1);
                 if (vote == null) {
+                    reportStaleVotes();
                     return new RestoredSlots(certain, current, last, firstNewSlot);
                 }
-                append(vote);
+                appendVote(vote);
             }
             for (Proposal chosen : page) {
                 if (certain == last) {
-                    certain++;
-                    current++;
+                    certain = chosen.slot();
                 }
-                append(chosen);
+                append(chosen, clock.advance(chosen.value()));
             }
             progress.accept(bytes);
         }
     }
 
-    private void append(Proposal proposal) throws IOException {
-        copy.appendSlot(proposal.slot(), proposal.value());
-        bytes += proposal.value().length();
-        last++;
+    private void appendVote(Proposal vote) throws IOException {
+        Ballot highestKnown = Ballot.max(log.highestBallot(), highestCopied);
+        if (highestKnown.isAbove(vote.ballot())) {
+            staleVotes++;
+        }
+        if (snapshotSlot > 0 && last == snapshotSlot) {
+            highestCopied = highestKnown; // a snapshot stores no ballots, so assume the highest
+        }
+        boolean followsLaterLeader = highestCopied.isAbove(vote.ballot());
+        append(vote, followsLaterLeader ? clock.hold(vote.value()) : clock.advance(vote.value()));
+    }
+
+    private void append(Proposal original, Value restored) throws IOException {
+        copy.appendSlot(original.slot(), restored);
+        highestCopied = Ballot.max(highestCopied, original.ballot());
+        bytes += restored.length();
+        last = original.slot();
+        if (staleVotes == 0) {
+            current = last;
+        }
+    }
+
+    private void reportStaleVotes() {
+        if (staleVotes > 0) {
+            observer.warning("slot " + (current + 1) + " holds a stale vote, for an earlier leader"
+                    + (staleVotes > 1 ? " (" + staleVotes + " such slots in total)" : "")
+                    + "; a later leader may have chosen other commands, so results from this slot on can differ from"
+                    + " the acknowledged ones. Check the data, or restore from another survivor");
+        }
+        if (clock.removedMillis() > 0) {
+            observer.warning("stale votes would advance agreed time by " + clock.removedMillis()
+                    + " ms; this was left out, so that nothing expires early");
+        }
     }
 }

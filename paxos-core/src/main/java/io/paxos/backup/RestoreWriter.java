@@ -164,7 +164,7 @@ public final class RestoreWriter {
             }
             RestoredSlots slots = new RestoredSlots(snapshotSlot, snapshotSlot, snapshotSlot, floor + 1);
             if (log != null) {
-                slots = new LogCopy(log, copy, snapshotSlot)
+                slots = new LogCopy(log, copy, snapshot == null ? null : snapshot.meta(), observer)
                         .run(floor + 1, bytes -> progress.accept(snapshotBytes + bytes));
                 checkLog(log, slots.last());
             }

@@ -5,7 +5,7 @@ package io.paxos.backup;
  * The slots of the old cluster that a restore has copied.
  *
  * @param certain up to this slot, all values are known as chosen
- * @param current up to this slot, no value is an outdated vote. See {@link LogCopy}
+ * @param current up to this slot, no value is a stale vote. See {@link LogCopy}
  * @param last the last copied slot
  * @param firstNew the first slot that the new cluster uses
  */

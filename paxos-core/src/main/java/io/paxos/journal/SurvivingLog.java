@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import io.paxos.model.Ballot;
 import io.paxos.model.DurableState;
 import io.paxos.model.Proposal;
 import io.paxos.storage.FileStatus;
@@ -27,6 +28,7 @@ public final class SurvivingLog {
     private final ChosenValueReader reader;
     private final Map<Long, Proposal> chosenAbovePrefix = new TreeMap<>();
     private final Map<Long, Proposal> votes = new TreeMap<>();
+    private final Ballot highestBallot;
     private final List<String> damage = new ArrayList<>();
 
     /**
@@ -57,6 +59,7 @@ public final class SurvivingLog {
         DurableState state = stateBuilder.toState(identity.withBoot(identity.boot() + 1, identity.forced()), 0);
         state.chosen().forEach(each -> chosenAbovePrefix.put(each.slot(), each));
         state.votes().forEach(each -> votes.put(each.slot(), each));
+        highestBallot = state.chosen().stream().map(Proposal::ballot).reduce(state.promised(), Ballot::max);
     }
 
     /** Hides the loss of the newest segments from the recovery, which would otherwise read none of the others. */
@@ -101,6 +104,11 @@ public final class SurvivingLog {
         return Math.max(
                 Math.max(summary.highestSlot(), summary.knownChosen()),
                 identity.forced().highestSlot());
+    }
+
+    /** Returns the highest ballot of the node's promise, and of the chosen values above its commit index. */
+    public Ballot highestBallot() {
+        return highestBallot;
     }
 
     /** Describes the damage that was found so far. */

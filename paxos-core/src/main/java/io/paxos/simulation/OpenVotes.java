@@ -48,7 +48,7 @@ final class OpenVotes {
     }
 
     /** Returns whether the vote after the commit index has a lower ballot than the promise. */
-    boolean beginsWithOutdatedVote() {
+    boolean beginsWithStaleVote() {
         Ballot first = ballotsBySlot.get(knownChosen + 1);
         return first != null && promised.isAbove(first);
     }

@@ -30,8 +30,8 @@ final class RestoreFaults {
     private final OldCluster old = new OldCluster();
     private final Map<NodeId, OpenVotes> openVotes = new TreeMap<>();
     private @Nullable Survivor atRandomTime;
-    private @Nullable Survivor withOutdatedVote;
-    private int momentsWithOutdatedVote;
+    private @Nullable Survivor withStaleVote;
+    private int momentsWithStaleVote;
 
     RestoreFaults(SimulatedCluster cluster, Workload<?, ?, ?> workload, long seed) {
         this.cluster = cluster;
@@ -59,8 +59,8 @@ final class RestoreFaults {
             }
             votes.onForced(forced.records());
             // Each such moment has the same chance to be the one whose copy is kept.
-            if (votes.beginsWithOutdatedVote() && random.nextInt(++momentsWithOutdatedVote) == 0) {
-                withOutdatedVote = copyOf(cluster.node(forced.member().node()));
+            if (votes.beginsWithStaleVote() && random.nextInt(++momentsWithStaleVote) == 0) {
+                withStaleVote = copyOf(cluster.node(forced.member().node()));
             }
         }
     }
@@ -80,8 +80,8 @@ final class RestoreFaults {
         if (atRandomTime != null) {
             restore(atRandomTime, atRandomTime.snapshotSlot() > 0 && random.nextInt(BACKUP_ONE_IN) == 0);
         }
-        if (withOutdatedVote != null) {
-            restore(withOutdatedVote, false);
+        if (withStaleVote != null) {
+            restore(withStaleVote, false);
         }
     }
 

@@ -106,7 +106,7 @@ final class RestoredRun<I, O> {
     }
 
     /**
-     * Besides the certain slots, the restore must keep the following ones that it has not reported as outdated. This
+     * Besides the certain slots, the restore must keep the following ones that it has not reported as stale. This
      * ends at the first slot that was decided by a leader whose election the survivor missed.
      */
     private void createOracle(RestoredSlots slots, Survivor survivor) {

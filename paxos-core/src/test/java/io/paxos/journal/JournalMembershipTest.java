@@ -6,6 +6,7 @@ import static io.paxos.journal.Samples.B;
 import static io.paxos.journal.Samples.C;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,10 +22,12 @@ import io.paxos.model.MembershipCommands;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
+import io.paxos.model.SlotRange;
 import io.paxos.model.Value;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -214,6 +217,39 @@ final class JournalMembershipTest {
                 state.history(),
                 SurvivingLog.ownerOf(storage.afterPowerLoss(false, sector -> false))
                         .history());
+    }
+
+    /** Startup cannot tell this damage from any other. It must report the slots, so that the node fetches them. */
+    @Test
+    void skippedChangeWhoseRecordsAreAllDamagedIsRecoveredOnlyAfterItsRepair() throws IOException {
+        MemoryStorage storage = withSkippedChange();
+        List<JournalInspection.Line> lines = new ArrayList<>();
+        JournalInspection.of(storage, () -> 0, new JournalInspection.Listener() {
+            @Override
+            public void record(JournalInspection.Line line) {
+                lines.add(line);
+            }
+        });
+        for (long slot : List.of(1L, 3L)) {
+            JournalInspection.Line line = lines.stream()
+                    .filter(each -> each.slot() == slot)
+                    .findFirst()
+                    .orElseThrow();
+            storage.flip(line.file(), (int) line.offset() + RecordHeader.BYTES + 5);
+        }
+        Ballot ballot = Samples.ballot(2, B);
+        try (SegmentedJournal journal = open(storage)) {
+            assertNull(journal.recovered().history());
+            assertEquals(
+                    List.of(new SlotRange(1, 1), new SlotRange(3, 3)),
+                    journal.recovered().unknown());
+            journal.append(List.of(
+                    Samples.chosen(1, ballot, batchOf(MembershipCommands.featureLevel(1))),
+                    Samples.chosen(3, ballot, batchOf(MembershipCommands.change(voters(A, D))))));
+        }
+        assertEquals(
+                new MembershipHistory(1, 3, voters(A, D), 67, Samples.FOUNDING.membership()),
+                recover(storage).history());
     }
 
     @Test

@@ -2,6 +2,7 @@
 package io.paxos.journal;
 
 import static io.paxos.journal.Samples.A;
+import static io.paxos.journal.Samples.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.RestoreReport;
 import io.paxos.SeededRestore;
 import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.SnapshotId;
@@ -31,6 +33,7 @@ final class RestoreFilesTest {
     private static final ClusterId NEW = new ClusterId("new");
     private static final long NOW = 1_800_000_000_000_000L;
     private static final Ballot BALLOT = Samples.ballot(1, A);
+    private static final Ballot LATER = Samples.ballot(2, B);
     private static final JournalOptions SMALL = new JournalOptions(8 << 10);
 
     private final MemoryStorage source = new MemoryStorage();
@@ -130,6 +133,78 @@ final class RestoreFilesTest {
                 List.of("slot 25 is missing or damaged, so the slots up to 26 were left out;"
                         + " another survivor may have them"),
                 warnings);
+    }
+
+    private static DurableRecord voteAt(long slot, Ballot ballot, long timeMillis) {
+        return Samples.accepted(slot, ballot, Samples.value(timeMillis, 9));
+    }
+
+    /** Restores, and returns the timestamps of the slots after 24. */
+    private List<Long> restoredTimes() throws IOException {
+        MemoryStorage target = new MemoryStorage();
+        restoreTo(target);
+        SnapshotStore store = SnapshotStore.open(target);
+        List<Long> times = new ArrayList<>();
+        try (SnapshotReader reader = store.read(store.newest().id())) {
+            reader.readToEnd();
+            reader.readLog(each -> {
+                if (each.slot() > 24) {
+                    times.add(Batch.agreedTimeMillisOf(each.value()));
+                }
+            });
+        }
+        return times;
+    }
+
+    @Test
+    void staleVoteBeforeALaterLeadersVoteIsKeptAndReported() throws IOException {
+        writeLog(Samples.knownChosen(23), Samples.accepted(25, LATER, valueOf(25)));
+        assertRestores(0, 23, 25);
+        assertEquals(
+                List.of("slot 24 holds a stale vote, for an earlier leader; a later leader may have chosen other"
+                        + " commands, so results from this slot on can differ from the acknowledged ones."
+                        + " Check the data, or restore from another survivor"),
+                warnings);
+    }
+
+    @Test
+    void votesForTheLastLeaderKeepTheirTimeAndAreNotReported() throws IOException {
+        writeLog(voteAt(25, BALLOT, 60_000));
+        assertEquals(List.of(60_000L), restoredTimes());
+        assertEquals(List.of(), warnings);
+    }
+
+    /** The vote may be an acknowledged command that took over an expired lock. */
+    @Test
+    void voteKeepsItsTimeIfOnlyAPromiseIsHigher() throws IOException {
+        writeLog(voteAt(25, BALLOT, 60_000), Samples.promised(LATER, 1));
+        assertEquals(List.of(60_000L), restoredTimes());
+        assertEquals(1, warnings.size());
+        assertTrue(
+                warnings.get(0).startsWith("slot 22 holds a stale vote, for an earlier leader (3 such slots in total)"),
+                warnings::toString);
+    }
+
+    @Test
+    void staleVoteAfterALaterLeadersSlotDoesNotAdvanceTime() throws IOException {
+        writeLog(voteAt(26, BALLOT, 60_000), voteAt(25, LATER, 100), Samples.knownChosen(25));
+        assertEquals(List.of(100L, 100L), restoredTimes());
+        assertEquals(
+                "stale votes would advance agreed time by 59900 ms; this was left out, so that nothing expires early",
+                warnings.get(1));
+    }
+
+    @Test
+    void laterSlotsDoNotRepeatTheJumpOfAStaleVote() throws IOException {
+        writeLog(voteAt(26, BALLOT, 60_000), voteAt(25, LATER, 100), voteAt(27, LATER, 60_005));
+        assertEquals(List.of(100L, 100L, 105L), restoredTimes());
+    }
+
+    @Test
+    void staleVoteAfterASnapshotDoesNotAdvanceTime() throws IOException {
+        writeLog(voteAt(26, BALLOT, 60_000), voteAt(25, LATER, 25));
+        writeSnapshot(25, 100);
+        assertEquals(List.of(25L), restoredTimes());
     }
 
     @Test

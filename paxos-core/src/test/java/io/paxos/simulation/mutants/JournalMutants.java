@@ -176,13 +176,17 @@ final class JournalMutants {
                                 "io.paxos.journal.RestoreFilesTest#laterRestoreOfTheSameDataUsesHigherSlots",
                                 "a run restores each copy once"),
                 Mutant.of("restored-votes-called-certain", "S10", "a restore reports slots after a vote as certain")
-                        .in(
-                                "backup/LogCopy",
-                                "if (certain == last) {\n                    certain++;\n                    current++;",
-                                "if (true) {\n                    certain = last + 1;\n                    current = certain;")
+                        .in("backup/LogCopy", "if (certain == last)", "if (staleVotes == 0)")
                         .caughtBy(
                                 "io.paxos.journal.RestoreFilesTest#votesAreCopiedUpToTheFirstGap",
                                 "a survivor rarely holds a chosen value after a vote that was replaced"),
+                Mutant.of("stale-vote-not-reported", "S10", "a restore does not report a vote for an earlier leader")
+                        .in("backup/LogCopy", "if (highestKnown.isAbove(vote.ballot()))", "if (false)"),
+                Mutant.of("stale-vote-advances-time", "R6", "a stale vote makes agreed time jump in a restored cluster")
+                        .in("backup/LogCopy", "highestCopied.isAbove(vote.ballot());", "false;")
+                        .caughtBy(
+                                "io.paxos.journal.RestoreFilesTest#staleVoteAfterALaterLeadersSlotDoesNotAdvanceTime",
+                                "runs do not compare the time of stale votes with virtual time"),
                 Mutant.of("skipped-change-forgotten", "M8", "an upgraded node ignores changes below its mark")
                         .in("journal/DurableStateBuilder", "skippedChanges.note(proposal);", "")
                         .caughtBy(
