@@ -7,16 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.message.Message;
 import io.paxos.message.Message.Canvass;
 import io.paxos.message.Message.CatchUpPage;
+import io.paxos.model.Batch;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.Proposal;
+import io.paxos.model.QuorumSystem;
 import io.paxos.protocol.Effects.Envelope;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -38,6 +42,8 @@ final class ChangingCluster {
     private final TreeMap<MemberId, List<Notice>> notices = new TreeMap<>();
     private final TreeMap<MemberId, Predicate<DurableRecord>> crashPoints = new TreeMap<>();
     private final ArrayDeque<Packet> network = new ArrayDeque<>();
+    private final TreeSet<MemberId> paused = new TreeSet<>();
+    private final TreeMap<MemberId, Long> pausedMillis = new TreeMap<>();
     private final ChosenLog log;
     private Predicate<Packet> lost = packet -> false;
     private long nowMillis;
@@ -80,12 +86,38 @@ final class ChangingCluster {
                             leases,
                             ++counter,
                             state.voteless()));
-            step(member, new Event.TimeIsNow(nowMillis));
+            tick(member);
+        }
+    }
+
+    private void tick(MemberId member) {
+        if (!paused.contains(member)) {
+            step(member, new Event.TimeIsNow(nowMillis - pausedMillis.getOrDefault(member, 0L)));
         }
     }
 
     void stop(MemberId... members) {
         List.of(members).forEach(running::remove);
+    }
+
+    /** Stops the member's clock, and drops its incoming packets. A test can still pass it events with {@link #step}. */
+    void pause(MemberId member) {
+        paused.add(member);
+    }
+
+    void resume(MemberId member) {
+        paused.remove(member);
+    }
+
+    /** Gives the member a snapshot of all slots that the source knows as chosen. */
+    void installSnapshot(MemberId member, MemberId source) {
+        Proposal last = log.read(Given.slot(knownChosen(source))).get(0);
+        step(
+                member,
+                new Event.SnapshotInstalled(
+                        last.slot(),
+                        Batch.agreedTimeMillisOf(last.value()),
+                        replica(source).history()));
     }
 
     boolean isRunning(MemberId member) {
@@ -116,7 +148,11 @@ final class ChangingCluster {
         effects.chosen().forEach(log::learned);
         send(member, effects.sendNow());
         for (DurableRecord record : effects.writes()) {
-            disks.get(member).after(List.of(record));
+            if (record instanceof DurableRecord.Trimmed trimmed) {
+                disks.get(member).floor(trimmed.floor());
+            } else {
+                disks.get(member).after(List.of(record));
+            }
             if (record instanceof DurableRecord.Accepted vote) {
                 log.voted(member, vote.proposal());
             }
@@ -153,8 +189,9 @@ final class ChangingCluster {
         Packet packet = network.poll();
         if (packet == null) {
             nowMillis += TICK_MILLIS;
-            List.copyOf(running.keySet()).forEach(member -> step(member, new Event.TimeIsNow(nowMillis)));
-        } else if (packet.from().equals(packet.to()) || !lost.test(packet)) {
+            paused.forEach(member -> pausedMillis.merge(member, TICK_MILLIS, Long::sum));
+            List.copyOf(running.keySet()).forEach(this::tick);
+        } else if (!paused.contains(packet.to()) && (packet.from().equals(packet.to()) || !lost.test(packet))) {
             step(packet.to(), new Event.MessageArrived(packet.from(), packet.message()));
         }
     }
@@ -212,11 +249,15 @@ final class ChangingCluster {
     }
 
     Membership next(List<MemberId> voters, List<MemberId> learners) {
+        return next(voters, learners, Given.MAJORITY);
+    }
+
+    Membership next(List<MemberId> voters, List<MemberId> learners, QuorumSystem quorums) {
         return new Membership(
                 log.latest().version() + 1,
                 voters,
                 learners.stream().map(MemberId::node).toList(),
-                Given.MAJORITY,
+                quorums,
                 founding.alpha());
     }
 
