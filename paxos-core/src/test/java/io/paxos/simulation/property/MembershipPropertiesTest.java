@@ -66,9 +66,13 @@ class MembershipPropertiesTest {
     }
 
     private void vote(long slot, Command command, MemberId... voters) {
-        send(A, new Message.Accept(proposal(A, slot, command)));
+        propose(proposal(A, slot, command), voters);
+    }
+
+    private void propose(Proposal proposal, MemberId... voters) {
+        send(proposal.ballot().owner(), new Message.Accept(proposal));
         for (MemberId voter : voters) {
-            write(voter, new DurableRecord.Accepted(proposal(A, slot, command)));
+            write(voter, new DurableRecord.Accepted(proposal));
         }
     }
 
@@ -180,6 +184,61 @@ class MembershipPropertiesTest {
         nowMicros = 1_000_000;
         vote(2, Command.noOp(), A, B);
         assertViolates("needs those up to 1", () -> vote(3, CHANGE));
+    }
+
+    @Test
+    void aCompletionMayNotBeProposedBeforeAQuorumStoresTheOldSlots() {
+        changeAndFill(new CompletionIsTrue());
+        write(A, new DurableRecord.KnownChosen(3));
+        write(D, new DurableRecord.KnownChosen(2));
+        assertViolates("only 1 of its voters", () -> vote(4, MembershipCommands.complete(2)));
+    }
+
+    @Test
+    void aChangeMayNotNeedALaggingVoter() {
+        raiseLevel(new NewVotersWereCaughtUp());
+        write(A, new DurableRecord.KnownChosen(1));
+        write(C, new DurableRecord.KnownChosen(1));
+        nowMicros = 1_000_000;
+        vote(2, Command.noOp(), A, C);
+        vote(3, MembershipCommands.change(membership(2, A, C)));
+        assertViolates("needs a lagging voter", () -> vote(3, MembershipCommands.change(membership(2, A, B))));
+    }
+
+    @Test
+    void aBallotStaysInvalidAfterItsVotersHaveReturned() {
+        changeAndFill(new ProposalsStayInScope());
+        propose(proposal(B, 4, MembershipCommands.complete(2)), B, D);
+        propose(proposal(B, 5, MembershipCommands.change(membership(3, A, B, C))), B, D);
+        propose(proposal(B, 6, Command.noOp()), B, D);
+        propose(proposal(C, 7, Command.noOp()), B, C);
+        assertViolates("others took over in slot 4", () -> vote(8, Command.noOp()));
+    }
+
+    @Test
+    void aLeaderMayNotProposeInASlotThatItKnowsAsChosen() {
+        raiseLevel(new ProposalsStayInScope());
+        write(A, new DurableRecord.KnownChosen(1));
+        vote(2, Command.noOp(), A, C);
+        write(A, new DurableRecord.KnownChosen(2));
+        assertViolates("knows all slots up to 2", () -> vote(2, Command.noOp()));
+    }
+
+    @Test
+    void aHigherPromiseBeforeTheFeatureLevelForbidsTheFirstChange() {
+        raiseLevel(new OldReleasesAreExcluded());
+        write(B, new DurableRecord.Promised(new Ballot(2, C), 1));
+        storeHistory(B);
+        assertViolates("only 1 voters stored the feature level", () -> vote(2, CHANGE));
+    }
+
+    @Test
+    void aHigherPromiseAfterTheFeatureLevelPermitsTheFirstChange() {
+        raiseLevel(new OldReleasesAreExcluded());
+        storeHistory(B);
+        write(B, new DurableRecord.Promised(new Ballot(2, C), 1));
+        vote(2, CHANGE);
+        assertNull(judges.violation());
     }
 
     @Test
