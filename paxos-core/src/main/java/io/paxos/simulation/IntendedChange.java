@@ -32,7 +32,7 @@ final class IntendedChange {
         base.voters().forEach(voter -> voters.put(voter.node(), voter));
     }
 
-    /** Returns the address that the log stores for the node. The simulated network does not use it. */
+    /** Returns the node's first address. The {@link AddressBook} knows the current address of a node that has moved. */
     static String addressOf(NodeId node) {
         return node + ":7101";
     }

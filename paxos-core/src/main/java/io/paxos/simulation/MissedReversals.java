@@ -3,6 +3,7 @@ package io.paxos.simulation;
 
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
+import io.paxos.model.VoterSet;
 import io.paxos.protocol.ReplicaStatus;
 import java.util.List;
 import java.util.function.Consumer;
@@ -63,11 +64,25 @@ final class MissedReversals {
     private void separate(Membership previous) {
         boolean onlyLeaders = !faultScheduler.oneIn(3);
         List<SimulatedNode> group = cluster.nodes().stream()
-                .filter(node -> onlyLeaders ? holdsBallot(node) : faultScheduler.oneIn(2))
+                .filter(node -> onlyLeaders ? isDispensableLeader(node, previous) : faultScheduler.oneIn(2))
                 .toList();
         isolation.isolate(group, List.of());
         awaitLeader(
                 group, previous, cluster.nowMicros() + 2_000 * cluster.config().electionTimeoutMaxMillis());
+    }
+
+    /** Whether the node holds a ballot, and the other voters can finish both changes without it. */
+    private boolean isDispensableLeader(SimulatedNode node, Membership previous) {
+        return holdsBallot(node)
+                && hasQuorumsWithout(node, previous)
+                && hasQuorumsWithout(node, cluster.history().current());
+    }
+
+    private static boolean hasQuorumsWithout(SimulatedNode node, Membership membership) {
+        VoterSet others = membership.votersAmong(membership.voters().stream()
+                .filter(voter -> !voter.node().equals(node.id()))
+                .toList());
+        return membership.isPhase1Quorum(others) && membership.isPhase2Quorum(others);
     }
 
     private static boolean holdsBallot(SimulatedNode node) {
@@ -81,8 +96,10 @@ final class MissedReversals {
     }
 
     private void awaitLeader(List<SimulatedNode> group, Membership previous, long deadlineMicros) {
-        SimulatedNode leader =
-                group.stream().filter(MissedReversals::holdsBallot).findFirst().orElse(null);
+        SimulatedNode leader = group.stream()
+                .filter(node -> isDispensableLeader(node, previous))
+                .findFirst()
+                .orElse(null);
         if (leader != null) {
             isolation.isolate(List.of(leader), List.of());
             keepPaused(leader, previous, cluster.nowMicros() + 1_000 * faultScheduler.logUniform(1_000, 4_000));
