@@ -35,7 +35,7 @@ class SimulationTest {
 
     /**
      * The number of runs with all faults. Most planted bugs appear within 500 seeds, and the others have recorded
-     * seeds.
+     * seeds. Every third run changes members, and so does a third of the others, because their seeds draw it.
      */
     private static final long SEEDS = Long.getLong("simulation.seeds", Effort.of(500, 10_000));
 
@@ -46,8 +46,11 @@ class SimulationTest {
     void everyPropertyHoldsUnderAllFaults() {
         Map<Long, String> bad = new ConcurrentSkipListMap<>();
         LongStream.rangeClosed(1, SEEDS).parallel().forEach(seed -> {
+            boolean mustChange = seed % 3 == 0;
+            SimulationOptions options =
+                    TestRuns.selected(mustChange ? TestRuns.CHANGING_MEMBERS : SimulationOptions.DEFAULT);
             SimulationResult result =
-                    Simulation.of(workload(seed)).with(TestRuns.selected()).run(seed);
+                    Simulation.of(workload(seed)).with(options).run(seed);
             if (!result.isGood()) {
                 bad.put(seed, result.summary());
             }

@@ -18,9 +18,14 @@ public final class TestRuns {
      * Returns the options that {@code -Dsimulation.members=fixed} or {@code =changing} selects, or the default ones.
      */
     static SimulationOptions selected() {
+        return selected(SimulationOptions.DEFAULT);
+    }
+
+    /** Returns the options that {@code -Dsimulation.members} selects, or the given ones if it is not set. */
+    static SimulationOptions selected(SimulationOptions fallback) {
         String members = System.getProperty("simulation.members", "");
         return switch (members) {
-            case "" -> SimulationOptions.DEFAULT;
+            case "" -> fallback;
             case "fixed" -> FIXED_MEMBERS;
             case "changing" -> CHANGING_MEMBERS;
             default ->
