@@ -90,13 +90,13 @@ public enum FaultClass {
      */
     BOUNDED_READS,
     /**
-     * The faults and the clients pause for up to two minutes. Afterwards, leaders fail while their proposals are in
-     * flight. If the seed decides, one run in 16 has it.
+     * After the other faults, the clients pause for up to two minutes. Then leaders are cut off while their proposals
+     * are in flight. If the seed decides, one run in 16 has it.
      */
     IDLE_PERIODS,
     /**
-     * Clients send bursts of commands near the size limit, and links stay slow after the other faults end. If the seed
-     * decides, one run in 16 has it.
+     * After the other faults, links become slow, and clients send a burst of commands near the size limit. The cluster
+     * must answer while the links stay slow. If the seed decides, one run in 16 has it.
      */
     SLOW_LINKS,
     /** Nodes restart at new addresses. If the seed decides, half of the runs with {@link #MEMBERSHIP} have it. */

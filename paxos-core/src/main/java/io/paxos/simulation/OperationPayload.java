@@ -5,24 +5,37 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/** Encodes a simulated client's command: the operation number, followed by the workload's bytes. */
+/**
+ * Encodes a simulated client's command. The state machine sees only the workload's bytes.
+ *
+ * <pre>
+ * padding length u32 | operation u32 | the workload's bytes | padding
+ * </pre>
+ */
 final class OperationPayload {
 
     private OperationPayload() {}
 
     static byte[] of(long operation, byte[] command) {
-        return ByteBuffer.allocate(Long.BYTES + command.length)
-                .putLong(operation)
+        return of(operation, command, 0);
+    }
+
+    /** Returns a payload that is padded to {@code bytesMin}. */
+    static byte[] of(long operation, byte[] command, int bytesMin) {
+        int padding = Math.max(0, bytesMin - Long.BYTES - command.length);
+        return ByteBuffer.allocate(Long.BYTES + command.length + padding)
+                .putInt(padding)
+                .putInt(Math.toIntExact(operation))
                 .put(command)
                 .array();
     }
 
     static long operationOf(byte[] payload) {
-        return ByteBuffer.wrap(payload).getLong();
+        return ByteBuffer.wrap(payload).getInt(Integer.BYTES);
     }
 
     static byte[] commandOf(byte[] payload) {
-        return Arrays.copyOfRange(payload, Long.BYTES, payload.length);
+        return Arrays.copyOfRange(payload, Long.BYTES, payload.length - ByteBuffer.wrap(payload).getInt());
     }
 
     static int checksumOf(byte[] bytes) {

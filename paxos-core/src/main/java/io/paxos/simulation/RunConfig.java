@@ -8,6 +8,7 @@ import io.paxos.protocol.LeaseTerms;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import io.paxos.simulation.trace.TraceEvent;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -248,6 +249,11 @@ final class RunConfig {
 
     long driftPartsPerMillion(int nodeNumber) {
         return drifts[nodeNumber - 1];
+    }
+
+    /** Returns by how much the fastest clock is too fast, or 0. */
+    long driftPartsPerMillionMax() {
+        return Math.max(0, Arrays.stream(drifts).max().orElse(0));
     }
 
     long clockOriginMicros(int nodeNumber) {

@@ -50,6 +50,7 @@ final class SimulatedClients<I, O> {
     private boolean faultsEnded;
     private boolean succeededAfterFaults;
     private boolean stopped;
+    private boolean paused;
 
     SimulatedClients(SimulatedCluster cluster, Workload<?, I, O> workload) {
         this.cluster = cluster;
@@ -78,6 +79,25 @@ final class SimulatedClients<I, O> {
         operationsLeft = Math.max(operationsLeft, config.clients());
     }
 
+    /** Suspends or resumes the operations of the ordinary clients. */
+    void setPaused(boolean pause) {
+        paused = pause;
+    }
+
+    /**
+     * Submits an operation in addition to those of the ordinary clients.
+     *
+     * @param bytesMin the size to which the command is padded
+     * @param listener receives whether the command was applied
+     */
+    void submitExtra(SimulatedNode node, int bytesMin, Consumer<Boolean> listener) {
+        if (node.isUp()) {
+            submit(1, node, bytesMin, outcome -> listener.accept(outcome instanceof CommandOutcome.Applied));
+        } else {
+            listener.accept(false);
+        }
+    }
+
     /** Stops submitting operations. */
     void stop() {
         stopped = true;
@@ -92,7 +112,7 @@ final class SimulatedClients<I, O> {
         if (stopped) {
             return;
         }
-        if (operationsLeft == 0) {
+        if (operationsLeft == 0 || paused) {
             scheduler.after(IDLE_MICROS, () -> submitNext(client));
             return;
         }
@@ -102,7 +122,14 @@ final class SimulatedClients<I, O> {
             return;
         }
         operationsLeft--;
-        submit(client, node);
+        submit(client, node, 0, outcome -> {
+            if (outcome instanceof CommandOutcome.Refused) {
+                operationsLeft++; // a refused operation does not count towards the total
+            }
+            if (!config.isOpenLoop()) {
+                scheduleNext(client);
+            }
+        });
         if (config.isOpenLoop()) {
             scheduleNext(client);
         }
@@ -112,7 +139,7 @@ final class SimulatedClients<I, O> {
         scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> submitNext(client));
     }
 
-    private void submit(int client, SimulatedNode node) {
+    private void submit(int client, SimulatedNode node, int bytesMin, Consumer<CommandOutcome> listener) {
         long operation = ++lastOperation;
         boolean afterFaults = faultsEnded;
         I input = workload.nextInput(random, operation, lastAnswers.get(client));
@@ -125,7 +152,7 @@ final class SimulatedClients<I, O> {
         long timeoutMillis = afterFaults
                 ? ELECTION_TIMEOUTS_AFTER_FAULTS * config.electionTimeoutMaxMillis()
                 : random.nextLong(100, 8 * config.electionTimeoutMaxMillis());
-        byte[] payload = OperationPayload.of(operation, workload.encode(input));
+        byte[] payload = OperationPayload.of(operation, workload.encode(input), bytesMin);
         cluster.recorder().addToFingerprint(OperationPayload.checksumOf(payload));
         Consumer<CommandOutcome> completion = outcome -> {
             openOperations--;
@@ -134,9 +161,7 @@ final class SimulatedClients<I, O> {
                 counts.recordLatency(scheduler.nowMicros() - invokedMicros);
                 succeededAfterFaults |= afterFaults;
             }
-            if (!config.isOpenLoop()) {
-                scheduleNext(client);
-            }
+            listener.accept(outcome);
         };
         if (config.hasRemoteClients() && client % 2 == 0) {
             remoteSessions.computeIfAbsent(client, each -> newSession()).submit(payload, timeoutMillis, completion);
@@ -185,8 +210,6 @@ final class SimulatedClients<I, O> {
             answer = Answer.REFUSED;
             traceDetail = ((CommandOutcome.Refused) outcome).reason().name();
             counts.refused++;
-            // A refused operation does not count towards the total.
-            operationsLeft++;
         }
         cluster.recorder()
                 .record(new TraceEvent.ClientAnswered(

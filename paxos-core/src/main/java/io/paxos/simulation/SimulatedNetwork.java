@@ -7,8 +7,11 @@ import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedNetwork {
 
     private static final long BACKLOG_MICROS_MAX = 1_000_000;
+
+    /** A receiver notices a backlog once the link has been busy for this long, as with the Netty transport. */
+    private static final long BACKLOG_MICROS_MIN = 20_000;
+
     private static final int REMEMBERED_FRAMES = 64;
     private static final int FRAME_BUFFER_BYTES = 64 << 10;
 
@@ -78,6 +85,7 @@ final class SimulatedNetwork {
     private final AddressBook addresses = new AddressBook();
     private final PeerConnections connections = new PeerConnections(this::isCut);
     private final int[][] cutCounts;
+    private final long[][] busySinceMicros;
     private final long[][] busyUntilMicros;
     private final long[][] lastArrivalMicros;
     private final @Nullable Packet[] replayCandidates = new @Nullable Packet[REMEMBERED_FRAMES];
@@ -100,6 +108,7 @@ final class SimulatedNetwork {
         this.conditions = conditions;
         this.encodes = encodes;
         this.cutCounts = new int[nodes.size()][nodes.size()];
+        this.busySinceMicros = new long[nodes.size()][nodes.size()];
         this.busyUntilMicros = new long[nodes.size()][nodes.size()];
         this.lastArrivalMicros = new long[nodes.size()][nodes.size()];
     }
@@ -116,6 +125,32 @@ final class SimulatedNetwork {
                 }
             }
         }
+    }
+
+    /** Limits the bandwidth and the queue of every link. The queues start empty. */
+    void throttle(long bytesPerMilli, long queueBytesMax) {
+        conditions.bytesPerMilli = bytesPerMilli;
+        conditions.linkQueueBytesMax = queueBytesMax;
+        for (long[] links : busyUntilMicros) {
+            Arrays.fill(links, 0);
+        }
+    }
+
+    /** Returns the nodes whose link to the receiver has been busy without a break, and still is. */
+    Set<NodeId> backloggedSenders(SimulatedNode receiver) {
+        if (conditions.bytesPerMilli == 0) {
+            return Set.of();
+        }
+        Set<NodeId> senders = new TreeSet<>();
+        long nowMicros = scheduler.nowMicros();
+        for (SimulatedNode sender : nodes) {
+            boolean isBusy = busyUntilMicros[sender.index()][receiver.index()] > nowMicros
+                    && nowMicros - busySinceMicros[sender.index()][receiver.index()] >= BACKLOG_MICROS_MIN;
+            if (isBusy && !isCut(sender.id(), receiver.id())) {
+                senders.add(sender.id());
+            }
+        }
+        return senders;
     }
 
     /** Adds the delays between regions to all later packets. */
@@ -234,6 +269,9 @@ final class SimulatedNetwork {
             if (queueMicros * conditions.bytesPerMilli / 1_000 > conditions.linkQueueBytesMax) {
                 packet.payload.onLoss(Loss.LINK_FULL);
                 return;
+            }
+            if (queueMicros == 0) {
+                busySinceMicros[from][to] = departureMicros;
             }
             departureMicros += queueMicros + 1_000L * packet.bytes / conditions.bytesPerMilli;
             busyUntilMicros[from][to] = departureMicros;

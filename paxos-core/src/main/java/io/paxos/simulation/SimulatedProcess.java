@@ -43,6 +43,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -217,6 +218,11 @@ final class SimulatedProcess implements DriverPorts {
         return driver.status();
     }
 
+    /** Returns whether this process leads, and takes commands. */
+    boolean isLeading() {
+        return driver.isLeading();
+    }
+
     long appliedSlot() {
         return applyWorker.appliedSlot();
     }
@@ -371,6 +377,11 @@ final class SimulatedProcess implements DriverPorts {
     @Override
     public boolean isReachable(NodeId peer) {
         return cluster.network().reaches(transport, peer);
+    }
+
+    @Override
+    public Set<NodeId> backloggedPeers() {
+        return node.runsOldRelease() ? Set.of() : cluster.network().backloggedSenders(node);
     }
 
     @Override

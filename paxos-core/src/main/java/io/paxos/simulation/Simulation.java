@@ -122,6 +122,7 @@ public final class Simulation<S, I, O> {
 
         private static final long SLICE_MICROS = 10_000;
         private static final int SETTLE_ELECTION_TIMEOUTS = 40;
+        private static final int RECOVERY_ELECTION_TIMEOUTS = 10;
         private static final long CHANGE_MICROS_PER_SLOT = 50_000;
         private static final long READS_SALT = 0x5eadL << 40;
 
@@ -143,8 +144,9 @@ public final class Simulation<S, I, O> {
             this.scheduler = new VirtualTimeScheduler(seed);
             this.config =
                     new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), overrides);
-            this.recorder =
-                    new EventRecorder(scheduler, new Trace(options.traceEventsMax()), new Judges(properties.get()));
+            List<Property> checked = new ArrayList<>(properties.get());
+            checked.add(new AgreedTimeFollowsRealTime(config.driftPartsPerMillionMax()));
+            this.recorder = new EventRecorder(scheduler, new Trace(options.traceEventsMax()), new Judges(checked));
             this.cluster = new SimulatedCluster(scheduler, recorder, config, workload::newStateMachine);
             this.clients = new SimulatedClients<>(cluster, workload);
             this.reads = new SimulatedReads<>(
@@ -158,6 +160,9 @@ public final class Simulation<S, I, O> {
         SimulationResult execute() {
             begin();
             runSafetyPhase();
+            if (!recorder.hasViolation()) {
+                runExtraPhases();
+            }
             if (!recorder.hasViolation()) {
                 runLivenessPhase();
             }
@@ -199,6 +204,27 @@ public final class Simulation<S, I, O> {
             membershipFaults.end();
             plannedFaults.end();
             faults.end();
+        }
+
+        private void runExtraPhases() {
+            if (!config.has(FaultClass.IDLE_PERIODS) && !config.has(FaultClass.SLOW_LINKS)) {
+                return;
+            }
+            ExtraPhase phase = new ExtraPhase(cluster, this::runUntil);
+            clients.setPaused(true);
+            reads.stop();
+            if (config.has(FaultClass.IDLE_PERIODS)) {
+                new IdlePeriods(cluster, clients, phase).run();
+            }
+            if (config.has(FaultClass.SLOW_LINKS)) {
+                // A cluster that does not recover here is reported by the liveness phase.
+                phase.run(RECOVERY_ELECTION_TIMEOUTS * config.electionTimeoutMaxMillis());
+                long waitMillis = (deadline() - scheduler.nowMicros()) / 1_000;
+                if (phase.await(waitMillis, () -> hasRecovered() && phase.leaderExcept(null) != null)) {
+                    new SlowLinks(cluster, clients, phase).run();
+                }
+            }
+            clients.setPaused(false);
         }
 
         private void runLivenessPhase() {
@@ -293,12 +319,13 @@ public final class Simulation<S, I, O> {
          * Returns whether all client requests and membership changes have finished, and the replicas have converged.
          */
         private boolean isSettled() {
-            return clients.isDone()
-                    && reads.isDone()
-                    && clients.hasProgressed()
-                    // A removed node can apply and acknowledge a slot before any member applies it.
-                    && haveConverged(
-                            Math.max(highestApplied(), cluster.history().lastChangeSlot()))
+            return clients.isDone() && reads.isDone() && clients.hasProgressed() && hasRecovered();
+        }
+
+        /** Returns whether all membership changes have finished, and the replicas have converged. */
+        private boolean hasRecovered() {
+            // A removed node can apply and acknowledge a slot before any member applies it.
+            return haveConverged(Math.max(highestApplied(), cluster.history().lastChangeSlot()))
                     && membershipFaults.unfinishedChange() == null;
         }
 

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Drives a phase between a run's random faults and its check of progress. The ordinary clients pause meanwhile. */
+final class ExtraPhase {
+    private static final long STEP_MICROS = 5_000;
+
+    private final SimulatedCluster cluster;
+    private final LongConsumer runUntil;
+
+    /** @param runUntil runs the simulation up to a time in microseconds, or up to its first violation */
+    ExtraPhase(SimulatedCluster cluster, LongConsumer runUntil) {
+        this.cluster = cluster;
+        this.runUntil = runUntil;
+    }
+
+    void run(long millis) {
+        runUntil.accept(cluster.nowMicros() + 1_000 * millis);
+    }
+
+    /** Runs until the condition holds, and returns whether it did so in time. */
+    boolean await(long millisMax, BooleanSupplier condition) {
+        long deadlineMicros = cluster.nowMicros() + 1_000 * millisMax;
+        while (!condition.getAsBoolean()) {
+            if (cluster.nowMicros() >= deadlineMicros || cluster.recorder().hasViolation()) {
+                return false;
+            }
+            runUntil.accept(cluster.nowMicros() + STEP_MICROS);
+        }
+        return true;
+    }
+
+    /** Returns a node other than {@code except} that takes commands as the leader, or null. */
+    @Nullable
+    SimulatedNode leaderExcept(@Nullable SimulatedNode except) {
+        for (SimulatedNode node : cluster.nodes()) {
+            SimulatedProcess process = node.process();
+            if (process != null && process.isLeading() && !node.equals(except)) {
+                return node;
+            }
+        }
+        return null;
+    }
+}
