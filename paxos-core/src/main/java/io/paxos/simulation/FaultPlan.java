@@ -36,7 +36,8 @@ public final class FaultPlan {
         }
     }
 
-    private static final Set<FaultClass> GENERAL_CLASSES = EnumSet.range(FaultClass.LOSS, FaultClass.CLOCKS_OUT_OF_BOUND);
+    private static final Set<FaultClass> GENERAL_CLASSES =
+            EnumSet.range(FaultClass.LOSS, FaultClass.CLOCKS_OUT_OF_BOUND);
 
     static {
         GENERAL_CLASSES.removeAll(SNAPSHOT_DAMAGE_CLASSES);

@@ -17,6 +17,7 @@ final class Ledger {
         all.addAll(JournalMutants.all());
         all.addAll(DriverMutants.all());
         all.addAll(TransferMutants.all());
+        all.addAll(TimingMutants.all());
         all.addAll(SnapshotMutants.all());
         all.addAll(ReadMutants.all());
         all.addAll(LearnerMutants.all());
