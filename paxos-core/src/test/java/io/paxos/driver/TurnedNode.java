@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
@@ -69,6 +70,7 @@ final class TurnedNode implements DriverPorts {
 
     Predicate<NodeId> reachable = peer -> true;
     List<Peer> peers = List.of();
+    Set<NodeId> backlogged = Set.of();
 
     boolean diskStuck;
     boolean applyStuck;
@@ -270,6 +272,11 @@ final class TurnedNode implements DriverPorts {
     @Override
     public boolean isReachable(NodeId node) {
         return reachable.test(node);
+    }
+
+    @Override
+    public Set<NodeId> backloggedPeers() {
+        return backlogged;
     }
 
     @Override
