@@ -188,7 +188,6 @@ final class NodeSession {
         return chunk;
     }
 
-    /** Whether the applied commands end exactly with the last probe, and later commands have timed out too. */
     /** Defers the probe of a timeout while the link to the leader may still carry a large first copy. */
     void deferProbeDuring(Backlog backlog, long nowMillis) {
         isProbeDeferred = nowMillis >= probeAtMillis
@@ -208,6 +207,7 @@ final class NodeSession {
         return false;
     }
 
+    /** Whether the applied commands end exactly with the last probe, and later commands have timed out too. */
     private boolean isNextProbeDue() {
         return firstUnapplied() == probedBelow && probedBelow < timedOutBelow;
     }

@@ -97,6 +97,18 @@ final class Heartbeats {
         return true;
     }
 
+    /**
+     * Sends a last heartbeat, without a quorum, once, unless a higher ballot is known. A member
+     * with a {@link Backlog} cannot distinguish a leader that has resigned from one whose heartbeats are late.
+     */
+    void announceEnd(Ballot highestSeen, long knownChosen, EffectsBuilder out) {
+        if (highestSeen.equals(ballot) && !ballot.isNone()) {
+            Heartbeat last = new Heartbeat(ballot, ++sequence, false, knownChosen);
+            memberships.otherVoters().forEach(other -> out.sendNow(other, last));
+            ballot = Ballot.NONE;
+        }
+    }
+
     /** Counts an acknowledgement if its sender has promised exactly this leader's ballot. */
     void confirm(MemberId from, HeartbeatAck ack) {
         Long sent = sentMillis.get(ack.sequence());
@@ -157,7 +169,8 @@ final class Heartbeats {
                     && matchesRequest
                     && latest != null
                     && latest.canLead
-                    && isRecent(latest, withinMillis, nowMillis)
+                    && (isRecent(latest, withinMillis, nowMillis)
+                            || backlogs.excuses(voter.node(), latest.sentMillis, nowMillis))
                     && latest.knownChosen > bestKnownChosen) {
                 best = voter;
                 bestKnownChosen = latest.knownChosen;

@@ -377,8 +377,11 @@ final class Proposer {
         }
     }
 
-    void onBacklog(NodeId peer, long nowMillis) {
-        backlogs.report(peer, nowMillis);
+    void onBacklog(NodeId peer, EffectsBuilder out) {
+        backlogs.report(peer, out.nowMillis());
+        if (state == State.IDLE) {
+            heartbeats.announceEnd(highestSeen(), learner.knownChosen(), out);
+        }
     }
 
     /** Whether a missing page of the voter's promise may still be on a slow link. */

@@ -161,7 +161,7 @@ public final class Replica {
             } else if (event instanceof Event.TimeApplied applied) {
                 shared.learner.raiseAgreedTime(applied.agreedMillis());
             } else if (event instanceof Event.LinkBacklogged backlogged) {
-                onBacklog(backlogged.peer());
+                onBacklog(backlogged.peer(), out);
             } else if (event instanceof Event.SnapshotLost) {
                 shared.onSnapshotLost();
             } else if (event instanceof Event.MembershipApplied applied) {
@@ -237,13 +237,13 @@ public final class Replica {
         }
     }
 
-    private void onBacklog(NodeId peer) {
+    private void onBacklog(NodeId peer, EffectsBuilder out) {
         shared.followed.onBacklog(peer, nowMillis);
         shared.catchUp.onBacklog(peer, nowMillis);
         if (nonVoter != null) {
             nonVoter.onBacklog(peer, nowMillis);
         } else if (voter != null) {
-            voter.onBacklog(peer, nowMillis);
+            voter.onBacklog(peer, out);
         }
     }
 

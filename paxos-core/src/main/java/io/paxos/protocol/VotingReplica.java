@@ -152,10 +152,10 @@ final class VotingReplica {
         proposer.onTime(out);
     }
 
-    void onBacklog(NodeId peer, long nowMillis) {
-        repair.onBacklog(peer, nowMillis);
-        proposer.onBacklog(peer, nowMillis);
-        election.onBacklog(peer, nowMillis);
+    void onBacklog(NodeId peer, EffectsBuilder out) {
+        repair.onBacklog(peer, out.nowMillis());
+        proposer.onBacklog(peer, out);
+        election.onBacklog(peer, out.nowMillis());
     }
 
     void onPause() {

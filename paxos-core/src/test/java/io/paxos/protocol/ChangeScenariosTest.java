@@ -324,6 +324,16 @@ class ChangeScenariosTest {
     }
 
     @Test
+    void aFullDiskEndsThePhase1OfAChange() {
+        cluster.addLearners(A, D);
+        cluster.lose(packet -> packet.message() instanceof Prepare);
+        cluster.choose(A, cluster.next(A, B, C, D));
+        cluster.await(() -> cluster.role(A) == Role.PREPARING);
+        cluster.step(A, new Event.HealthChanged(false, false, true));
+        assertEquals(Role.FOLLOWER, cluster.role(A));
+    }
+
+    @Test
     void theReportOfOneDirectoryDoesNotCountForAnother() {
         cluster.request(A, cluster.next(A, B, NEW_C), false, cluster.after(500));
         assertDeferred(A, ChangeObstacle.UNREACHABLE, C);

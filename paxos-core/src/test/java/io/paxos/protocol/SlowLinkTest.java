@@ -110,6 +110,25 @@ class SlowLinkTest {
     }
 
     @Test
+    void aLeaderThatHasResignedSaysSoOnceDuringABacklog() {
+        lead();
+        a.later(450);
+        assertTrue(a.replica.status().leader().isNone());
+        assertEquals(
+                List.of(false),
+                sentToB(200, Heartbeat.class).stream().map(Heartbeat::hasQuorum).toList());
+    }
+
+    @Test
+    void aMemberWhoseAcknowledgementsAreDelayedCanBeTheSuccessor() {
+        Ballot mine = lead();
+        a.hear(B, new Message.HeartbeatAck(mine, 1, mine, mine, 1, true));
+        sentToB(2_000, Heartbeat.class);
+        a.step(new Event.TransferRequested(null));
+        assertEquals(Role.HANDING_OVER, role());
+    }
+
+    @Test
     void aLeaderResendsItsLowestSlotIfItIsSmall() {
         lead();
         long first = a.replica.status().knownChosen() + 1;
@@ -149,9 +168,8 @@ class SlowLinkTest {
     private <M extends Message> List<M> sentToB(long millis, Class<M> kind) {
         List<M> sent = new ArrayList<>();
         for (long elapsed = 0; elapsed < millis; elapsed += 25) {
-            a.step(new Event.LinkBacklogged(B.node()));
-            Effects effects = a.later(25);
-            Stream.concat(effects.sendNow().stream(), effects.sendAfterWrites().stream())
+            Stream.of(a.step(new Event.LinkBacklogged(B.node())), a.later(25))
+                    .flatMap(effects -> Stream.concat(effects.sendNow().stream(), effects.sendAfterWrites().stream()))
                     .filter(envelope -> envelope.to().equals(B.node()) && kind.isInstance(envelope.message()))
                     .forEach(envelope -> sent.add(kind.cast(envelope.message())));
         }

@@ -10,6 +10,7 @@ final class ProposerMutants {
     private static final String TALLY = "protocol/PromiseTally";
     private static final String WINDOW = "protocol/SlotWindow";
     private static final String QUORUMS = "model/QuorumSystem";
+    private static final String RARE = "a search needs thousands of seeds after each change of the protocol";
 
     private ProposerMutants() {}
 
@@ -29,7 +30,8 @@ final class ProposerMutants {
                                 "out.sendAfterWrites(voter.node(), new Prepare(ballot, attempt, pages.nextPageSlot(voter)));",
                                 "out.sendNow(voter.node(), new Prepare(ballot, attempt, pages.nextPageSlot(voter)));"),
                 Mutant.of("first-reply-preferred", "P1", "the value of the first reply wins, whatever its ballot")
-                        .in(TALLY, "return b.ballot().isAbove(a.ballot()) ? b : a;", "return a;"),
+                        .in(TALLY, "return b.ballot().isAbove(a.ballot()) ? b : a;", "return a;")
+                        .caughtBy("io.paxos.protocol.PromiseTallyTest#theHighestBallotsVoteIsKeptWhateverTheOrder", RARE),
                 Mutant.of("votes-overwritten", "P1", "a no-op replaces a value that the phase-1 quorum reported")
                         .in(
                                 PROPOSER,
@@ -46,13 +48,14 @@ final class ProposerMutants {
                                 "boolean ours = page.ballot().equals(ballot) && page.attempt() == attempt;",
                                 "boolean ours = true;"),
                 Mutant.of("vote-of-another-ballot", "P2", "late votes at another ballot are counted")
-                        .in(WINDOW, "if (!accepted.ballot().equals(ballot)) {", "if (accepted.ballot().isNone()) {"),
+                        .in(WINDOW, "!accepted.ballot().equals(ballot) || voter < 0", "voter < 0")
+                        .caughtBy("io.paxos.protocol.SlotWindowTest#ownVotesOfAnEarlierLeadershipAreNotCounted", RARE),
                 Mutant.of("acceptor-counted-twice", "P2", "a duplicate vote counts as two voters")
                         .in(WINDOW, "openSlot.votes = scope.membership().add(openSlot.votes, from);", """
-                                VoterSet before = openSlot.votes;
+                                var before = openSlot.votes;
                                 openSlot.votes = scope.membership().add(before, from);
                                 if (openSlot.votes.equals(before)) {
-                                    openSlot.votes = new VoterSet(before.bits() | before.bits() + 1);
+                                    openSlot.votes = new io.paxos.model.VoterSet(before.bits() | before.bits() + 1);
                                 }
                                 """),
                 Mutant.of("pages-mixed", "P2", "a proposer uses one member's page position for all members")

@@ -21,11 +21,9 @@ final class BacklogDetector {
 
     private volatile long lastReadNanos;
     private volatile boolean withinFrame;
-    private boolean lastReadWasEmpty;
 
-    /** @param endsWithinFrame whether the bytes so far include the beginning of an incomplete frame */
+    /** @param endsWithinFrame whether the bytes so far include the beginning of an incomplete frame or TLS record */
     void onRead(boolean endsWithinFrame, long nowNanos) {
-        lastReadWasEmpty = false;
         if (endsWithinFrame) {
             lastReadNanos = nowNanos;
             if (!withinFrame) {
@@ -35,17 +33,6 @@ final class BacklogDetector {
         } else if (withinFrame) {
             withinFrame = false;
         }
-    }
-
-    /**
-     * Records a read that yielded no bytes of a frame. With TLS, that is usually a part of a record. A single such read
-     * proves nothing, because TLS also sends records of its own.
-     */
-    void onEmptyRead(long nowNanos) {
-        if (withinFrame || lastReadWasEmpty) {
-            onRead(true, nowNanos);
-        }
-        lastReadWasEmpty = true;
     }
 
     boolean hasBacklog(long nowNanos) {

@@ -84,9 +84,6 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private volatile long lastReadNanos = System.nanoTime();
     private final BacklogDetector backlog = new BacklogDetector();
 
-    /** Whether the current socket read has yielded bytes. With TLS, a part of a record yields none. */
-    private boolean hasReadBytes;
-
     private volatile boolean active;
     private volatile ConnectionSecurity security = ConnectionSecurity.NOT_CONNECTED;
 
@@ -320,7 +317,6 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) throws Exception {
         lastReadNanos = System.nanoTime();
-        hasReadBytes = true;
         super.channelRead(ctx, msg);
         if (state == State.IDENTIFIED && receiptTimer == null) {
             receiptTimer = ctx.executor()
@@ -330,14 +326,14 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
-        if (hasReadBytes) {
-            backlog.onRead(actualReadableBytes() > 0, lastReadNanos);
-        } else if (security == ConnectionSecurity.TLS) {
-            backlog.onEmptyRead(System.nanoTime());
-        }
-        hasReadBytes = false;
+        backlog.onRead(actualReadableBytes() > 0 || holdsPartOfARecord(ctx), System.nanoTime());
         deliver(ctx);
         super.channelReadComplete(ctx);
+    }
+
+    private boolean holdsPartOfARecord(ChannelHandlerContext ctx) {
+        MemberTlsHandler tls = security == ConnectionSecurity.TLS ? ctx.pipeline().get(MemberTlsHandler.class) : null;
+        return tls != null && tls.holdsPartOfARecord();
     }
 
     private void sendReceipt(ChannelHandlerContext ctx) {

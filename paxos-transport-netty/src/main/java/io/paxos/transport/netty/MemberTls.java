@@ -108,7 +108,7 @@ final class MemberTls {
                 task.run();
             }
         });
-        SslHandler handler = new SslHandler(engine, executorWhileOpen);
+        SslHandler handler = new MemberTlsHandler(engine, executorWhileOpen);
         handler.setHandshakeTimeoutMillis(0); // helloTimeoutMillis already limits the TLS handshake
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS_MAX);
         return handler;

@@ -29,14 +29,6 @@ class BacklogDetectorTest {
         assertFalse(detector.hasBacklog(at(120)));
     }
 
-    @Test
-    void partsOfATlsRecordCountFromTheSecondRead() {
-        detector.onEmptyRead(at(0));
-        assertFalse(detector.hasBacklog(at(100)));
-        detector.onEmptyRead(at(100));
-        assertTrue(detector.hasBacklog(at(120)));
-    }
-
     private static long at(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis);
     }
