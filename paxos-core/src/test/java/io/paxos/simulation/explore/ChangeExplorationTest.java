@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import static io.paxos.simulation.explore.ChangePlan.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.message.Message;
-import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.QuorumSystem;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,22 +15,10 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Explores membership changes with α = 1. Slot 1 holds the first leader's no-op, and slot 2 its change. The new voters
- * govern slot 3.
+ * govern slot 3. {@link CompletionExplorationTest} continues from there, with fewer messages.
  */
 class ChangeExplorationTest {
     private static final int SLOTS = 3;
-    private static final QuorumSystem MAJORITY = new QuorumSystem.Majority();
-    private static final List<MemberId> NODES =
-            SynodBounds.of(4, MAJORITY, 1, 1).group().voters();
-
-    private static Membership voters(long version, String letters) {
-        return new Membership(
-                version,
-                letters.chars().mapToObj(letter -> NODES.get(letter - 'A')).toList(),
-                List.of(),
-                MAJORITY,
-                1);
-    }
 
     @Test
     void twoElectionsAmongOldAndNewVoters() {
@@ -52,21 +38,22 @@ class ChangeExplorationTest {
 
     private static void exhaust(String from, String to, int proposers, int attempts, int crashes) {
         Set<Long> prefixes = new TreeSet<>();
-        ReplicaModel model = new ReplicaModel(voters(1, from), voters(2, to), proposers, attempts, crashes, SLOTS) {
-            /** With four nodes, only the change is announced. Its notice makes the nodes fetch slot 1. */
-            @Override
-            boolean deliversNoticeOf(long slot) {
-                return members() < 4 ? super.deliversNoticeOf(slot) : slot == 2;
-            }
+        ReplicaModel model =
+                new ReplicaModel(membership(1, from), List.of(membership(2, to)), proposers, attempts, crashes, SLOTS) {
+                    /** With four nodes, only the change is announced. Its notice makes the nodes fetch slot 1. */
+                    @Override
+                    boolean deliversNoticeOf(long slot) {
+                        return members() < 4 ? super.deliversNoticeOf(slot) : slot == 2;
+                    }
 
-            @Override
-            public List<Move<ReplicaNode, Packet<Message>, ReplicaFact>> moves(int member, ReplicaNode node) {
-                if (node.nextVoters.version() == 2) {
-                    prefixes.add(node.knownChosen);
-                }
-                return super.moves(member, node);
-            }
-        };
+                    @Override
+                    public List<Move<ReplicaNode, Packet<Message>, ReplicaFact>> moves(int member, ReplicaNode node) {
+                        if (node.nextVoters.version() == 2) {
+                            prefixes.add(node.knownChosen);
+                        }
+                        return super.moves(member, node);
+                    }
+                };
         Exploration seen = new Explorer<>(model).run(ExploreBounds.whole());
         System.out.printf("%s to %s, %d elections, %d crashes: %s%n", from, to, attempts, crashes, seen);
         assertNull(seen.counterexample(), () -> String.valueOf(seen.counterexample()));

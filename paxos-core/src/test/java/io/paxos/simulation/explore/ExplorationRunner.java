@@ -46,7 +46,10 @@ public final class ExplorationRunner implements Function<int[], String[]> {
         ReplicaModel model = c[8] == 1
                 ? new ReplicaModel(membership, c[3], c[4], c[5], c[6])
                 : new Unreduced(membership, c[3], c[4], c[5], c[6]);
-        Exploration seen = new Explorer<>(model).run(Bounds.states(c[7]));
+        return linesOf(new Explorer<>(model).run(Bounds.states(c[7])));
+    }
+
+    static String[] linesOf(Exploration seen) {
         Counterexample way = seen.counterexample();
         if (way == null) {
             return new String[] {seen.toString()};

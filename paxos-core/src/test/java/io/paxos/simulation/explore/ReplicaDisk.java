@@ -17,7 +17,7 @@ import java.util.TreeMap;
  *
  * @param promised the highest ballot of a promise or vote
  * @param attempt the attempt that received the promise, or 0
- * @param marked the known-chosen mark
+ * @param marked the known-chosen mark, or the slot of a later snapshot
  * @param votes the last vote of each slot
  * @param chosen the fetched value of each slot that has one
  * @param history the stored membership history, or null
@@ -59,6 +59,8 @@ record ReplicaDisk(
             return new ReplicaDisk(promised, attempt, marked, votes, plus(chosen, fetched.proposal()), history);
         } else if (record instanceof DurableRecord.KnownChosen mark) {
             return new ReplicaDisk(promised, attempt, mark.slot(), votes, chosen, history);
+        } else if (record instanceof DurableRecord.Trimmed trimmed) {
+            return new ReplicaDisk(promised, attempt, Math.max(marked, trimmed.floor()), votes, chosen, history);
         } else if (record instanceof DurableRecord.MembershipUpdated updated) {
             return new ReplicaDisk(promised, attempt, marked, votes, chosen, updated.history());
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.Proposal;
 import io.paxos.model.Value;
@@ -13,4 +14,10 @@ sealed interface ReplicaFact {
 
     /** A member reported this value as chosen in the slot. */
     record Learnt(long slot, Value value) implements ReplicaFact {}
+
+    /** The owner of the ballot started phase 1, with the voters of this slot. */
+    record Prepared(Ballot ballot, long firstSlot) implements ReplicaFact {}
+
+    /** The owner of the ballot made this proposal, possibly in a slot of its own known-chosen prefix. */
+    record Proposed(Proposal proposal, boolean knownChosen) implements ReplicaFact {}
 }

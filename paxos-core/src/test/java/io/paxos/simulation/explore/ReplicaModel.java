@@ -11,6 +11,7 @@ import io.paxos.message.Message.CatchUpRequest;
 import io.paxos.message.Message.ChosenNotice;
 import io.paxos.message.Message.DurableProgress;
 import io.paxos.message.Message.Prepare;
+import io.paxos.message.Message.ProgressRequest;
 import io.paxos.message.Message.Promise;
 import io.paxos.model.Ballot;
 import io.paxos.model.Command;
@@ -49,11 +50,13 @@ import java.util.stream.Stream;
  * The replicated log after the founding, driven through {@link Replica}. A member has three moves: it starts an attempt
  * to lead, its disk forces the oldest write, or it crashes and restarts.
  *
- * <p>To keep the state space small, heartbeats, canvasses, refusals, forwards and progress reports are lost. So are
- * accepts above the last slot. Time passes for a member when it starts an attempt, and all others then grant its
- * canvass. It also passes while a new leader waits for the timestamps that it has inherited.
+ * <p>To keep the state space small, heartbeats, canvasses, refusals and forwards are lost. So are accepts above the
+ * last slot, and progress reports except in {@link CompletionModel}.
  *
- * <p>Each leader gets one command, which can be a membership change. Each member starts with its own timestamp, so that
+ * <p>Time passes for a member when it starts an attempt, and all others then grant its canvass. It also passes while a
+ * leader waits for the timestamps that it has inherited, or for its next poll.
+ *
+ * <p>Each leader gets one command, or the requests for membership changes. Each member starts with its own timestamp, so that
  * the no-ops of different members differ.
  */
 class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
@@ -77,8 +80,8 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
     private final Membership membership;
 
-    /** The membership that each leader is asked to change to, or null. */
-    private final Membership next;
+    /** The memberships that the leaders are asked to change to, in order. */
+    private final List<Membership> changes;
 
     private final List<MemberId> members;
     private final Founding founding;
@@ -97,21 +100,21 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
      * @param slots the last slot whose accepts are delivered
      */
     ReplicaModel(Membership membership, int proposers, int attempts, int crashes, long slots) {
-        this(membership, null, proposers, attempts, crashes, slots);
+        this(membership, List.of(), proposers, attempts, crashes, slots);
     }
 
-    /** A leader that keeps its vote in {@code next} uses one more ballot, which {@code attempts} does not count. */
-    ReplicaModel(Membership membership, Membership next, int proposers, int attempts, int crashes, long slots) {
+    /** A leader that keeps its vote in a change uses one more ballot, which {@code attempts} does not count. */
+    ReplicaModel(
+            Membership membership, List<Membership> changes, int proposers, int attempts, int crashes, long slots) {
         if (attempts > ATTEMPTS_MAX) {
             throw new IllegalArgumentException("attempts: " + attempts + " is above " + ATTEMPTS_MAX);
         }
         this.membership = membership;
-        this.next = next;
-        this.members = next == null
-                ? membership.voters()
-                : Stream.concat(membership.voters().stream(), next.voters().stream())
-                        .distinct()
-                        .toList();
+        this.changes = changes;
+        this.members = Stream.concat(Stream.of(membership), changes.stream())
+                .flatMap(each -> each.voters().stream())
+                .distinct()
+                .toList();
         this.founding = new Founding(new FoundingId(1, 1), membership);
         this.plan = new FoundingPlan(
                 membership.voters().stream().map(MemberId::node).toList(), membership.quorums(), membership.alpha());
@@ -128,7 +131,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
     @Override
     public ReplicaNode initial(int member) {
-        MembershipHistory history = next == null ? null : new MembershipHistory(1, 0, membership, 1, null);
+        MembershipHistory history = changes.isEmpty() ? null : new MembershipHistory(1, 0, membership, 1, null);
         return start(member, ReplicaDisk.blank(history), 1, Word.NONE, 0)
                 .toMove("starts", Move.FREE)
                 .next();
@@ -159,6 +162,30 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     /** Whether the network delivers the notice that this slot is chosen. */
     boolean deliversNoticeOf(long slot) {
         return slot <= slots;
+    }
+
+    /** Whether each write is forced in the move that makes it. This omits the runs with a slow disk. */
+    boolean forcesAtOnce() {
+        return false;
+    }
+
+    /** Whether leaders poll the members to complete a change. The model then records the facts about proposals. */
+    boolean completesChanges() {
+        return false;
+    }
+
+    /** Whether the network delivers this message, which is of a kind that the model includes. */
+    boolean delivers(Packet<Message> packet, MembershipHistory ofSender) {
+        return true;
+    }
+
+    /** Returns the events that a packet causes at its receiver. */
+    List<Event> eventsOf(ReplicaNode receiver, Packet<Message> packet) {
+        return List.of(new MessageArrived(packet.from(), packet.message()));
+    }
+
+    List<MemberId> memberIds() {
+        return members;
     }
 
     /** Returns whether the driver holds messages until the writes are forced. One test disables this. */
@@ -194,7 +221,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     @Override
     public List<Move<ReplicaNode, Packet<Message>, ReplicaFact>> moves(int member, ReplicaNode node) {
         List<Move<ReplicaNode, Packet<Message>, ReplicaFact>> moves = new ArrayList<>();
-        if (member < proposers && node.attempts < attempts && node.nextVoters.isVoter(members.get(member))) {
+        if (member < proposers && node.attempts < attempts && mayAttempt(members.get(member), node)) {
             Turn turn = new Turn(member, node, 1);
             turn.attempt();
             moves.add(turn.toMove("stands", ATTEMPTS));
@@ -211,11 +238,18 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
         return moves;
     }
 
+    /** A sole voter never loses its quorum, so no timeout ends its leadership. */
+    private static boolean mayAttempt(MemberId self, ReplicaNode node) {
+        boolean isElected = node.role == ReplicaStatus.Role.LEADING || node.role == ReplicaStatus.Role.RECOVERING;
+        return node.nextVoters.isVoter(self)
+                && !(isElected && node.nextVoters.voters().size() == 1);
+    }
+
     @Override
     public Move<ReplicaNode, Packet<Message>, ReplicaFact> deliver(
             int member, ReplicaNode node, Packet<Message> packet) {
         Turn turn = new Turn(member, node, 0);
-        turn.step(new MessageArrived(packet.from(), packet.message()));
+        eventsOf(node, packet).forEach(turn::step);
         return turn.toMove("takes", Move.FREE);
     }
 
@@ -298,13 +332,35 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
         void step(Event event) {
             history = new History(history, event);
-            boolean led = replica.status().role() == ReplicaStatus.Role.LEADING;
+            ReplicaStatus old = replica.status();
+            long lastChangeSlot = replica.history().lastChangeSlot();
             Effects effects = replica.step(event);
-            boolean recovered = !led && replica.status().role() == ReplicaStatus.Role.LEADING;
+            boolean recovered = old.role() != ReplicaStatus.Role.LEADING && isLeading();
+            boolean changed = replica.history().lastChangeSlot() > lastChangeSlot;
+            if (completesChanges()) {
+                facts.addAll(ChangeProperties.factsOf(self, old, replica.status(), effects));
+            }
             take(effects);
             awaitInheritedTime();
-            if (next != null && recovered && next.succeeds(replica.history().current())) {
-                requestChange();
+            if ((recovered || changed) && isLeading()) {
+                advanceMembership();
+            }
+        }
+
+        private boolean isLeading() {
+            return replica.status().role() == ReplicaStatus.Role.LEADING;
+        }
+
+        /** Requests the next change, or lets the time pass until the leader polls for the completion of the last. */
+        private void advanceMembership() {
+            MembershipHistory known = replica.history();
+            if (known.isComplete()) {
+                changes.stream()
+                        .filter(next -> next.succeeds(known.current()))
+                        .forEach(next -> requestChange(known.current(), next));
+            } else if (completesChanges()) {
+                nowMillis += TIMING.heartbeatMillis();
+                step(new TimeIsNow(nowMillis));
             }
         }
 
@@ -321,9 +377,9 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
         }
 
         /** The first request starts the leader's poll, and the second one finds the answers. */
-        private void requestChange() {
+        private void requestChange(Membership current, Membership next) {
             step(new Event.ChangeRequested(1, next, true));
-            for (MemberId voter : membership.voters()) {
+            for (MemberId voter : current.voters()) {
                 step(new MessageArrived(voter, new DurableProgress(0, 1, Ballot.NONE, 0, 0)));
             }
             step(new Event.ChangeRequested(1, next, true));
@@ -349,7 +405,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
             leave(now);
             if (!waits) {
                 leave(travelling(effects.sendAfterWrites()));
-            } else if (first && now.isEmpty() && !unforced.isEmpty() && forcesUnseenSteps()) {
+            } else if (!unforced.isEmpty() && (forcesAtOnce() || (first && now.isEmpty() && forcesUnseenSteps()))) {
                 forceOldest();
             }
             for (Notice notice : effects.notices()) {
@@ -373,7 +429,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
         }
 
         private void heed(Notice notice) {
-            if (next == null && notice instanceof Notice.LeaderChanged change && change.leadsHere()) {
+            if (changes.isEmpty() && notice instanceof Notice.LeaderChanged change && change.leadsHere()) {
                 byte[] payload = ("c" + change.leader()).getBytes(StandardCharsets.US_ASCII);
                 Command command = new Command(Command.Kind.COMMAND, SessionId.ofNode(self), before.boot, 1, 0, payload);
                 step(new CommandsSubmitted(List.of(command)));
@@ -409,6 +465,10 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                     prepared = true;
                     stands = prepare.ballot();
                 }
+                if (message instanceof Promise && envelope.to().equals(self.node())) {
+                    prepared = true; // a sole voter sends no prepare
+                }
+                boolean isPoll = message instanceof ProgressRequest || message instanceof DurableProgress;
                 boolean travels = message instanceof Prepare
                         || message instanceof Promise
                         || (message instanceof Accept accept
@@ -418,7 +478,8 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                         || (message instanceof ChosenNotice notice
                                 && deliversNoticeOf(notice.slots().last()))
                         || message instanceof CatchUpRequest
-                        || message instanceof CatchUpPage;
+                        || message instanceof CatchUpPage
+                        || (isPoll && completesChanges());
                 if (travels) {
                     kept.add(envelope);
                 }
@@ -434,7 +495,10 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                 } else {
                     word = word.and(self, message, forced);
                     MemberId to = member(envelope.to());
-                    sent.add(new Sent<>(members.indexOf(to), new Packet<>(self, to, message)));
+                    Packet<Message> packet = new Packet<>(self, to, message);
+                    if (delivers(packet, replica.history())) {
+                        sent.add(new Sent<>(members.indexOf(to), packet));
+                    }
                 }
             }
         }

@@ -9,6 +9,7 @@ import io.paxos.message.Message.Promise;
 import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
 import io.paxos.protocol.Effects.Envelope;
 import io.paxos.protocol.Event;
@@ -83,6 +84,7 @@ final class ReplicaNode {
     final long fetches;
     final ReplicaStatus.Role role;
     final long knownChosen;
+    final MembershipHistory memberships;
     final Membership nextVoters;
     final int attempts;
     final long nowMillis;
@@ -111,7 +113,8 @@ final class ReplicaNode {
         this.fetches = StateBytes.number(replica, "shared", "catchUp", "requests", "nonce");
         this.role = replica.status().role();
         this.knownChosen = replica.status().knownChosen();
-        this.nextVoters = replica.history().forSlot(knownChosen + 1);
+        this.memberships = replica.history();
+        this.nextVoters = memberships.forSlot(knownChosen + 1);
         this.attempts = attempts;
         this.nowMillis = nowMillis;
         this.bytes = StateBytes.of(member, boot, replica, forced, unforced, word, stands, attempts);

@@ -29,7 +29,7 @@ final class ReplicaProperties {
 
     private record SlotBallot(long slot, Ballot ballot) {}
 
-    private record Named(String name, BiFunction<List<ReplicaNode>, Collection<ReplicaFact>, String> check)
+    record Named(String name, BiFunction<List<ReplicaNode>, Collection<ReplicaFact>, String> check)
             implements Property<ReplicaNode, ReplicaFact> {
         @Override
         public String broken(List<ReplicaNode> nodes, Collection<ReplicaFact> facts) {
@@ -83,7 +83,7 @@ final class ReplicaProperties {
             }
         }
         for (Map.Entry<SlotBallot, List<MemberId>> each : voters.entrySet()) {
-            Membership governing = membershipOf(each.getKey().slot(), chosen);
+            Membership governing = membershipOf(each.getKey().slot(), membership, chosen);
             if (governing.isPhase2Quorum(governing.votersAmong(each.getValue()))) {
                 Value value = values.get(each.getKey());
                 Value other = chosen.put(each.getKey().slot(), value);
@@ -102,15 +102,17 @@ final class ReplicaProperties {
         return String.join("; ", unfounded);
     }
 
-    /** A run has at most one membership change, which governs from α slots after its own. */
-    private Membership membershipOf(long slot, NavigableMap<Long, Value> chosen) {
-        for (Value value : chosen.headMap(slot - membership.alpha(), true).values()) {
+    /** A change governs from α slots after its own. A second command for the same version has no effect. */
+    static Membership membershipOf(long slot, Membership first, NavigableMap<Long, Value> chosen) {
+        Membership governing = first;
+        for (Value value : chosen.headMap(slot - first.alpha(), true).values()) {
             Command command = Batch.decode(value).commands().get(0);
-            if (command.kind() == Command.Kind.MEMBERSHIP) {
-                return MembershipCommands.membershipOf(command);
+            if (command.kind() == Command.Kind.MEMBERSHIP
+                    && MembershipCommands.membershipOf(command).version() == governing.version() + 1) {
+                governing = MembershipCommands.membershipOf(command);
             }
         }
-        return membership;
+        return governing;
     }
 
     /** A valid command either names this ballot in its payload, or has a vote at a lower ballot in the same slot. */

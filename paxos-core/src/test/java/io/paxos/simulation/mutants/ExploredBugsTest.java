@@ -4,6 +4,7 @@ package io.paxos.simulation.mutants;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.simulation.explore.ChangeRunner;
 import io.paxos.simulation.explore.ExplorationRunner;
 import java.util.List;
 import java.util.function.Function;
@@ -20,6 +21,9 @@ class ExploredBugsTest {
     private static final String LOG = "agreement, and only what a quorum voted for";
     private static final String WORD = "a word is kept";
     private static final String STOPS = "a member stops";
+    private static final String CHOSEN_SLOT = "no proposal in a slot known as chosen";
+    private static final String SCOPE = "a ballot ends when other voters govern";
+    private static final String COMPLETION = "a completion waits until the old slots are stored";
 
     private static final Mutant OWN_VOTE = Mutant.of(
                     "own-vote-counted-at-once", "S6", "a leader counts its own vote when it casts it")
@@ -28,6 +32,29 @@ class ExploredBugsTest {
                     SlotRange mine = new SlotRange(proposal.slot(), proposal.slot());
                     onAccepted(acceptor.self(), new Accepted(proposal.ballot(), mine, proposal.ballot(), 0), out);
                     """);
+
+    private static final String SAME_EPOCH = "&& memberships.epochOf(slot) == epoch;";
+
+    /** Several guards prevent this bug, so it removes them all. */
+    private static final Mutant OUTLIVES_REVERSAL = Mutant.of(
+                    "ballot-outlives-reversal", "M1", "a leader that skips a change and its reversal keeps its ballot")
+            .in("protocol/BallotScope", SAME_EPOCH, "&& memberships.forSlot(slot).votesLike(membership);")
+            .in("protocol/BallotScope", "!covers(knownChosen + 1);", "!covers(knownChosen + 1) || !covers(firstSlot);")
+            .in("protocol/VotingReplica", "proposer.resignIfOvertaken(out);", "")
+            .in("protocol/VotingReplica", "proposer.onSlotsSkipped();", "")
+            .in("protocol/SlotWindow", "return !learner.knows(slot) &&", "return")
+            .in("protocol/SlotWindow", "proposal.slot() > learner.knownChosen(),", "true,");
+
+    private static final Mutant IGNORES_VOTERS = Mutant.of(
+                    "ballot-ignores-voters", "M1", "a leader keeps its ballot when other voters take over")
+            .in("protocol/BallotScope", SAME_EPOCH, ";");
+
+    private static final Mutant EARLY_REPORT = Mutant.of(
+                    "progress-reported-before-force", "M4", "a member reports slots that it has not forced")
+            .in(
+                    "protocol/SharedState",
+                    "out.sendAfterWrites(from.node(), new DurableProgress(",
+                    "out.sendNow(from.node(), new DurableProgress(");
 
     /**
      * A bug, where it is looked for, and what must come of it. The configuration is that of {@link ExplorationRunner}.
@@ -38,6 +65,23 @@ class ExploredBugsTest {
         public String toString() {
             return mutant.id();
         }
+    }
+
+    /** A bug in membership changes. The plan is one of {@link ChangeRunner}. */
+    record ChangeCase(Mutant mutant, String plan, String property, int steps) {
+        @Override
+        public String toString() {
+            return mutant.id() + ", " + plan;
+        }
+    }
+
+    static List<ChangeCase> changeCases() {
+        return List.of(
+                new ChangeCase(OUTLIVES_REVERSAL, "missed reversal", CHOSEN_SLOT, 24),
+                new ChangeCase(OUTLIVES_REVERSAL, "missed reversal with snapshot", CHOSEN_SLOT, 24),
+                new ChangeCase(IGNORES_VOTERS, "reversal", SCOPE, 10),
+                new ChangeCase(planted("complete-after-one"), "reversal", COMPLETION, 18),
+                new ChangeCase(EARLY_REPORT, "reversal", COMPLETION, 25));
     }
 
     static List<Case> cases() {
@@ -88,12 +132,24 @@ class ExploredBugsTest {
     void eachIsFoundOnAShortestWay(Case bug) {
         Function<int[], String[]> runner = (Function<int[], String[]>)
                 MutantLibrary.with(bug.mutant()).newInstance(ExplorationRunner.class.getName());
-        String[] seen = runner.apply(bug.configuration());
+        assertFound(bug.toString(), runner.apply(bug.configuration()), bug.property(), bug.steps());
+    }
+
+    @ParameterizedTest
+    @MethodSource("changeCases")
+    @SuppressWarnings("unchecked") // it is a ChangeRunner, but of another library than ours
+    void bugsInChangesAreFoundOnAShortestWay(ChangeCase bug) {
+        Function<String, String[]> runner =
+                (Function<String, String[]>) MutantLibrary.with(bug.mutant()).newInstance(ChangeRunner.class.getName());
+        assertFound(bug.toString(), runner.apply(bug.plan()), bug.property(), bug.steps());
+    }
+
+    private static void assertFound(String bug, String[] seen, String property, int steps) {
         System.out.println(bug + ": " + String.join("\n", List.of(seen).subList(0, 1)));
         assertTrue(seen.length > 1, () -> bug + " survives: " + seen[0]);
         System.out.println(seen[3] + "\n");
-        assertEquals(bug.property(), seen[1]);
-        assertEquals(bug.steps(), Integer.parseInt(seen[2]));
+        assertEquals(property, seen[1]);
+        assertEquals(steps, Integer.parseInt(seen[2]));
     }
 
     @Tag("thorough")

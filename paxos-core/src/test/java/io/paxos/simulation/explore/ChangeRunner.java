@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.explore;
+
+import java.util.Map;
+import java.util.function.Function;
+
+/** Explores a {@link ChangePlan} by its name. The result and the use of JDK types follow {@link ExplorationRunner}. */
+public final class ChangeRunner implements Function<String, String[]> {
+    private static final int STATES_MAX = 400_000;
+    private static final Map<String, ChangePlan> PLANS = Map.of(
+            "reversal", ChangePlan.REVERSAL,
+            "missed reversal", ChangePlan.MISSED_REVERSAL,
+            "missed reversal with snapshot", ChangePlan.MISSED_REVERSAL_WITH_SNAPSHOT);
+
+    /** Called by reflection. */
+    public ChangeRunner() {}
+
+    @Override
+    public String[] apply(String plan) {
+        return ExplorationRunner.linesOf(
+                new Explorer<>(new CompletionModel(PLANS.get(plan))).run(Bounds.states(STATES_MAX)));
+    }
+}
