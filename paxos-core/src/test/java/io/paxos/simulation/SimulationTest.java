@@ -52,7 +52,7 @@ class SimulationTest {
             SimulationResult result =
                     Simulation.of(workload(seed)).with(options).run(seed);
             if (!result.isGood()) {
-                bad.put(seed, result.summary());
+                bad.put(seed, (mustChange ? "with -Dsimulation.members=changing: " : "") + result.summary());
             }
         });
         assertEquals(Map.of(), bad);

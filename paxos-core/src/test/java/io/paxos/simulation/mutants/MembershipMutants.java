@@ -9,13 +9,21 @@ final class MembershipMutants {
     private static final String HISTORY_TEST = "io.paxos.model.MembershipHistoryTest#";
     private static final String SCENARIOS = "io.paxos.protocol.ChangeScenariosTest#";
     private static final String STEPS = "io.paxos.protocol.ChangeStepsTest#";
+    private static final String REVERSALS = "io.paxos.protocol.ChangeReversalsTest#";
+    private static final String REPORTS = "io.paxos.protocol.ChangeReportsTest#";
     private static final String SCENES = "io.paxos.simulation.MembershipScenesTest#";
     private static final String SCRIPTED = "a script reaches this case without a search";
 
     private MembershipMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(wrongVoters(), earlyChanges(), wrongRoles(), outsideTheProtocol())
+        return Stream.of(
+                        wrongVoters(),
+                        missedReversals(),
+                        earlyChanges(),
+                        weakChecks(),
+                        wrongRoles(),
+                        outsideTheProtocol())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -35,7 +43,7 @@ final class MembershipMutants {
                         .in("model/MembershipHistory", "slot + current.alpha(), current)", "slot + 1, current)")
                         .inRunsWithChanges(),
                 Mutant.of("old-quorum-counts", "M1", "the old voters keep choosing values")
-                        .in("protocol/BallotScope", "&& hasSameVoters(memberships.forSlot(slot));", ";")
+                        .in("protocol/BallotScope", "&& memberships.epochOf(slot) == epoch;", ";")
                         .inRunsWithChanges(),
                 Mutant.of(
                                 "prefix-before-membership",
@@ -74,6 +82,69 @@ final class MembershipMutants {
                         .in("protocol/Proposer", "window.isRecovered() && !hasLeftScope();", "window.isRecovered();")
                         .in("protocol/ReadRounds", "&& isQuorum(learner.knownChosen() + 1, round.granted);", ";")
                         .caughtBy(SCENARIOS + "aLeaseOfTheOldVotersEndsWithTheirLastSlot", SCRIPTED));
+    }
+
+    private static List<Mutant> missedReversals() {
+        return List.of(
+                comparingVoters(Mutant.of(
+                                "ballot-outlives-reversal",
+                                "M1",
+                                "a leader that missed a change and its reversal proposes in slots of other voters"))
+                        .in(
+                                "protocol/BallotScope",
+                                "!covers(knownChosen + 1);",
+                                "!covers(knownChosen + 1) || !covers(firstSlot);")
+                        .in("protocol/VotingReplica", "proposer.resignIfOvertaken(out);", "")
+                        .in("protocol/VotingReplica", "proposer.onSlotsSkipped();", "")
+                        .in("protocol/SlotWindow", "return !learner.knows(slot) &&", "return")
+                        .in("protocol/SlotWindow", "require(proposal.slot() > learner.knownChosen(),", "require(true,")
+                        .inRunsWithChanges(),
+                comparingVoters(Mutant.of(
+                                "scope-compares-voters", "M1", "a ballot is valid again once its voters have returned"))
+                        .caughtBy(
+                                REVERSALS + "promisesFromBeforeAChangeAndItsReversalElectNoLeader",
+                                "a leader resigns anyway, so a candidate must skip both changes during phase 1"));
+    }
+
+    /** Adds the change that makes a ballot's scope compare voters instead of epochs. */
+    private static Mutant comparingVoters(Mutant mutant) {
+        return mutant.in(
+                "protocol/BallotScope",
+                "memberships.epochOf(slot) == epoch;",
+                "memberships.forSlot(slot).votesLike(membership);");
+    }
+
+    private static List<Mutant> weakChecks() {
+        return List.of(
+                Mutant.of(
+                                "lagging-voter-counted",
+                                "M4",
+                                "a change is accepted although its phase-2 quorum needs a lagging voter")
+                        .in(
+                                "protocol/Reconfiguration",
+                                "next.isPhase2Quorum(caughtUp)",
+                                "next.isPhase2Quorum(reachable)")
+                        .inRunsWithChanges(),
+                Mutant.of("complete-on-phase-1-quorum", "M4", "the reports of a phase-1 quorum complete a change")
+                        .in(
+                                "protocol/Reconfiguration",
+                                "current.isPhase2Quorum(stored)",
+                                "current.isPhase1Quorum(stored)")
+                        .inRunsWithChanges(),
+                Mutant.of("complete-one-slot-early", "M4", "a change completes without the last slot of the old voters")
+                        .in(
+                                "protocol/Reconfiguration",
+                                "progress.knownChosen() >= lastOldSlot",
+                                "progress.knownChosen() >= lastOldSlot - 1")
+                        .inRunsWithChanges(),
+                Mutant.of(
+                                "level-despite-higher-promise",
+                                "M8",
+                                "a voter counts for the feature level although it has promised a higher ballot")
+                        .in("protocol/Reconfiguration", "&& !progress.promised().isAbove(proposer.ballot())", "")
+                        .caughtBy(
+                                REPORTS + "aVoterWithAHigherPromiseDoesNotExcludeOldReleases",
+                                "a voter must promise a higher ballot just before it stores the level"));
     }
 
     private static List<Mutant> earlyChanges() {
@@ -125,7 +196,10 @@ final class MembershipMutants {
     private static List<Mutant> wrongRoles() {
         return List.of(
                 Mutant.of("removed-leader-leads-on", "M6", "a leader without a vote starts phase 1 with the new voters")
-                        .in("protocol/Proposer", "&& memberships.votesIn(learner.knownChosen() + 1)", "")
+                        .in(
+                                "protocol/Proposer",
+                                "isBestLeader && memberships.votesIn(learner.knownChosen() + 1)",
+                                "isBestLeader")
                         .caughtBy(SCENARIOS + "allVotersAreReplacedWithoutAnElectionTimeout", SCRIPTED),
                 Mutant.of("removed-member-stands", "M6", "a member without a vote in the next slot canvasses")
                         .in(
@@ -174,7 +248,7 @@ final class MembershipMutants {
                 Mutant.of("read-point-kept-too-long", "P21", "a read with a bound on its age uses an older read point")
                         .in("driver/RecentReadPoints", "* 9 / 10 - 1", "* 6 / 5")
                         .caughtBy(
-                                "io.paxos.simulation.ReadsInRunsTest#boundedReadsMissNoOlderWriteDespitePartitionsPausesAndDrift",
-                                "a node must be cut off while it holds a recent read point"));
+                                "io.paxos.driver.BoundedReadTest#pointExpiresEarlyEnoughForASlowClock",
+                                "few runs cut a node off while it holds a recent read point"));
     }
 }
