@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class IdlePeriods {
     private static final long IDLE_MILLIS_MIN = 500;
     private static final long IDLE_MILLIS_MAX = 120_000;
-    private static final int LEADERS_MAX = 5;
-    private static final int COMMANDS_MAX = 10;
+    private static final long SHORT_IDLE_MILLIS_MAX = 3_000;
+    private static final int SHORT_EPISODES = 2;
+    private static final int LEADERS_MAX = 3;
+    private static final int COMMANDS_MAX = 12;
     private static final int ELECTION_TIMEOUTS_MAX = 6;
 
     /** Above the ids of the other partitions. */
@@ -37,21 +39,30 @@ final class IdlePeriods {
     }
 
     void run() {
+        runEpisode(IDLE_MILLIS_MAX);
+        for (int i = 0; i < SHORT_EPISODES; i++) {
+            runEpisode(SHORT_IDLE_MILLIS_MAX);
+        }
+    }
+
+    private void runEpisode(long idleMillisMax) {
         long electionMillis = ELECTION_TIMEOUTS_MAX * cluster.config().electionTimeoutMaxMillis();
-        phase.run(electionMillis + draws.logUniform(IDLE_MILLIS_MIN, IDLE_MILLIS_MAX));
+        phase.run(electionMillis + draws.logUniform(IDLE_MILLIS_MIN, idleMillisMax));
         for (int leaders = draws.random().nextInt(2, LEADERS_MAX + 1); leaders > 0; leaders--) {
             phase.await(electionMillis, () -> phase.leaderExcept(isolated) != null);
             SimulatedNode leader = phase.leaderExcept(isolated);
             if (leader != null) {
-                submit(leader, draws.random().nextInt(isolated == null ? 2 : 3));
-                phase.run(draws.logUniform(1, 100));
+                boolean staysIdle = isolated == null && !draws.oneIn(4);
+                submit(leader, staysIdle ? 0 : draws.random().nextInt(1, 3));
+                phase.run(draws.logUniform(5, 100));
             }
             reconnect();
             if (leader != null) {
                 isolate(leader);
-                submit(leader, draws.random().nextInt(COMMANDS_MAX + 1));
+                submit(leader, draws.oneIn(4) ? 0 : draws.random().nextInt(COMMANDS_MAX / 2, COMMANDS_MAX + 1));
             }
         }
+        phase.await(electionMillis, () -> phase.leaderExcept(isolated) != null);
         reconnect();
     }
 
