@@ -130,7 +130,9 @@ final class MembershipMutants {
                                 "protocol/Reconfiguration",
                                 "current.isPhase2Quorum(stored)",
                                 "current.isPhase1Quorum(stored)")
-                        .inRunsWithChanges(),
+                        .caughtBy(
+                                REPORTS + "aCompletionNeedsAPhase2QuorumThatStoresTheLastOldSlot",
+                                "few runs have a larger phase 2 with a voter that lags at the completion"),
                 Mutant.of("complete-one-slot-early", "M4", "a change completes without the last slot of the old voters")
                         .in(
                                 "protocol/Reconfiguration",
