@@ -35,7 +35,8 @@ final class OperationPayload {
     }
 
     static byte[] commandOf(byte[] payload) {
-        return Arrays.copyOfRange(payload, Long.BYTES, payload.length - ByteBuffer.wrap(payload).getInt());
+        return Arrays.copyOfRange(
+                payload, Long.BYTES, payload.length - ByteBuffer.wrap(payload).getInt());
     }
 
     static int checksumOf(byte[] bytes) {

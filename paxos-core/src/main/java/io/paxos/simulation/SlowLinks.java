@@ -97,9 +97,8 @@ final class SlowLinks {
     }
 
     private SimulatedNode drawNode() {
-        List<SimulatedNode> serving = cluster.nodes().stream()
-                .filter(SimulatedNode::mustServeClients)
-                .toList();
+        List<SimulatedNode> serving =
+                cluster.nodes().stream().filter(SimulatedNode::mustServeClients).toList();
         return draws.oneOf(serving.isEmpty() ? cluster.nodes() : serving);
     }
 

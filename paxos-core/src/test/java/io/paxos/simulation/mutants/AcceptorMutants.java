@@ -100,7 +100,10 @@ final class AcceptorMutants {
                         .in(
                                 ACCEPTOR,
                                 "(chosen != null ? reportedChosen : reportedVotes).add(reported);",
-                                "if (chosen == null) { reportedVotes.add(reported); }"),
+                                "if (chosen == null) { reportedVotes.add(reported); }")
+                        .caughtBy(
+                                "io.paxos.protocol.AcceptorTest#theChosenValueIsReportedAndNotTheVote",
+                                "only one seed in hundreds shows it"),
                 Mutant.of("lost-values-reported-free", "S9", "a promise reports slots with lost values as empty")
                         .in(ACCEPTOR, "clipped.add(new SlotRange(firstUnservable,", "new SlotRange(firstUnservable,")
                         .in(ACCEPTOR, "Math.min(learner.knownChosen(), covered.last())));", "covered.last());")

@@ -33,7 +33,10 @@ final class LearnerMutants {
                                     proposer.onAccepted(from, new Accepted(proposer.ballot(), all, proposer.ballot(), 0), out);
                                 }
                                 """)
-                        .in(WINDOW, "scope.membership().indexOf(from);", "Math.max(0, scope.membership().indexOf(from));")
+                        .in(
+                                WINDOW,
+                                "scope.membership().indexOf(from);",
+                                "Math.max(0, scope.membership().indexOf(from));")
                         .in("model/Membership", "return index < 0 ? set : set.with(index);", """
                                 return isLearner(member.node())
                                         ? set.with(voters.size() + learners.indexOf(member.node()))

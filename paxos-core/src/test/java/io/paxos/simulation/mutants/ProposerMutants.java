@@ -10,7 +10,7 @@ final class ProposerMutants {
     private static final String TALLY = "protocol/PromiseTally";
     private static final String WINDOW = "protocol/SlotWindow";
     private static final String QUORUMS = "model/QuorumSystem";
-    private static final String RARE = "a search needs thousands of seeds after each change of the protocol";
+    private static final String RARE = "only one seed in hundreds or thousands shows it";
 
     private ProposerMutants() {}
 
@@ -31,7 +31,8 @@ final class ProposerMutants {
                                 "out.sendNow(voter.node(), new Prepare(ballot, attempt, pages.nextPageSlot(voter)));"),
                 Mutant.of("first-reply-preferred", "P1", "the value of the first reply wins, whatever its ballot")
                         .in(TALLY, "return b.ballot().isAbove(a.ballot()) ? b : a;", "return a;")
-                        .caughtBy("io.paxos.protocol.PromiseTallyTest#theHighestBallotsVoteIsKeptWhateverTheOrder", RARE),
+                        .caughtBy(
+                                "io.paxos.protocol.PromiseTallyTest#theHighestBallotsVoteIsKeptWhateverTheOrder", RARE),
                 Mutant.of("votes-overwritten", "P1", "a no-op replaces a value that the phase-1 quorum reported")
                         .in(
                                 PROPOSER,
@@ -46,7 +47,8 @@ final class ProposerMutants {
                         .in(
                                 TALLY,
                                 "boolean ours = page.ballot().equals(ballot) && page.attempt() == attempt;",
-                                "boolean ours = true;"),
+                                "boolean ours = true;")
+                        .caughtBy("io.paxos.protocol.PromiseTallyTest#aPageOfAnotherAttemptOrBallotIsNotCounted", RARE),
                 Mutant.of("vote-of-another-ballot", "P2", "late votes at another ballot are counted")
                         .in(WINDOW, "!accepted.ballot().equals(ballot) || voter < 0", "voter < 0")
                         .caughtBy("io.paxos.protocol.SlotWindowTest#ownVotesOfAnEarlierLeadershipAreNotCounted", RARE),
@@ -62,7 +64,10 @@ final class ProposerMutants {
                         .in(
                                 TALLY,
                                 "return nextPageSlot.getOrDefault(member, from);",
-                                "return nextPageSlot.isEmpty() ? from : java.util.Collections.max(nextPageSlot.values());"),
+                                "return nextPageSlot.isEmpty() ? from : java.util.Collections.max(nextPageSlot.values());")
+                        .caughtBy(
+                                "io.paxos.protocol.PromiseTallyTest#pagesCountInOrderAndTheLastCompletesThePromise",
+                                RARE),
                 Mutant.of("first-page-is-enough", "P6", "a member's first page counts as its whole report")
                         .in(TALLY, "if (page.isLast()) {", "if (page.covered().first() >= 1) {")
                         .in(PROPOSER, "if (!page.isLast()) {", "if (page.covered().first() < 1) {"),

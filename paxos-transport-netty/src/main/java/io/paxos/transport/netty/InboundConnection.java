@@ -332,7 +332,8 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     }
 
     private boolean holdsPartOfARecord(ChannelHandlerContext ctx) {
-        MemberTlsHandler tls = security == ConnectionSecurity.TLS ? ctx.pipeline().get(MemberTlsHandler.class) : null;
+        MemberTlsHandler tls =
+                security == ConnectionSecurity.TLS ? ctx.pipeline().get(MemberTlsHandler.class) : null;
         return tls != null && tls.holdsPartOfARecord();
     }
 
