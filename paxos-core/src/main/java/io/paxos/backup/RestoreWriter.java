@@ -28,9 +28,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link io.paxos.Backup#restore}. The new directory gets an empty log and one <em>restored snapshot</em>. That file
- * holds the old state, if there is one, and the old log after it. A node that loads it applies this log, and then
- * continues at the snapshot's own, much higher slot.
+ * Implements {@link io.paxos.Backup#restore}. The new directory gets an empty log and one <em>restored snapshot</em>.
+ * That file holds the old state, if there is one, and the old log after it. A node that loads it applies this log, and
+ * then continues at the snapshot's own, much higher slot.
  *
  * <p>The old commands must keep their positions. Suppose one command acquires a lock, and a later one releases it with
  * the first one's position as a fencing token. At other positions the release would fail, although it was acknowledged.

@@ -66,8 +66,7 @@ final class ProposerMutants {
                                 "return nextPageSlot.getOrDefault(member, from);",
                                 "return nextPageSlot.isEmpty() ? from : java.util.Collections.max(nextPageSlot.values());")
                         .caughtBy(
-                                "io.paxos.protocol.PromiseTallyTest#pagesCountInOrderAndTheLastCompletesThePromise",
-                                RARE),
+                                "io.paxos.protocol.PromiseTallyTest#randomPagesGiveTheSameResultAsTheReference", RARE),
                 Mutant.of("first-page-is-enough", "P6", "a member's first page counts as its whole report")
                         .in(TALLY, "if (page.isLast()) {", "if (page.covered().first() >= 1) {")
                         .in(PROPOSER, "if (!page.isLast()) {", "if (page.covered().first() < 1) {"),
@@ -82,10 +81,7 @@ final class ProposerMutants {
                                 "if (state != State.FETCHING || learner.knownChosen() < requireTally().prefix()) {",
                                 "if (state != State.FETCHING) {"),
                 Mutant.of("alpha-ignored", "M2", "a leader opens slots more than alpha above the known-chosen prefix")
-                        .in(
-                                WINDOW,
-                                "return slot <= learner.knownChosen() + scope.membership().alpha() && scope.covers(slot);",
-                                "return scope.covers(slot);")
+                        .in(WINDOW, "&& slot <= learner.knownChosen() + scope.membership().alpha()", "")
                         .caughtBy(
                                 "io.paxos.protocol.SlotWindowTest#noSlotIsOpenedAlphaAboveTheKnownPrefix",
                                 "it does harm only during a membership change"),

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 class PeerConnectionTest {
 
     @ParameterizedTest
-    @CsvSource({"1, 1", "2, 2", "3, 3", "9, 3"})
+    @CsvSource({"1, 1", "2, 2", "3, 3", "4, 4", "9, 4"})
     void peerReceivesExactlyTheMessagesOfTheCommonVersion(int peerVersionMax, int common) throws IOException {
         try (FakePeer peer = peer(() -> peerVersionMax);
                 NettyTransport node = builder(peer).build()) {
