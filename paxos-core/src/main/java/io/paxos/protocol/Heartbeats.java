@@ -132,6 +132,13 @@ final class Heartbeats {
                 set = memberships.addIfVoter(slot, set, each.getKey());
             }
         }
+        // A phase-1 quorum can be smaller than a phase-2 quorum. The first acknowledgement of another voter then waits
+        // behind its promise, which is no longer needed.
+        for (MemberId voter : memberships.forSlot(slot).voters()) {
+            if (!latestAcks.containsKey(voter) && backlogs.excuses(voter.node(), startedMillis, nowMillis)) {
+                set = memberships.addIfVoter(slot, set, voter);
+            }
+        }
         return memberships.isPhase2Quorum(slot, set);
     }
 

@@ -56,6 +56,14 @@ class LeasesTest {
     private static final ReadPointWanted BY_LEASE = new ReadPointWanted(8, true);
 
     @Test
+    void aCandidateGrantsNoLease() {
+        Stepper candidate = Stepper.leased(Given.memory(Given.A, Given.members(3)), new LeaseTerms(250, 200));
+        candidate.stand(Given.B);
+        Effects answer = candidate.hear(Given.B, new ReadRound(Given.ballot(9, Given.B), 1, 250));
+        assertFalse(Stepper.messageIn(answer.sendNow(), ReadRoundAnswer.class).granted());
+    }
+
+    @Test
     void theTermsAreShrunkByTheDriftOfBothClocksAndByRounding() {
         assertEquals(new LeaseTerms(300, 298), LeaseTerms.of(300, 0));
         assertEquals(new LeaseTerms(300, 295), TERMS);

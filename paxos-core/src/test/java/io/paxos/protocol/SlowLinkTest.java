@@ -66,6 +66,25 @@ class SlowLinkTest {
     }
 
     @Test
+    void aBacklogExcusesACandidateForAMinuteAtMost() {
+        a.hear(B, new Prepare(ballot(1, B), 7, 1));
+        assertEquals(List.of(), sentToB(59_000, Canvass.class));
+        assertFalse(sentToB(2_000, Canvass.class).isEmpty());
+    }
+
+    @Test
+    void aCandidateDoesNotWaitForAVoterWhosePromiseIsComplete() {
+        Stepper candidate = Stepper.of(memory(A, members(5)));
+        Prepare prepare = prepareIn(candidate.stand(B, C));
+        candidate.force();
+        candidate.hear(B, report(prepare, 0));
+        candidate.later(440);
+        candidate.step(new Event.LinkBacklogged(B.node()));
+        candidate.later(10);
+        assertEquals(Role.FOLLOWER, candidate.replica.status().role());
+    }
+
+    @Test
     void aBacklogExcusesALeaderForAMinuteAtMost() {
         a.hear(B, new Heartbeat(ballot(1, B), 1, true, 0));
         assertEquals(List.of(), sentToB(59_000, Canvass.class));
@@ -126,6 +145,15 @@ class SlowLinkTest {
         sentToB(2_000, Heartbeat.class);
         a.step(new Event.TransferRequested(null));
         assertEquals(Role.HANDING_OVER, role());
+    }
+
+    @Test
+    void aLeaderWaitsForTheFirstAcknowledgementOfAVoterOutsideItsPhase1Quorum() {
+        Prepare prepare = prepareIn(a.stand(C));
+        a.force();
+        a.hear(C, report(prepare, 0));
+        sentToB(5_000, Heartbeat.class);
+        assertEquals(Role.RECOVERING, role());
     }
 
     @Test
