@@ -98,8 +98,8 @@ final class Heartbeats {
     }
 
     /**
-     * Sends a last heartbeat, without a quorum, once, unless a higher ballot is known. A member
-     * with a {@link Backlog} cannot distinguish a leader that has resigned from one whose heartbeats are late.
+     * Sends one last heartbeat, which reports no quorum. Does nothing if a higher ballot is known. Without it, a member
+     * with a {@link Backlog} would take this resigned leader for one whose heartbeats are late.
      */
     void announceEnd(Ballot highestSeen, long knownChosen, EffectsBuilder out) {
         if (highestSeen.equals(ballot) && !ballot.isNone()) {
@@ -126,20 +126,25 @@ final class Heartbeats {
     /** Whether a phase-2 quorum for the slot has {@linkplain #isRecent recent} or delayed acknowledgements. */
     boolean hasQuorum(long slot, long withinMillis, long nowMillis) {
         VoterSet set = memberships.addIfVoter(slot, VoterSet.EMPTY, memberships.self());
-        for (var each : latestAcks.entrySet()) {
-            if (isRecent(each.getValue(), withinMillis, nowMillis)
-                    || backlogs.excuses(each.getKey().node(), each.getValue().sentMillis, nowMillis)) {
-                set = memberships.addIfVoter(slot, set, each.getKey());
-            }
-        }
-        // A phase-1 quorum can be smaller than a phase-2 quorum. The first acknowledgement of another voter then waits
-        // behind its promise, which is no longer needed.
         for (MemberId voter : memberships.forSlot(slot).voters()) {
-            if (!latestAcks.containsKey(voter) && backlogs.excuses(voter.node(), startedMillis, nowMillis)) {
+            if (isRecentOrDelayed(voter, withinMillis, nowMillis)) {
                 set = memberships.addIfVoter(slot, set, voter);
             }
         }
         return memberships.isPhase2Quorum(slot, set);
+    }
+
+    /**
+     * Whether the voter's latest acknowledgement is recent, or a backlog delays the next one. The first one can be
+     * delayed too. If the election did not need this voter, the acknowledgement waits behind its promise.
+     */
+    private boolean isRecentOrDelayed(MemberId voter, long withinMillis, long nowMillis) {
+        Confirmed latest = latestAcks.get(voter);
+        if (latest == null) {
+            return backlogs.excuses(voter.node(), startedMillis, nowMillis);
+        }
+        return isRecent(latest, withinMillis, nowMillis)
+                || backlogs.excuses(voter.node(), latest.sentMillis, nowMillis);
     }
 
     /**
@@ -176,8 +181,7 @@ final class Heartbeats {
                     && matchesRequest
                     && latest != null
                     && latest.canLead
-                    && (isRecent(latest, withinMillis, nowMillis)
-                            || backlogs.excuses(voter.node(), latest.sentMillis, nowMillis))
+                    && isRecentOrDelayed(voter, withinMillis, nowMillis)
                     && latest.knownChosen > bestKnownChosen) {
                 best = voter;
                 bestKnownChosen = latest.knownChosen;

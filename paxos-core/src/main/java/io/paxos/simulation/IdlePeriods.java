@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.simulation.trace.TraceEvent;
-import io.paxos.simulation.trace.TraceEvent.Link;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,20 +18,20 @@ final class IdlePeriods {
     private static final int ELECTION_TIMEOUTS_MAX = 6;
 
     /** Above the ids of the other partitions. */
-    private static final long FIRST_PARTITION_ID = 1L << 40;
+    private static final long FIRST_PARTITION_ID = 3L << 40;
 
     private final SimulatedCluster cluster;
     private final SimulatedClients<?, ?> clients;
     private final ExtraPhase phase;
     private final FaultScheduler draws;
-    private final List<Link> cutLinks = new ArrayList<>();
-    private long partitionId = FIRST_PARTITION_ID;
+    private final NodeIsolation isolation;
     private @Nullable SimulatedNode isolated;
 
     IdlePeriods(SimulatedCluster cluster, SimulatedClients<?, ?> clients, ExtraPhase phase) {
         this.cluster = cluster;
         this.clients = clients;
         this.phase = phase;
+        this.isolation = new NodeIsolation(cluster, FIRST_PARTITION_ID);
         this.draws = new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("idle periods"));
     }
 
@@ -58,7 +55,8 @@ final class IdlePeriods {
             }
             reconnect();
             if (leader != null) {
-                isolate(leader);
+                isolated = leader;
+                isolation.isolate(List.of(leader), List.of());
                 submit(leader, draws.oneIn(4) ? 0 : draws.random().nextInt(COMMANDS_MAX / 2, COMMANDS_MAX + 1));
             }
         }
@@ -74,26 +72,8 @@ final class IdlePeriods {
         }
     }
 
-    private void isolate(SimulatedNode node) {
-        isolated = node;
-        for (SimulatedNode other : cluster.nodes()) {
-            if (!other.equals(node)) {
-                cutLinks.add(new Link(node.id(), other.id()));
-                cutLinks.add(new Link(other.id(), node.id()));
-            }
-        }
-        cutLinks.forEach(cluster.network()::cut);
-        cluster.recorder()
-                .record(new TraceEvent.PartitionBegan(
-                        cluster.nowMicros(), ++partitionId, node.id() + " alone", List.copyOf(cutLinks)));
-    }
-
     private void reconnect() {
-        if (isolated != null) {
-            isolated = null;
-            cutLinks.forEach(cluster.network()::restore);
-            cutLinks.clear();
-            cluster.recorder().record(new TraceEvent.PartitionEnded(cluster.nowMicros(), partitionId));
-        }
+        isolated = null;
+        isolation.heal();
     }
 }

@@ -56,8 +56,8 @@ import java.util.stream.Stream;
  * <p>Time passes for a member when it starts an attempt, and all others then grant its canvass. It also passes while a
  * leader waits for the timestamps that it has inherited, or for its next poll.
  *
- * <p>Each leader gets one command, or the requests for membership changes. Each member starts with its own timestamp, so that
- * the no-ops of different members differ.
+ * <p>Each leader gets one command, or the requests for membership changes. Each member starts with its own timestamp,
+ * so that the no-ops of different members differ.
  */
 class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
