@@ -34,6 +34,7 @@ public final class NodeHealth {
         if (!configuration.join() || membership == null) {
             reasons.addAll(checks.mistakes(membership));
         }
+        reasons.addAll(configuration.transport().problems());
         return new NodeHealth(true, status.isReady(), reasons);
     }
 

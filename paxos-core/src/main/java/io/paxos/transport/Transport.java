@@ -132,6 +132,14 @@ public interface Transport extends AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * Returns a sentence for each problem that an operator should fix, such as a certificate that peers refuse. The node
+     * adds them to its health reasons, and stays ready. Any thread may call this method, and it must not block.
+     */
+    default List<String> problems() {
+        return List.of();
+    }
+
     /** Returns the maximum size of an encoded frame. Larger frames are dropped. Called before {@link #start}. */
     default int frameBytesMax() {
         return Integer.MAX_VALUE;

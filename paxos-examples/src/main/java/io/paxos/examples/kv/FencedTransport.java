@@ -121,6 +121,11 @@ final class FencedTransport implements Transport {
     }
 
     @Override
+    public List<String> problems() {
+        return delegate.problems();
+    }
+
+    @Override
     public void close() {
         delegate.close();
     }
