@@ -136,6 +136,15 @@ public interface ClientGateway {
      */
     default void advertiseClientAddress(String address) {}
 
+    /**
+     * Includes a server in the node's health reasons, and in its metric for the expiry of certificates.
+     *
+     * @return an action that removes the server again
+     */
+    default Runnable register(EndpointStatus endpoint) {
+        return () -> {};
+    }
+
     /** Returns whether this node is no longer a member. Its clients should move to the {@link #leader}. */
     default boolean isRemoved() {
         return false;

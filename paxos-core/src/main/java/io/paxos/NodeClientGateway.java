@@ -8,10 +8,13 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.runtime.ClientSessions;
 import io.paxos.session.SessionReceiver;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /** Implements {@link PaxosNode#clients()}. Checks the requests of remote clients and passes them to the runtime. */
 final class NodeClientGateway implements ClientGateway {
@@ -26,6 +29,7 @@ final class NodeClientGateway implements ClientGateway {
     private final ClientSessions sessions;
     private final Reader reader;
     private final CommandValidator validator;
+    private final List<EndpointStatus> endpoints = new CopyOnWriteArrayList<>();
 
     /** Executes the queries of one call. */
     @FunctionalInterface
@@ -157,6 +161,28 @@ final class NodeClientGateway implements ClientGateway {
         if (configuration.clientAddress().isEmpty()) {
             sessions.advertise(update);
         }
+    }
+
+    @Override
+    public Runnable register(EndpointStatus endpoint) {
+        endpoints.add(endpoint);
+        return () -> endpoints.remove(endpoint);
+    }
+
+    /** Returns the problems of all registered endpoints. */
+    List<String> endpointProblems() {
+        return endpoints.stream()
+                .flatMap(endpoint -> endpoint.problems().stream())
+                .toList();
+    }
+
+    /** Returns the first expiry among the certificates of the transport and of all registered endpoints. */
+    Optional<Instant> firstCertificateExpiry() {
+        return Stream.concat(
+                        Stream.of(configuration.transport().certificateExpiry()),
+                        endpoints.stream().map(EndpointStatus::certificateExpiry))
+                .flatMap(Optional::stream)
+                .min(Instant::compareTo);
     }
 
     @Override

@@ -43,6 +43,7 @@ final class MemberTls {
     private final TlsSettings settings;
     private final ClusterId cluster;
     private final PeerDirectory directory;
+    private final TlsFailures failures;
     private final CertificateReloader reloader;
     private final ThreadPoolExecutor handshakes;
     private final ScheduledThreadPoolExecutor reloads;
@@ -52,11 +53,13 @@ final class MemberTls {
             Introduction introduction,
             PeerDirectory directory,
             @Nullable Address ownAddress,
-            TransportLimits limits) {
+            TransportLimits limits,
+            TlsFailures failures) {
         NodeId node = introduction.self().node();
         this.settings = settings;
         this.cluster = introduction.cluster();
         this.directory = directory;
+        this.failures = failures;
         this.reloader = new CertificateReloader(settings, cluster, node, ownAddress);
         int tasksMax =
                 QUEUED_TASKS_PER_CONNECTION * (limits.unidentifiedConnectionsMax() + PeerRegistry.UNKNOWN_NODES_MAX);
@@ -85,6 +88,10 @@ final class MemberTls {
 
     boolean isRequired() {
         return settings.mode() == TlsMode.REQUIRED;
+    }
+
+    TlsFailures failures() {
+        return failures;
     }
 
     Instant certificateExpiry() {

@@ -74,6 +74,7 @@ public final class NettyTransport implements Transport {
     private static final long CLOSE_SECONDS_MAX = 3;
 
     private final TransportSettings settings;
+    private final TlsFailures tlsFailures;
     private final TransportMetrics metrics = new TransportMetrics();
     private final RateLimitedLog warnings = new RateLimitedLog(LOG, System::nanoTime);
     private final AtomicBoolean started = new AtomicBoolean();
@@ -92,6 +93,7 @@ public final class NettyTransport implements Transport {
 
     NettyTransport(TransportSettings settings) {
         this.settings = settings;
+        this.tlsFailures = new TlsFailures(settings.limits(), System::nanoTime);
     }
 
     /** Returns a builder with the default settings. */
@@ -157,7 +159,9 @@ public final class NettyTransport implements Transport {
                 warnings,
                 settings.allocator(),
                 settings.sockets(),
-                tls == null ? null : new MemberTls(tls, self, directory, settings.publicAddress(node), limits));
+                tls == null
+                        ? null
+                        : new MemberTls(tls, self, directory, settings.publicAddress(node), limits, tlsFailures));
     }
 
     /** Forwards calls to the receiver until the transport closes. */
@@ -206,9 +210,7 @@ public final class NettyTransport implements Transport {
                     protected void initChannel(SocketChannel channel) {
                         accepted.add(channel);
                         local.limits().keepAlive().applyTo(channel);
-                        if (local.tls() != null) {
-                            channel.pipeline().addLast(new TlsDetector(local.tls()));
-                        }
+                        channel.pipeline().addLast(new TlsDetector(local.tls(), tlsFailures));
                         channel.pipeline().addLast(new InboundConnection(local, links));
                     }
                 })
@@ -353,6 +355,22 @@ public final class NettyTransport implements Transport {
         Running current = running;
         return Optional.ofNullable(current == null ? null : current.local().tls())
                 .map(MemberTls::certificateExpiry);
+    }
+
+    @Override
+    public List<String> problems() {
+        Running current = running;
+        if (current == null || closed) {
+            return List.of();
+        }
+        return tlsFailures.problems(current.local().directory().activePeers().stream()
+                .filter(peer -> !isReachable(peer))
+                .toList());
+    }
+
+    /** Returns whether the peer's address answers, but TLS fails. {@link #problems} has the reason. */
+    public boolean failsTlsWith(NodeId peer) {
+        return tlsFailures.failsWith(peer);
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.paxos.transport.netty.guard.TlsHandshakeLimit;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds TLS to an accepted connection if its first byte begins a TLS handshake. No TLS engine is created for a
@@ -14,10 +16,13 @@ import io.paxos.transport.netty.guard.TlsHandshakeLimit;
 final class TlsDetector extends ChannelInboundHandlerAdapter {
     private static final byte HANDSHAKE_RECORD = 0x16;
 
-    private final MemberTls tls;
+    private final @Nullable MemberTls tls;
+    private final TlsFailures failures;
 
-    TlsDetector(MemberTls tls) {
+    /** @param tls null if TLS is off. A handshake is then only reported to {@code failures} */
+    TlsDetector(@Nullable MemberTls tls, TlsFailures failures) {
         this.tls = tls;
+        this.failures = failures;
     }
 
     @Override
@@ -28,14 +33,22 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
                 return;
             }
             if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
-                SslHandler handler = tls.newHandler(tls.newAcceptingEngine(), ctx.channel());
-                ctx.pipeline().addAfter(ctx.name(), null, handler);
-                ctx.pipeline().addAfter(ctx.name(), null, new TlsHandshakeLimit(handler));
+                onHandshake(ctx);
             }
             ctx.pipeline().remove(this);
             ctx.fireChannelRead(bytes.retain());
         } finally {
             bytes.release();
+        }
+    }
+
+    private void onHandshake(ChannelHandlerContext ctx) {
+        if (tls != null) {
+            SslHandler handler = tls.newHandler(tls.newAcceptingEngine(), ctx.channel());
+            ctx.pipeline().addAfter(ctx.name(), null, handler);
+            ctx.pipeline().addAfter(ctx.name(), null, new TlsHandshakeLimit(handler));
+        } else if (ctx.channel().remoteAddress() instanceof InetSocketAddress remote) {
+            failures.onUnexpectedTls(remote.getHostString());
         }
     }
 }

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state that a server for remote clients {@linkplain ClientGateway#register adds} to its node's health and metrics.
+ * Any thread may call the methods, and they must not block.
+ */
+public interface EndpointStatus {
+
+    /** Returns when the server's certificate, or a CA on which it depends, expires. Empty if that is unknown. */
+    Optional<Instant> certificateExpiry();
+
+    /** Returns a sentence for each problem that an operator should fix. The node stays ready. */
+    List<String> problems();
+}
