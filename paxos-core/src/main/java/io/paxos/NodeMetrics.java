@@ -83,6 +83,14 @@ public final class NodeMetrics {
                         "paxos.awaiting.vote",
                         "1 if the node waits for member replace or member add",
                         () -> status().role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE),
+                flag(
+                        "paxos.diverged",
+                        "1 if the node's state or results differ from another member's",
+                        () -> status().divergence().isPresent()),
+                counter(
+                        "paxos.divergences",
+                        "Comparisons in which the node differed from a majority of the voters",
+                        () -> status().divergences()),
                 counter("paxos.elections", "Elections whose winner the node has learned", () -> counts().elections()),
                 seconds(
                         "paxos.apply.stalled",

@@ -308,6 +308,22 @@ public final class NodeStatus {
         return Optional.ofNullable(status.divergence()).map(Object::toString);
     }
 
+    /**
+     * Returns how often a majority of the voters had another hash than this node, since its start. Unlike
+     * {@link #divergence}, the count stays when later results agree, because the state may still be wrong.
+     */
+    public long divergences() {
+        return status.divergences();
+    }
+
+    /**
+     * Returns whether the node has yet to apply the log that it found at its start. On a new directory, it is loading
+     * until it has caught up once. Reads of the levels {@code LOCAL} and {@code atLeast} wait meanwhile.
+     */
+    public boolean isLoading() {
+        return status.loading();
+    }
+
     /** Returns whether the node is ready. See {@link PaxosNode#awaitReady}. */
     public boolean isReady() {
         return live && status.ready() && stalls.reasons().isEmpty();

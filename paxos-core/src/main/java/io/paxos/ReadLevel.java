@@ -48,7 +48,10 @@ public record ReadLevel(Kind kind, long slot, long ageMillisMax) {
      */
     public static final ReadLevel LEASED = new ReadLevel(Kind.LEASED, 0);
 
-    /** Reads this node's state, however stale it is. {@link ReadResult#age()} estimates its age. */
+    /**
+     * Reads this node's state, however stale it is. {@link ReadResult#age()} estimates its age. After a start, the read
+     * waits until the node has {@linkplain NodeStatus#isLoading loaded} its state.
+     */
     public static final ReadLevel LOCAL = new ReadLevel(Kind.LOCAL, 0);
 
     public ReadLevel {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-/** A read timed out, because the node had not applied the required slot or the state machine was busy. */
+/** A read timed out. The node was loading, had not applied the required slot, or its state machine was busy. */
 public final class ReadTimedOutException extends PaxosException {
 
     private static final long serialVersionUID = 1L;

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param nothingExpiresBeforeMillis the earliest agreed time at which a session can expire
  * @param digests the state digests computed since the last report, in slot order
  * @param members the member table at the slot; null until the cluster's first membership change is requested
+ * @param hasOwnSession whether the state contains this node's session, of any boot
  */
 public record AppliedReport(
         long slot,
@@ -31,7 +32,8 @@ public record AppliedReport(
         long agreedTimeMillis,
         long nothingExpiresBeforeMillis,
         List<StateDigest> digests,
-        @Nullable MemberTable members) {
+        @Nullable MemberTable members,
+        boolean hasOwnSession) {
 
     /** Whether the report concerns the node's session, so the driver must process it at once. */
     public boolean concernsOwnSession() {

@@ -125,9 +125,14 @@ public final class LogApplier {
                 agreedTimeMillis,
                 sessions.nothingExpiresBeforeMillis(),
                 takeDigests(),
-                members);
+                members,
+                hasOwnSession());
         attached.notifyReceivers();
         return report;
+    }
+
+    private boolean hasOwnSession() {
+        return sessions.bootOf(ownSession) > 0;
     }
 
     /** Returns the digests since the last call. The list is never modified again, because another thread reads it. */
@@ -419,7 +424,7 @@ public final class LogApplier {
         return new InstallResult(
                 id,
                 skipped,
-                new RestorePoint(applied, agreedTimeMillis, id.bytes(), members),
+                new RestorePoint(applied, agreedTimeMillis, id.bytes(), members, hasOwnSession()),
                 sessions.nextSequence(ownSession, ownBoot),
                 sessions.resultsOf(ownSession, ownBoot),
                 sessions.nothingExpiresBeforeMillis(),

@@ -10,18 +10,20 @@ import org.jspecify.annotations.Nullable;
  * @param agreedTimeMillis the cluster's clock at that slot, as recorded in the log
  * @param bytes size of the snapshot
  * @param members the member table at the slot; null until the cluster enables membership changes
+ * @param hasOwnSession whether the state contains this node's session, of any boot
  */
 public record RestorePoint(
         long slot,
         long agreedTimeMillis,
         long bytes,
-        @Nullable MemberTable members) {
+        @Nullable MemberTable members,
+        boolean hasOwnSession) {
 
     /** A fresh state machine. */
     public static final RestorePoint NOTHING = new RestorePoint(0, 0, 0);
 
-    /** Creates a point without a member table. */
+    /** Creates a point without a member table and without this node's session. */
     public RestorePoint(long slot, long agreedTimeMillis, long bytes) {
-        this(slot, agreedTimeMillis, bytes, null);
+        this(slot, agreedTimeMillis, bytes, null, false);
     }
 }

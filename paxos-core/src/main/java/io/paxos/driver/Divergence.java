@@ -54,6 +54,7 @@ public record Divergence(Subject subject, long slot, long ownHash, MemberId memb
     @Override
     public String toString() {
         return "the state at slot " + slot + " differs: " + subject.label + " " + Long.toHexString(ownHash) + " here, "
-                + Long.toHexString(otherHash) + " on " + member.node() + ". " + causes() + ". See docs/operations.md";
+                + Long.toHexString(otherHash) + " on " + member.node() + ". " + causes()
+                + ". This node continues, and its answers may be wrong. See docs/operations.md";
     }
 }

@@ -203,6 +203,11 @@ final class DivergenceDetector {
         return comparison.divergence();
     }
 
+    /** Returns the number of slots at which a majority of the voters had another hash. */
+    long divergences() {
+        return comparison.divergences();
+    }
+
     static StateHashes toMessage(StateDigest hashes, boolean wantsReply) {
         return new StateHashes(
                 hashes.slot(), hashes.release(), hashes.log(), hashes.results(), hashes.digest(), wantsReply);

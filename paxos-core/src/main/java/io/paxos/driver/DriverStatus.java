@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param heartbeatsLate heartbeats since startup that were more than one interval late
  * @param dropped unmodifiable counts of dropped frames, by reason
  * @param cluster what this node knows about the members
+ * @param loading whether reads that ask no leader still wait; see {@link LoadTracker}
+ * @param divergences comparisons since startup in which a majority of the voters had another hash
  */
 public record DriverStatus(
         ReplicaStatus replica,
@@ -46,4 +48,50 @@ public record DriverStatus(
         long heartbeatGapMillis,
         long heartbeatsLate,
         Map<DropReason, Long> dropped,
-        ClusterView cluster) {}
+        ClusterView cluster,
+        boolean loading,
+        long divergences) {
+
+    /** Creates the status of a node that has loaded its state, and has never differed from the majority. */
+    public DriverStatus(
+            ReplicaStatus replica,
+            MemberId self,
+            long boot,
+            long applied,
+            boolean sessionOpen,
+            boolean ready,
+            long oldestUnforcedMillis,
+            DiskStatus disk,
+            int submittedCommands,
+            long submittedBytes,
+            @Nullable MemberId refusedBy,
+            long floor,
+            SnapshotStatus snapshots,
+            @Nullable Divergence divergence,
+            long heartbeatGapMillis,
+            long heartbeatsLate,
+            Map<DropReason, Long> dropped,
+            ClusterView cluster) {
+        this(
+                replica,
+                self,
+                boot,
+                applied,
+                sessionOpen,
+                ready,
+                oldestUnforcedMillis,
+                disk,
+                submittedCommands,
+                submittedBytes,
+                refusedBy,
+                floor,
+                snapshots,
+                divergence,
+                heartbeatGapMillis,
+                heartbeatsLate,
+                dropped,
+                cluster,
+                false,
+                0);
+    }
+}

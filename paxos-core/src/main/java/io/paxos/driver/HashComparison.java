@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link StateDigest} describes the three values. The release is the version that the application declares. At
  * release 0, different results do not stop the node, because the application may have been upgraded without declaring
- * it. Results never decide which commands take effect.
+ * it. The node also stays ready and answers reads. Otherwise a rolling upgrade would wait indefinitely for its first
+ * node, which differs from all others. Results never decide which commands take effect.
  *
  * <p>A report about digests or results ends when later slots agree. Later slots do not repair a log. A report about the
  * log therefore lasts until one of the two members restarts, even if this member belongs to the majority.
@@ -39,6 +40,9 @@ final class HashComparison {
     private final Consumer<String> stop;
     private final List<Finding> findings =
             List.of(new Finding(Subject.LOG), new Finding(Subject.DIGEST), new Finding(Subject.RESULTS));
+
+    private long divergences;
+    private long lastDivergedSlot;
 
     /** The outcome of the comparisons of one subject so far. */
     private static final class Finding {
@@ -84,6 +88,10 @@ final class HashComparison {
             if (other.getValue() != ownHash) {
                 difference = new Divergence(subject, own.slot(), ownHash, other.getKey(), other.getValue());
                 int voters = Collections.frequency(hashes.values(), other.getValue());
+                if (voters >= majority && own.slot() > lastDivergedSlot) {
+                    lastDivergedSlot = own.slot();
+                    divergences++;
+                }
                 if (voters >= majority && (subject != Subject.RESULTS || own.release() > 0)) {
                     stop.accept(difference.reasonToStop(voters));
                     return false;
@@ -150,6 +158,11 @@ final class HashComparison {
                 finding.openDifference = null;
             }
         }
+    }
+
+    /** Returns the number of slots at which a majority of the voters had another hash. */
+    long divergences() {
+        return divergences;
     }
 
     /** Returns the most serious open report, or null. */

@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  *                       ▲                                                                         │
  *                       │ no lease                                                                │ slot is fed
  *   LEASED ──▶ by lease ┴── this node leads and holds a lease ──▶ parked at its commit index ─────┤
- *   AT_LEAST ──▶ parked at its slot ──────────────────────────────────────────────────────────────┤
- *   LOCAL ────────────────────────────────────────────────────────────────────────────────────────▼
+ *   AT_LEAST, LOCAL ──▶ local ── the node has loaded its state ──▶ parked at its slot, or at 0 ───▼
  *                                                                   dispatched: runs after the slot is applied
  * </pre>
  *
@@ -70,6 +69,10 @@ final class ReadScheduler {
 
     private final long retryMillis;
 
+    /** Reads that ask no leader. They stay here while the node is loading; see {@link LoadTracker}. */
+    private final List<Waiting> local = new ArrayList<>();
+
+    private boolean loading;
     private List<Waiting> byLease = new ArrayList<>();
     private List<Waiting> arrived = new ArrayList<>();
     private List<Waiting> asking = new ArrayList<>();
@@ -112,8 +115,7 @@ final class ReadScheduler {
         switch (read.kind()) {
             case LINEARIZABLE -> addLinearizable(waiting, nowMillis);
             case LEASED -> byLease.add(waiting);
-            case AT_LEAST -> park(read.slot(), waiting);
-            case LOCAL -> park(0, waiting);
+            case AT_LEAST, LOCAL -> local.add(waiting);
         }
     }
 
@@ -132,6 +134,11 @@ final class ReadScheduler {
 
     private void park(long slot, Waiting waiting) {
         parked.computeIfAbsent(slot, none -> new ArrayList<>()).add(waiting);
+    }
+
+    /** Sets whether the state is still too incomplete for reads that ask no leader. */
+    void setLoading(boolean isLoading) {
+        loading = isLoading;
     }
 
     /** Retries the current request at once, because the previous leader may have dropped it. */
@@ -192,6 +199,10 @@ final class ReadScheduler {
      * @param freshMillis when the applied state was last known to be current
      */
     void endIteration(long nowMillis, boolean leaderKnown, long fedSlot, long freshMillis) {
+        if (!loading && !local.isEmpty()) {
+            local.forEach(each -> park(each.read.slot(), each));
+            local.clear();
+        }
         if (nowMillis >= nextDeadlineMillis) {
             expire(nowMillis);
         }
@@ -255,6 +266,8 @@ final class ReadScheduler {
         expire(byLease, noLeader, nowMillis);
         expire(arrived, noLeader, nowMillis);
         expire(asking, noLeader, nowMillis);
+        String notLoaded = "this node did not load its state within the deadline";
+        expire(local, ReadFailure.of(ReadFailure.Kind.TIMED_OUT, notLoaded), nowMillis);
         parked.forEach((slot, waiting) -> expire(
                 waiting,
                 ReadFailure.of(
@@ -291,12 +304,14 @@ final class ReadScheduler {
     void close() {
         ReadFailure closed = ReadFailure.of(ReadFailure.Kind.CLOSED, "the node was closed");
         List<Waiting> all = new ArrayList<>(byLease);
+        all.addAll(local);
         all.addAll(arrived);
         all.addAll(asking);
         parked.values().forEach(all::addAll);
         dispatched.values().forEach(all::addAll);
         all.forEach(each -> each.read.reader().failed(closed));
         byLease.clear();
+        local.clear();
         arrived.clear();
         asking.clear();
         parked.clear();

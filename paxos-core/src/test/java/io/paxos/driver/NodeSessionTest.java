@@ -367,7 +367,7 @@ class NodeSessionTest {
         for (int i = 0; i < results; i++) {
             told.add(result(first + i));
         }
-        return new AppliedReport(1, 0, told, missingSequence, false, 77, 0, Long.MAX_VALUE, List.of(), null);
+        return new AppliedReport(1, 0, told, missingSequence, false, 77, 0, Long.MAX_VALUE, List.of(), null, true);
     }
 
     private static SessionResult result(long sequence) {
