@@ -15,6 +15,7 @@ import java.util.List;
  * Passes commands to the core (the protocol logic) at the end of each {@link Driver} iteration. They come from local
  * callers, through the {@link NodeSession}, and from remote clients. Splits the commands into chunks that fit into the
  * leader's queue. While the link to the leader has a {@link Backlog}, timeouts cause no second copy of a command.
+ * A {@link ForwardThrottle} limits the copies that refusals cause.
  *
  * <p>Used only by the driver's thread.
  */
@@ -24,8 +25,10 @@ final class CommandFeeder {
     private final NodeSession session;
     private final PauseAwareClock clock;
     private final int chunkBytesMax;
+    private final long heartbeatMillis;
     private final Backlog backlog;
     private final ForwardedCommands forwarded;
+    private final ForwardThrottle throttle;
     private NodeId leader = NodeId.NONE;
 
     /** Client commands that arrived in this iteration. */
@@ -36,20 +39,34 @@ final class CommandFeeder {
         this.session = session;
         this.clock = clock;
         this.chunkBytesMax = chunkBytesMax;
+        this.heartbeatMillis = timing.heartbeatMillis();
         this.backlog = new Backlog(timing.electionTimeoutMinMillis());
         this.forwarded = new ForwardedCommands(backlog);
+        this.throttle = new ForwardThrottle(chunkBytesMax, timing);
+        core.setForwardListener(throttle::onForwarded);
     }
 
     void onLeaderChanged(NodeId newLeader) {
         leader = newLeader;
         backlog.clear();
         forwarded.clear();
+        throttle.onLeaderChanged();
     }
 
     void onBacklog(NodeId peer) {
         if (peer.equals(leader)) {
             backlog.report(clock.iterationMillis());
         }
+    }
+
+    /** Records that this node's data is still arriving at the peer. */
+    void onOutboundBacklog(NodeId peer) {
+        throttle.onOutboundBacklog(peer, clock.iterationMillis());
+    }
+
+    /** Records that another member has refused forwarded commands. */
+    void onForwardRefused() {
+        throttle.onRefused(clock.iterationMillis());
     }
 
     void onClientRefused(SessionId client) {
@@ -73,6 +90,10 @@ final class CommandFeeder {
         session.deferProbeDuring(backlog, clock.iterationMillis());
         List<Command> chunk = session.nextChunk(clock.iterationMillis());
         while (!chunk.isEmpty() && !core.isStopped()) {
+            if (!isAdmitted(chunk)) {
+                session.onChunkPostponed(chunk, clock.iterationMillis() + heartbeatMillis);
+                return;
+            }
             RefusalReason refusal = core.submit(session.id(), chunk);
             if (refusal == null) {
                 session.onChunkAccepted(chunk, clock.iterationMillis());
@@ -94,9 +115,18 @@ final class CommandFeeder {
                 bytes += clientCommands.get(to).encodedLength();
                 to++;
             }
-            core.stepAndDrain(new Event.CommandsSubmitted(clientCommands.subList(from, to)));
+            List<Command> chunk = clientCommands.subList(from, to);
+            if (isAdmitted(chunk)) {
+                core.stepAndDrain(new Event.CommandsSubmitted(chunk));
+            } else {
+                core.refuseAsOverloaded(chunk);
+            }
             from = to;
         }
         clientCommands.clear();
+    }
+
+    private boolean isAdmitted(List<Command> chunk) {
+        return throttle.admit(chunk, clock.iterationMillis());
     }
 }

@@ -234,9 +234,12 @@ public final class Driver {
             divergenceDetector.onHashes(from, hashes);
         } else if (message instanceof Message.Receiving) {
             backlogs.report(from.node());
+            commandFeeder.onOutboundBacklog(from.node());
         } else if (!(message instanceof AppliedDigest)) {
             if (message instanceof Heartbeat heartbeat) {
                 leaderMonitor.onHeartbeatReceived(heartbeat);
+            } else if (message instanceof Message.ForwardRefused || message instanceof Message.ClientRefused) {
+                commandFeeder.onForwardRefused();
             } else if (message instanceof Message.DurableProgress progress) {
                 members.reports().add(from, progress, feed.knownChosen());
             } else if (message instanceof Message.ChangeRequest request

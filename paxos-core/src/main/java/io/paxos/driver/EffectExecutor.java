@@ -8,6 +8,7 @@ import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import io.paxos.protocol.Effects;
@@ -15,7 +16,10 @@ import io.paxos.protocol.Event;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +53,7 @@ final class EffectExecutor {
 
     private final ReleaseQueue releaseQueue = new ReleaseQueue();
     private final ArrayDeque<Message> messagesToSelf = new ArrayDeque<>();
+    private Consumer<NodeId> forwardListener = hop -> {};
     private boolean stopped;
 
     EffectExecutor(Replica replica, MemberId self, FrameSender outbox, DiskMonitor disk, DriverPorts ports, Host host) {
@@ -58,6 +63,11 @@ final class EffectExecutor {
         this.disk = disk;
         this.ports = ports;
         this.host = host;
+    }
+
+    /** Sets the listener for the receiver of each {@link Message.Forward}. */
+    void setForwardListener(Consumer<NodeId> listener) {
+        forwardListener = listener;
     }
 
     /** Processes the event, and then the core's messages to itself. */
@@ -94,6 +104,17 @@ final class EffectExecutor {
         return refusal;
     }
 
+    /** Refuses commands as the core would, without passing them to it. */
+    void refuseAsOverloaded(List<Command> commands) {
+        Set<SessionId> refused = new HashSet<>();
+        for (Command command : commands) {
+            if (refused.add(command.session())) {
+                host.onNotice(
+                        new Notice.CommandsRefused(command.session(), command.sequence(), RefusalReason.OVERLOADED));
+            }
+        }
+    }
+
     /** Steps the core and executes its effects, except for the notices, which it returns. */
     private List<Notice> execute(Event event) {
         if (stopped) {
@@ -108,6 +129,8 @@ final class EffectExecutor {
             Effects.Envelope envelope = effects.sendNow().get(i);
             if (envelope.message() instanceof Heartbeat heartbeat) {
                 host.onHeartbeatSent(heartbeat);
+            } else if (envelope.message() instanceof Message.Forward) {
+                forwardListener.accept(envelope.to());
             }
             dispatch(envelope);
         }

@@ -141,13 +141,13 @@ final class NodeSession {
 
     /**
      * Returns the next chunk of commands for the core, or an empty list if nothing can be sent. The caller must report
-     * the result with {@link #onChunkAccepted} or {@link #onChunkRejected} before it asks again.
+     * the result with one of the {@code onChunk} methods before it asks again.
      */
     List<Command> nextChunk(long nowMillis) {
         if (!leaderTakesCommands || nowMillis < pausedUntilMillis) {
             return List.of();
         }
-        if (nowMillis >= probeAtMillis && !isProbeDeferred && cursor == nextSequence && !sent.isEmpty()) {
+        if (nowMillis >= probeAtMillis && !isProbeDeferred && cursor > firstUnapplied()) {
             if (!isNextProbeDue()) { // a timeout causes this probe
                 timedOutBelow = nextSequence;
             }
@@ -247,6 +247,18 @@ final class NodeSession {
      * They return to waiting, so their callers can still get a definite failure.
      */
     void onChunkRejected(List<Command> chunk, RefusalReason reason, long nowMillis) {
+        takeBack(chunk);
+        pause(reason, nowMillis);
+    }
+
+    /** Records that the chunk must wait for a slow link. Unlike a refusal, this does not lengthen later pauses. */
+    void onChunkPostponed(List<Command> chunk, long untilMillis) {
+        takeBack(chunk);
+        leaderWasOverloaded = true;
+        pausedUntilMillis = untilMillis;
+    }
+
+    private void takeBack(List<Command> chunk) {
         cursor = chunk.get(0).sequence();
         cursorAfterProbe = 0;
         Pending newest = sent.peekLast();
@@ -258,7 +270,6 @@ final class NodeSession {
             newest = sent.peekLast();
         }
         cursor = Math.min(cursor, nextSequence);
-        pause(reason, nowMillis);
     }
 
     /**

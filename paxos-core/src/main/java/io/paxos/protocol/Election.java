@@ -200,8 +200,8 @@ final class Election {
         boolean delaysPage = candidateIsPreparing
                 && peer.equals(lastPrepareBallot.owner().node())
                 && nowMillis - lastPrepareMillis < Backlog.DELAY_MILLIS_MAX;
-        if (delaysPage) {
-            pagingUntilMillis = nowMillis + timing.electionTimeoutMinMillis();
+        if (delaysPage) { // the candidate waits one timeout for the backlog to end, and may then ask again
+            pagingUntilMillis = nowMillis + 2 * timing.electionTimeoutMinMillis();
         }
         if (delaysPage || (peer.equals(followed.nextHop()) && followed.isDelayed(nowMillis))) {
             postpone(nowMillis);

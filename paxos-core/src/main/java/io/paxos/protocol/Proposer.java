@@ -77,6 +77,7 @@ final class Proposer {
     private long attempt;
     private @Nullable PromiseTally promises;
     private long lastProgressMillis;
+    private long lastDelayMillis = Long.MIN_VALUE;
     private long prefixAtLastProgress;
     private long nextPrepareMillis;
     private long prepareIntervalMillis;
@@ -349,8 +350,11 @@ final class Proposer {
         switch (state) {
             case IDLE -> {}
             case PREPARING -> {
-                boolean isOverdue = now - lastProgressMillis >= timing.electionTimeoutMaxMillis()
-                        && scope.membership().voters().stream().noneMatch(voter -> isPageDelayed(voter, now));
+                if (scope.membership().voters().stream().anyMatch(voter -> isPageDelayed(voter, now))) {
+                    lastDelayMillis = now; // leaves time to ask again if the page was dropped at the end of its link
+                }
+                long silenceMillis = now - Math.max(lastProgressMillis, lastDelayMillis);
+                boolean isOverdue = silenceMillis >= timing.electionTimeoutMaxMillis();
                 if (isOverdue || !mayPrepare()) {
                     fail();
                 } else if (now >= nextPrepareMillis) {

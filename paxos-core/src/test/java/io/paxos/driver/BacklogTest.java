@@ -4,8 +4,11 @@ package io.paxos.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.message.Frame;
 import io.paxos.message.Message;
+import io.paxos.model.Ballot;
 import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +57,21 @@ class BacklogTest {
         follower.submit("x", 60_000);
         cluster.run(2_000);
         assertTrue(forwards.size() > 1, forwards::toString);
+    }
+
+    @Test
+    void aRefusedCommandIsForwardedAgainOnlyAfterTheBacklog() {
+        follower.submit("x".repeat(2_000), 60_000);
+        cluster.run(1_000);
+        Command refused = ((Message.Forward) forwards.get(0)).commands().get(0);
+        Message refusal = new Message.ForwardRefused(
+                Message.RefusalReason.OVERLOADED, refused.sequence(), follower.self, Ballot.NONE, 0);
+        FoundingId founding = leader.log.recover(leader.self, 1).founding().id();
+        follower.inbox.add(new Frame(founding, 0, leader.self, 1, refusal));
+        cluster.run(5_000);
+        assertEquals(1, forwards.size());
+        leader.backlogged = Set.of();
+        cluster.runUntil("the command is resent", () -> forwards.size() == 2);
     }
 
     @Test

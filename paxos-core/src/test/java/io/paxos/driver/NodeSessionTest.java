@@ -148,7 +148,9 @@ class NodeSessionTest {
         List<CommandOutcome> late = submit(1);
         assertEquals(List.of(), session.nextChunk(nowMillis + RETRY_MILLIS / 2 - 1));
         nowMillis += 2 * RETRY_MILLIS;
-        assertEquals(List.of(4L, 5L, 6L), sequences(handOn()));
+        // The oldest commands have timed out too. They go first, because later ones cannot be applied without them.
+        assertEquals(List.of(2L, 3L, 4L, 5L), sequences(handOn()));
+        assertEquals(List.of(6L), sequences(handOn()));
         session.onRejectedRemotely(4, RefusalReason.OVERLOADED, nowMillis);
         List<CommandOutcome> never = submit(1);
         session.expire(nowMillis + 60_000);

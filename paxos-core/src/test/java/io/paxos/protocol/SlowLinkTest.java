@@ -48,11 +48,12 @@ class SlowLinkTest {
     }
 
     @Test
-    void aCandidateGivesUpWhenTheBacklogEnds() {
+    void aCandidateAsksAgainWhenTheBacklogEndsAndThenGivesUp() {
         a.stand(B);
         a.force();
         sentToB(5_000, Prepare.class);
-        a.later(300);
+        assertEquals(1, prepareIn(a.later(300)).from());
+        a.later(450);
         assertEquals(Role.FOLLOWER, role());
     }
 

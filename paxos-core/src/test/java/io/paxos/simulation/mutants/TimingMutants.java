@@ -33,6 +33,11 @@ final class TimingMutants {
                 Mutant.of("prepare-repeated-into-backlog", "V4", "a candidate requests a page that is in flight")
                         .in("protocol/Proposer", "voter -> !isPageDelayed(voter, now)", "voter -> true")
                         .caughtBy(LINK_TEST + "aCandidateWaitsForAPageWithoutAskingAgain", ONLY_SLOWER),
+                Mutant.of("refusals-fill-the-link", "V4", "each refusal queues all commands on a slow link again")
+                        .in("driver/CommandFeeder", "throttle.onRefused(clock.iterationMillis());", "")
+                        .caughtBy(
+                                "io.paxos.driver.BacklogTest#aRefusedCommandIsForwardedAgainOnlyAfterTheBacklog",
+                                "it stalls only one run in 200 of those with slow links"),
                 Mutant.of("backlog-excuses-indefinitely", "P12", "a busy link hides a missing message indefinitely")
                         .in("protocol/Backlog", "&& nowMillis - sinceMillis < DELAY_MILLIS_MAX", "")
                         .caughtBy(LINK_TEST + "aBacklogExcusesALeaderForAMinuteAtMost", "no run has such a backlog"));
