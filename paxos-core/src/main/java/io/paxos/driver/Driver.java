@@ -77,6 +77,7 @@ public final class Driver {
     private final KnownMembers members;
     private final PendingChanges changes;
     private final BacklogMonitor backlogs;
+    private final UncertainVoters uncertainVoters;
 
     /**
      * The reason to stop because this node's state has diverged, or null. The stop waits for the next iteration, so
@@ -163,6 +164,7 @@ public final class Driver {
         this.members = new KnownMembers(self, ports, filter, snapshots, divergenceDetector, reports);
         this.changes = new PendingChanges(members, core, outbox, session, feed, clock, options.timing());
         this.backlogs = new BacklogMonitor(ports, outbox, clock, options.timing(), this::onBacklog);
+        this.uncertainVoters = new UncertainVoters(recovered, core);
         outbox.setSnapshotStatusSource(snapshots::status);
         members.recover(recovered, restored);
     }
@@ -194,6 +196,7 @@ public final class Driver {
             members.publishPeers();
             snapshots.begin(); // needs the clock for its writes, and must precede the first chosen slot
         }
+        uncertainVoters.update(feed.applied());
         if (timeAdvanced && !clock.wasPaused()) {
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }

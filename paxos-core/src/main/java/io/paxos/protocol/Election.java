@@ -94,7 +94,7 @@ final class Election {
             backoff.recordFailure();
             postpone(now);
         }
-        if (!proposer.isIdle() || !health.canLead()) {
+        if (!proposer.isIdle() || !health.mayCanvass()) {
             postpone(now); // only an idle replica that is able to lead starts an election
             return;
         }
@@ -161,7 +161,7 @@ final class Election {
         long slot = learner.knownChosen() + 1;
         VoterSet support = memberships.forSlot(slot).votersAmong(supporters);
         boolean hasQuorums = memberships.isPhase1Quorum(slot, support) && memberships.isPhase2Quorum(slot, support);
-        if (hasQuorums && memberships.votesIn(slot) && !grants.isBound(out.nowMillis())) {
+        if (hasQuorums && health.canLead() && memberships.votesIn(slot) && !grants.isBound(out.nowMillis())) {
             nonce = 0;
             proposer.begin(out);
         }

@@ -163,4 +163,11 @@ public sealed interface Event {
      * the history from them at startup.
      */
     record MembershipApplied(MembershipHistory history) implements Event {}
+
+    /**
+     * Damaged slots may hide a {@link MembershipApplied}, or no longer do. The replica does not lead meanwhile.
+     *
+     * @param isUncertain initially false
+     */
+    record VotersUncertain(boolean isUncertain) implements Event {}
 }

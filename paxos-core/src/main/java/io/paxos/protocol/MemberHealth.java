@@ -13,6 +13,7 @@ package io.paxos.protocol;
  *   full disk                  no                 no         earlier promises and votes stay valid
  *   write backlog              yes                yes        but opens no slots
  *   lost a needed value        no                 yes        another leader must recover the value
+ *   uncertain voters           no                 yes        canvasses only to find a source for its repair
  * </pre>
  */
 final class MemberHealth {
@@ -21,6 +22,7 @@ final class MemberHealth {
     private boolean mayVote = true;
     private boolean keepsUp = true;
     private boolean blocksOthers;
+    private boolean areVotersUncertain;
 
     void onHealthChanged(Event.HealthChanged update) {
         fitToLead = update.fitToLead();
@@ -33,6 +35,16 @@ final class MemberHealth {
         blocksOthers = update;
     }
 
+    /** See {@link Event.VotersUncertain}. */
+    void setVotersUncertain(boolean update) {
+        areVotersUncertain = update;
+    }
+
+    /** Whether this replica may canvass. The replies also show which members can repair its log. */
+    boolean mayCanvass() {
+        return areVotersUncertain ? mayVote : canLead();
+    }
+
     /** Whether this replica may start an election or continue to lead. */
     boolean canLead() {
         return fitToLead && canLeadSlowly();
@@ -40,7 +52,7 @@ final class MemberHealth {
 
     /** Whether this replica may lead if no healthy member can. A slow leader is better than none. */
     boolean canLeadSlowly() {
-        return mayVote && !blocksOthers;
+        return mayVote && !blocksOthers && !areVotersUncertain;
     }
 
     /**

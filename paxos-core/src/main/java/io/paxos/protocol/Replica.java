@@ -162,6 +162,8 @@ public final class Replica {
                 shared.learner.raiseAgreedTime(applied.agreedMillis());
             } else if (event instanceof Event.LinkBacklogged backlogged) {
                 onBacklog(backlogged.peer(), out);
+            } else if (event instanceof Event.VotersUncertain voters) {
+                shared.health.setVotersUncertain(voters.isUncertain());
             } else if (event instanceof Event.SnapshotLost) {
                 shared.onSnapshotLost();
             } else if (event instanceof Event.MembershipApplied applied) {

@@ -7,18 +7,21 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
+import io.paxos.model.MembershipCommands;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** An in-memory journal for tests that run drivers without threads. */
 public final class RecordLog {
 
     private final List<DurableRecord> records = new ArrayList<>();
     private final TreeMap<Long, Proposal> values = new TreeMap<>();
+    private final TreeSet<Long> damagedSlots = new TreeSet<>();
     private long knownChosen;
     private long floor;
     /** Zero for a founding directory. Any other number identifies a directory that joins without a vote. */
@@ -32,12 +35,26 @@ public final class RecordLog {
                 values.put(accepted.proposal().slot(), accepted.proposal());
             } else if (record instanceof DurableRecord.Chosen chosen) {
                 values.put(chosen.proposal().slot(), chosen.proposal());
+                damagedSlots.remove(chosen.proposal().slot());
             } else if (record instanceof DurableRecord.KnownChosen mark) {
                 knownChosen = mark.slot();
             } else if (record instanceof DurableRecord.Trimmed trimmed) {
                 floor = trimmed.floor();
             }
         }
+    }
+
+    /** Makes a chosen value unreadable until it is written again. */
+    void damage(long slot) {
+        damagedSlots.add(slot);
+    }
+
+    /** Forgets the membership history, as an older release does, and damages the slots that contain it. */
+    void hideMembershipChanges() {
+        records.removeIf(DurableRecord.MembershipUpdated.class::isInstance);
+        values.values().stream()
+                .filter(each -> MembershipCommands.find(each.value()) != null)
+                .forEach(each -> damage(each.slot()));
     }
 
     /** Simulates a copy of the data directory. */
@@ -55,7 +72,7 @@ public final class RecordLog {
         for (long slot = slots.first(); slot <= Math.min(slots.last(), knownChosen); slot++) {
             Proposal value = values.get(slot);
             bytes += value.value().length();
-            if (!page.isEmpty() && bytes > bytesMax) {
+            if (damagedSlots.contains(slot) || (!page.isEmpty() && bytes > bytesMax)) {
                 break;
             }
             page.add(value);
@@ -108,7 +125,7 @@ public final class RecordLog {
                 stamp,
                 List.copyOf(votes.tailMap(knownChosen, false).values()),
                 List.copyOf(chosen.tailMap(knownChosen, false).values()),
-                List.of(),
+                damagedSlots.stream().map(slot -> new SlotRange(slot, slot)).toList(),
                 voteless,
                 history);
     }

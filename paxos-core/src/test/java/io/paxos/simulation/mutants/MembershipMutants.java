@@ -244,6 +244,12 @@ final class MembershipMutants {
                 Mutant.of("history-not-stored", "M1", "the journal does not store the membership history")
                         .in("journal/SegmentedJournal", "return storeHistory(updated.history());", "return true;")
                         .inRunsWithChanges(),
+                Mutant.of("hidden-change-ignored", "M1", "a node leads although damaged slots hide a change")
+                        .in("driver/UncertainVoters", "appliedSlot < lastDamagedSlot", "false")
+                        .caughtBy(
+                                "io.paxos.driver.UncertainVotersTest"
+                                        + "#aNodeWhoseDamagedSlotsHideAChangeChoosesNothingWithTheFoundingVoters",
+                                "simulated old releases stop before they commit a change"),
                 Mutant.of("own-change-called-stale", "C4", "a change is refused once a later one has followed it")
                         .in("driver/PendingChanges", "!plan.isResult(result.membership())", "!plan.isResult(current)")
                         .inRunsWithChanges(),
