@@ -15,7 +15,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 
 /** Formats a log event, including its stack trace, as one JSON object on one line. */
-final class JsonLogLayout extends LayoutBase<ILoggingEvent> {
+public final class JsonLogLayout extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
             .withZone(ZoneId.systemDefault());
