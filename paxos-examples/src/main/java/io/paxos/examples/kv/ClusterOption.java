@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.connect.AddressList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,22 +33,23 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
 
         /** Reads {@code host:port} or {@code [host]:port}. */
         public static Address parse(String text) {
-            int colon = text.lastIndexOf(':');
-            String host = colon < 0 ? "" : text.substring(0, colon);
-            boolean bracketed = host.startsWith("[") && host.endsWith("]");
-            if (bracketed) {
-                host = host.substring(1, host.length() - 1);
-            }
-            boolean validHost = host.matches(bracketed ? "[0-9A-Za-z:.%]+" : "[0-9A-Za-z._-]+");
-            String digits = text.substring(colon + 1);
-            boolean validDigits =
-                    !digits.isEmpty() && digits.length() <= 5 && digits.chars().allMatch(Character::isDigit);
-            int port = validDigits ? Integer.parseInt(digits) : 0;
-            if (!validHost || port < 1 || port > 65_535) {
+            var address = io.paxos.transport.netty.connect.Address.parseOrNull(text.strip());
+            if (address == null) {
                 throw new IllegalArgumentException(
                         "'" + text + "' is not of the form host:port with a port in 1..65535");
             }
-            return new Address(host, port);
+            return new Address(address.host(), address.port());
+        }
+
+        /**
+         * Reads a list by the rules of {@link AddressList}.
+         *
+         * @param field the option that error messages name
+         */
+        public static List<Address> parseList(String field, String list) {
+            return AddressList.parse(field, list).stream()
+                    .map(address -> new Address(address.host(), address.port()))
+                    .toList();
         }
 
         @Override
@@ -66,25 +68,14 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
     }
 
     /**
-     * Parses the format of {@link #toString}.
+     * Parses a list by the rules of {@link AddressList}.
      *
      * @throws IllegalArgumentException with a message that quotes the invalid part
      */
     public static ClusterOption parse(String text) {
         Map<NodeId, Address> addresses = new TreeMap<>();
-        for (String member : text.split(",", -1)) {
-            int equalsIndex = member.indexOf('=');
-            if (equalsIndex < 0) {
-                throw new IllegalArgumentException(
-                        "cluster: '" + member + "' is not of the form n1=host:port, members are separated by commas");
-            }
-            NodeId id = NodeId.parse(member.substring(0, equalsIndex).strip());
-            if (addresses.put(
-                            id, Address.parse(member.substring(equalsIndex + 1).strip()))
-                    != null) {
-                throw new IllegalArgumentException("cluster: " + id + " is named twice");
-            }
-        }
+        AddressList.parseByNode("cluster", text)
+                .forEach((id, address) -> addresses.put(id, new Address(address.host(), address.port())));
         return new ClusterOption(addresses, Set.of());
     }
 

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -135,7 +134,13 @@ final class MemberCommand implements Runnable {
             @Parameters(paramLabel = "VOTERS", description = "n4=host:port,n5=host:port,...") String voters,
             @Mixin ChangeOptions options)
             throws IOException, InterruptedException {
-        return change(List.of("set", voters), options);
+        ClusterOption parsed;
+        try {
+            parsed = ClusterOption.parse(voters);
+        } catch (IllegalArgumentException invalid) {
+            throw usageError(String.valueOf(invalid.getMessage()));
+        }
+        return change(List.of("set", parsed.toString()), options); // every release reads this form
     }
 
     @Command(name = "quorums", description = "Changes the quorums.")
@@ -188,7 +193,7 @@ final class MemberCommand implements Runnable {
         } catch (IllegalArgumentException invalid) {
             throw usageError(String.valueOf(invalid.getMessage()));
         }
-        // A valid list of voters may contain spaces. Remove them, because the server splits the request at spaces.
+        // Valid arguments may contain spaces. Remove them, because the server splits the request at spaces.
         return words.stream()
                 .map(word -> word.replaceAll("\\p{javaWhitespace}", ""))
                 .collect(Collectors.joining(" "));
@@ -212,11 +217,9 @@ final class MemberCommand implements Runnable {
 
     private MemberClient client() {
         try {
-            return new MemberClient(Stream.of((servers == null ? "127.0.0.1:7001" : servers).split(",", -1))
-                    .map(Address::parse)
-                    .toList());
+            return new MemberClient(Address.parseList("--server", servers == null ? "127.0.0.1:7001" : servers));
         } catch (IllegalArgumentException invalid) {
-            throw usageError("--server: " + invalid.getMessage());
+            throw usageError(String.valueOf(invalid.getMessage()));
         }
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
-import io.paxos.examples.kv.ClusterOption;
+import io.paxos.examples.kv.ClusterOption.Address;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import java.util.ArrayList;
@@ -14,9 +14,8 @@ final class Servers {
     @Option(
             names = "--servers",
             required = true,
-            split = ",",
             paramLabel = "HOST:PORT",
-            description = "Client addresses of one or more nodes.")
+            description = "Client addresses of one or more nodes, separated by commas.")
     private List<String> servers = new ArrayList<>();
 
     @Option(
@@ -33,8 +32,7 @@ final class Servers {
      */
     LockClient connect(String owner) {
         PaxosClientBuilder builder = PaxosClient.builder();
-        for (String server : servers) {
-            ClusterOption.Address address = ClusterOption.Address.parse(server);
+        for (Address address : Address.parseList("--servers", String.join(",", servers))) {
             builder.address(address.host(), address.port());
         }
         return new LockClient(builder.connect(), owner);

@@ -15,7 +15,7 @@ class ClusterOptionTest {
 
     @Test
     void membersAreReadAndWrittenInTheOrderOfTheirIds() {
-        ClusterOption cluster = ClusterOption.parse("n2=b.example:2, n1=127.0.0.1:7101,n10=[::1]:65535");
+        ClusterOption cluster = ClusterOption.parse("n2=b.example:2, n1=127.0.0.1:7101,n10=[::1]:65535,");
         assertEquals("n1=127.0.0.1:7101,n2=b.example:2,n10=[::1]:65535", cluster.toString());
         assertEquals(List.of(new NodeId(1), new NodeId(2), new NodeId(10)), cluster.voters());
     }
@@ -37,17 +37,17 @@ class ClusterOptionTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            n1                  | cluster: 'n1' is not of the form n1=host:port, members are separated by commas
-            n1=a:1,             | cluster: '' is not of the form n1=host:port, members are separated by commas
-            n1=a:1;n2=b:2       | 'a:1;n2=b:2' is not of the form host:port with a port in 1..65535
-            n1=a                | 'a' is not of the form host:port with a port in 1..65535
-            n1=:1               | ':1' is not of the form host:port with a port in 1..65535
-            n1=a:0              | 'a:0' is not of the form host:port with a port in 1..65535
-            n1=a:65536          | 'a:65536' is not of the form host:port with a port in 1..65535
-            n1=a:-1             | 'a:-1' is not of the form host:port with a port in 1..65535
-            x=a:1               | node id: 'x' is not of the form n1, n2, … with a number in 1..1000000
-            n1=a:1,n1=a:2       | cluster: n1 is named twice
-            n1=a:1,n2=a:1       | cluster: two members have the same address in {n1=a:1, n2=a:1}
+            n1            | cluster: 'n1' is not of the form n1=host:port or n1=[IPv6 address]:port
+            , ,           | cluster: ', ,' is not of the form n1=host:port; the list is empty
+            n1=a:1;n2=b:2 | cluster: 'n1=a:1;n2=b:2' is not of the form n1=host:port or n1=[IPv6 address]:port
+            n1=a          | cluster: 'n1=a' is not of the form n1=host:port or n1=[IPv6 address]:port
+            n1=:1         | cluster: 'n1=:1' is not of the form n1=host:port or n1=[IPv6 address]:port
+            n1=a:0        | cluster n1 port: 0 is outside the allowed range 1..65535
+            n1=a:65536    | cluster n1 port: 65536 is outside the allowed range 1..65535
+            n1=a:-1       | cluster: 'n1=a:-1' is not of the form n1=host:port or n1=[IPv6 address]:port
+            x=a:1         | node id: 'x' is not of the form n1, n2, … with a number in 1..1000000
+            n1=a:1,n1=a:2 | cluster: n1 appears twice
+            n1=a:1,n2=a:1 | cluster: two nodes have the address a:1
             """)
     void whatIsWrongIsQuoted(String text, String problem) {
         assertEquals(

@@ -55,7 +55,8 @@ class CommandLineIT {
         assertFails(USAGE, "'x' is not an int", replaced(fine, "--port", "x"));
         assertFails(USAGE, "node id: 'one' is not of the form", replaced(fine, "--id", "one"));
         assertFails(USAGE, "--id: n2 is not among the cluster's [n1]", replaced(fine, "--id", "n2"));
-        assertFails(USAGE, "'127.0.0.1' is not of the form host:port", replaced(fine, "--cluster", "n1=127.0.0.1"));
+        assertFails(
+                USAGE, "'n1=127.0.0.1' is not of the form n1=host:port", replaced(fine, "--cluster", "n1=127.0.0.1"));
         assertFails(USAGE, "--nodes: 8 is outside the allowed range 1..7", "demo", "--nodes", "8");
     }
 

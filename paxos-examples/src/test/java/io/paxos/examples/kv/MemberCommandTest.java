@@ -75,7 +75,7 @@ class MemberCommandTest {
             value = {
                 "add n4 nowhere | 2 | not of the form host:port", "remove three | 2 | node id",
                         "replace n3 n4 | 2 | the address of n4 is missing",
-                "set n4=localhost:1,n4=localhost:2 | 2 | n4 is named twice", "remove n1 --base-version 0 | 2 | below 1",
+                "set n4=localhost:1,n4=localhost:2 | 2 | n4 appears twice", "remove n1 --base-version 0 | 2 | below 1",
                         "remove n1 | 1 | --server must name the Redis port"
             })
     void mistakesAreNamedWithoutAServer(String arguments, int exitCode, String message) {

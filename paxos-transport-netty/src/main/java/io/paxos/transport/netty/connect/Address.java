@@ -10,7 +10,6 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -63,13 +62,17 @@ public record Address(String host, int port) {
 
     /** Parses the format of {@link #toString}. Returns null if the text is malformed or longer than 255 characters. */
     public static @Nullable Address parseOrNull(String text) {
+        Address address = parseAnyPort(text);
+        return address == null || address.port < 1 || address.port > PORT_MAX ? null : address;
+    }
+
+    /** Like {@link #parseOrNull}, but the caller checks the range of the port. */
+    static @Nullable Address parseAnyPort(String text) {
         Matcher parts = HOST_AND_PORT.matcher(text);
         if (text.length() > TEXT_LENGTH_MAX || !parts.matches()) {
             return null;
         }
-        int port = Integer.parseInt(parts.group(3));
-        String host = parts.group(1) != null ? parts.group(1) : parts.group(2);
-        return port < 1 || port > PORT_MAX ? null : new Address(host, port);
+        return new Address(parts.group(1) != null ? parts.group(1) : parts.group(2), Integer.parseInt(parts.group(3)));
     }
 
     /** Returns whether the host is {@code 0.0.0.0} or {@code ::}. */
@@ -84,33 +87,9 @@ public record Address(String host, int port) {
         return literal != null ? literal.isLoopbackAddress() : host.equalsIgnoreCase("localhost");
     }
 
-    /**
-     * Parses a list such as {@code n1=host:7101,n2=[::1]:7101}.
-     *
-     * @param field the setting that error messages name
-     * @throws IllegalArgumentException if an entry is malformed, or a node or an address appears twice
-     */
+    /** Calls {@link AddressList#parseByNode}. */
     public static Map<NodeId, Address> parseList(String field, String list) {
-        Map<NodeId, Address> addresses = new TreeMap<>();
-        for (String entry : list.split(",", -1)) {
-            int separator = entry.indexOf('=');
-            Matcher parts = HOST_AND_PORT.matcher(entry.substring(separator + 1).strip());
-            if (separator < 0 || !parts.matches()) {
-                throw new IllegalArgumentException(field + ": '" + FailureText.printable(entry)
-                        + "' is not of the form n1=host:port or n1=[IPv6 address]:port");
-            }
-            NodeId node = NodeId.parse(entry.substring(0, separator).strip());
-            String host = parts.group(1) != null ? parts.group(1) : parts.group(2);
-            Address address = checked(field + " " + node, host, Integer.parseInt(parts.group(3)), 1);
-            if (addresses.containsKey(node)) {
-                throw new IllegalArgumentException(field + ": " + node + " appears twice");
-            }
-            if (addresses.containsValue(address)) {
-                throw new IllegalArgumentException(field + ": two nodes have the address " + address);
-            }
-            addresses.put(node, address);
-        }
-        return addresses;
+        return AddressList.parseByNode(field, list);
     }
 
     /**
