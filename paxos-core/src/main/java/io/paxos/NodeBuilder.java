@@ -189,7 +189,10 @@ public final class NodeBuilder {
 
     // ---- storage, transport and application -------------------------------------------------------------------------
 
-    /** Sets the directory for log and snapshots. Each member needs its own, on a disk that honours fsync. */
+    /**
+     * Sets the directory for log and snapshots. Each member needs its own, on a disk that honours fsync. The path must
+     * not be empty. Unless it exists, it must not contain shell syntax such as {@code ~} or {@code $HOME}.
+     */
     public NodeBuilder directory(Path directory) {
         this.directory = directory;
         return this;

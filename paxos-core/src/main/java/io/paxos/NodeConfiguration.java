@@ -13,6 +13,7 @@ import io.paxos.model.QuorumSystem;
 import io.paxos.protocol.LeaseTerms;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
+import io.paxos.storage.PathCheck;
 import io.paxos.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,6 +71,10 @@ public final class NodeConfiguration {
         QuorumSystem quorums = join ? new QuorumSystem.Majority() : builder.quorums;
         plan = new FoundingPlan(requirePresent("voters", builder.voters), builder.learners, quorums, builder.alpha);
         directory = requirePresent("directory", builder.directory);
+        String pathProblem = PathCheck.problemOf(directory);
+        if (pathProblem != null) {
+            throw new IllegalArgumentException("directory: " + pathProblem);
+        }
         directWrites = builder.directWrites;
         formatIfEmpty = builder.formatIfEmpty;
         rejoin = builder.rejoin;

@@ -130,6 +130,7 @@ final class NodeStarter {
             } else if (withoutVote) {
                 SegmentedJournal.formatVoteless(
                         storage, configuration.cluster(), configuration.node(), freshIncarnation());
+                logFormatted(storage, configuration.cluster(), configuration.node());
             } else if (!formatted) {
                 if (!configuration.formatIfEmpty()) {
                     throw new NodeStartException("directory " + directory + " holds no log of a node. If this member is"
@@ -177,6 +178,11 @@ final class NodeStarter {
             throw new NodeStartException(
                     "directory " + directory + " cannot be formatted: " + messageOf(failed), failed);
         }
+        logFormatted(storage, cluster, node);
+    }
+
+    private static void logFormatted(FileStorage storage, ClusterId cluster, NodeId node) {
+        LoggerFactory.getLogger(PaxosNode.class).info("{}: formatted {} for cluster {}", node, storage, cluster);
     }
 
     private static Incarnation freshIncarnation() {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -43,14 +44,14 @@ public class FileStorage implements Storage {
      */
     public FileStorage(Path directory, boolean directWrites) {
         this.configuredPath = directory;
-        this.directory = directory.toAbsolutePath().normalize();
+        this.directory = PathCheck.locate(directory);
         this.directWrites = directWrites;
     }
 
     @Override
     public List<String> list() throws IOException {
         if (Files.notExists(directory)) {
-            WorkingDirectory.resolve(configuredPath); // throws if a relative path cannot be resolved
+            PathCheck.resolve(configuredPath); // throws if the path is a mistake
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {
@@ -64,9 +65,8 @@ public class FileStorage implements Storage {
     public StorageFile create(String name) throws IOException {
         return new ChannelFile(FileChannel.open(
                 directory.resolve(name),
-                StandardOpenOption.CREATE_NEW,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.READ));
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.READ),
+                FileModes.ofNewFileIn(directory)));
     }
 
     @Override
@@ -161,8 +161,8 @@ public class FileStorage implements Storage {
 
     @Override
     public Closeable lock(String name) throws IOException {
-        WorkingDirectory.resolve(configuredPath); // throws if a relative path cannot be resolved
-        makeDirectories(directory);
+        PathCheck.resolve(configuredPath); // throws if the path is a mistake
+        makeDirectories(directory, FileModes.ofNewDirectory(directory));
         DirectoryLock acquired = DirectoryLock.acquire(directory, name);
         lock = acquired;
         return acquired;
@@ -189,7 +189,7 @@ public class FileStorage implements Storage {
     }
 
     /** Creates the directory and its missing parents, and makes each new entry durable. */
-    private static void makeDirectories(Path path) throws IOException {
+    private static void makeDirectories(Path path, FileAttribute<?>... attributes) throws IOException {
         if (Files.isDirectory(path)) {
             return;
         }
@@ -197,7 +197,7 @@ public class FileStorage implements Storage {
         if (parent != null) {
             makeDirectories(parent);
         }
-        Files.createDirectories(path); // tolerates another node that creates a shared parent at the same time
+        Files.createDirectories(path, attributes); // tolerates another node that creates a shared parent meanwhile
         if (parent != null) {
             force(parent);
         }

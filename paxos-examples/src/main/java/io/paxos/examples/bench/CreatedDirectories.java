@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
-import io.paxos.storage.WorkingDirectory;
+import io.paxos.storage.PathCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -17,10 +17,9 @@ final class CreatedDirectories {
 
     /** Creates the missing directories. If this fails halfway, {@link #deleteEmpty} still removes those created. */
     void create(Path directory) throws IOException {
-        Path absolute = WorkingDirectory.resolve(directory);
+        Path absolute = PathCheck.resolve(directory);
         for (Path each = absolute; each != null; each = each.getParent()) {
-            if (Files.notExists(each.normalize(), LinkOption.NOFOLLOW_LINKS)
-                    && Files.notExists(each, LinkOption.NOFOLLOW_LINKS)) {
+            if (Files.notExists(each, LinkOption.NOFOLLOW_LINKS)) {
                 created.add(each);
             }
         }

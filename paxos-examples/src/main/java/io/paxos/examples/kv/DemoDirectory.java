@@ -4,7 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import io.paxos.storage.WorkingDirectory;
+import io.paxos.storage.PathCheck;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -35,8 +35,8 @@ final class DemoDirectory {
                 temporary.createdDirectories.add(temporary.path);
                 return temporary;
             }
-            DemoDirectory directory =
-                    new DemoDirectory(WorkingDirectory.resolve(requestedPath).normalize());
+            DemoDirectory directory = new DemoDirectory(PathCheck.resolve(requestedPath));
+            PathCheck.resolve(requestedPath.resolve("n1")); // an earlier demo keeps its data one level down
             directory.create();
             return directory;
         } catch (IOException failure) {
@@ -70,7 +70,7 @@ final class DemoDirectory {
     List<NodeId> nodesWithData() throws OperatorException {
         List<NodeId> nodes = new ArrayList<>();
         for (NodeId node : presentNodes()) {
-            if (!KvServer.isEmptyOrAbsent(path.resolve(node.toString()))) {
+            if (!DataDirectory.isUnformatted(path.resolve(node.toString()))) {
                 nodes.add(node);
             }
         }

@@ -70,7 +70,7 @@ final class ServerCommand implements Callable<Integer> {
             names = "--data",
             required = true,
             paramLabel = "DIR",
-            description = "The data directory. The node formats it if it is empty or absent. To replace a lost"
+            description = "The data directory. The node formats it if it holds no log. To replace a lost"
                     + " directory, add --rejoin.")
     private Path data = Path.of("");
 
@@ -287,7 +287,8 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     private void checkMembers(ClusterOption members) throws OperatorException {
-        boolean mustBeListed = !join && KvServer.isEmptyOrAbsent(data);
+        boolean isFirstStart = DataDirectory.isUnformatted(data);
+        boolean mustBeListed = !join && isFirstStart;
         checkProtocol(members, mustBeListed && !rejoin);
         ClusterOption.Address ownAddress = members.addresses().getOrDefault(id, mustBeListed ? null : advertise);
         if (ownAddress == null) {
@@ -299,7 +300,7 @@ final class ServerCommand implements Callable<Integer> {
                                     ? "; to join a running cluster, use --join and --advertise"
                                     : "; set its member address with --advertise"));
         }
-        if ((join || rejoin) && members.voters().equals(List.of(id)) && KvServer.isEmptyOrAbsent(data)) {
+        if ((join || rejoin) && members.voters().equals(List.of(id)) && isFirstStart) {
             throw invalidOption(
                     join ? "--join" : "--rejoin", "--cluster must name another member, which provides the log");
         }

@@ -6,6 +6,7 @@ import io.paxos.simulation.ComparisonResult;
 import io.paxos.simulation.PaxosVariant;
 import io.paxos.simulation.ProtocolComparison;
 import io.paxos.simulation.report.ComparisonReport;
+import io.paxos.storage.PathCheck;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -61,7 +62,7 @@ final class ComparedSeeds {
         if (output.file() != null || !report.isGood()) {
             Path target = output.reportPath(seed);
             report.writeTo(target);
-            output.out().println("report:  " + target.toAbsolutePath().normalize());
+            output.out().println("report:  " + PathCheck.locate(target));
         }
     }
 }

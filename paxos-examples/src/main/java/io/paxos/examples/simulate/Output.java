@@ -6,6 +6,7 @@ import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.SimulationResult;
 import io.paxos.simulation.report.Recording;
 import io.paxos.simulation.report.RunReport;
+import io.paxos.storage.PathCheck;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +40,7 @@ record Output(PrintWriter out, PrintWriter err, @Nullable Path file, int eventsM
     Path write(RunReport page, long seed) {
         Path target = reportPath(seed);
         (part == null ? page : page.showing(part)).writeTo(target);
-        return target.toAbsolutePath().normalize();
+        return PathCheck.locate(target);
     }
 
     /** Returns the path of the report: the one that the user gave, or otherwise {@code simulation-SEED.html}. */

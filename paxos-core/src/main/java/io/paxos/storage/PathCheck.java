@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.storage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks and resolves every path that a user gives. Internal: applications must not depend on this class.
+ *
+ * <p>A node formats a missing directory, so a mistaken path can start an empty cluster. The check refuses new names
+ * that look like a mistake in a script. It accepts any name that exists, so that existing data stays usable.
+ */
+public final class PathCheck {
+
+    /** The file that every formatted directory of a node has. */
+    static final String IDENTITY_FILE = "identity";
+
+    /** Variables, commands, templates, wildcards and quotes. A Java class name such as {@code Outer$Inner} passes. */
+    private static final Pattern SHELL_SYNTAX = Pattern.compile(
+            "\\$[{(]|(?<!\\p{Alnum})\\$\\w" + "|\\$(?![A-Z][a-z])[A-Za-z_]|%[A-Za-z_]\\w*%|\\{\\{|[`*\"]|^['\\p{Pi}]");
+
+    /** A space at either end, or a character such as the carriage return of a script that was saved on Windows. */
+    private static final Pattern INVISIBLE_CHARACTER = Pattern.compile("^\\h|\\h$|[\\p{Cc}\\x{feff}]");
+
+    private PathCheck() {}
+
+    /**
+     * Checks a path, and returns the result of {@link #locate}.
+     *
+     * @throws IOException if the path has a {@linkplain #problemOf problem}, or the working directory is unusable
+     */
+    public static Path resolve(Path path) throws IOException {
+        String problem = problemOf(path);
+        if (problem != null) {
+            throw new IOException(problem);
+        }
+        return locate(WorkingDirectory.resolve(path));
+    }
+
+    /** Returns why the path is refused and what to do, or null if it is accepted. */
+    public static @Nullable String problemOf(Path path) {
+        if (path.toString().isEmpty()) {
+            return "the path is empty; if it comes from a variable, set the variable. Write . for the current directory";
+        }
+        for (Path part = path;
+                part != null && !Files.exists(part, LinkOption.NOFOLLOW_LINKS);
+                part = part.getParent()) {
+            String mistake = mistakeIn(Objects.toString(part.getFileName(), ""), part.getParent() == null);
+            if (mistake != null) {
+                return "the path '" + path.toString().replaceAll("\\p{Cc}", "?") + "' contains " + mistake
+                        + "; write the real path. If the name is intended, create it first";
+            }
+        }
+        return ambiguityOf(path);
+    }
+
+    private static @Nullable String mistakeIn(String name, boolean isFirst) {
+        if (SHELL_SYNTAX.matcher(name).find() || (isFirst && name.startsWith("~"))) {
+            return "shell syntax that no shell has expanded";
+        }
+        if (isFirst && name.startsWith("@")) {
+            return "the name of an argument file that was not read";
+        }
+        return INVISIBLE_CHARACTER.matcher(name).find() ? "a stray space or a control character" : null;
+    }
+
+    /** Earlier releases removed {@code link/..} as text. A node that they formatted must not lose its directory. */
+    private static @Nullable String ambiguityOf(Path path) {
+        Path located = locate(path);
+        Path textual = path.toAbsolutePath().normalize();
+        if (!Files.exists(textual.resolve(IDENTITY_FILE)) || isSameFile(located, textual)) {
+            return null;
+        }
+        return "the path " + path + " leads through a symbolic link to " + located + ", but earlier releases used "
+                + textual + ", which holds a node's data; write the one that you mean without '..'";
+    }
+
+    private static boolean isSameFile(Path first, Path second) {
+        try {
+            return Files.isSameFile(first, second);
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns the absolute path without {@code .} and {@code ..}. As in the operating system, {@code link/..} is the
+     * parent of the link's target. All other symbolic links stay in the path.
+     */
+    public static Path locate(Path path) {
+        Path absolute = path.toAbsolutePath();
+        Path located = Objects.requireNonNull(absolute.getRoot());
+        for (Path name : absolute) {
+            if (name.toString().equals("..")) {
+                try {
+                    Path child = Files.isSymbolicLink(located) ? located.toRealPath() : located;
+                    located = Objects.requireNonNullElse(child.getParent(), child);
+                } catch (IOException brokenLink) {
+                    return absolute; // every use of it fails, and names the cause
+                }
+            } else if (!name.toString().equals(".")) {
+                located = located.resolve(name);
+            }
+        }
+        return located;
+    }
+}
