@@ -49,6 +49,7 @@ final class KvServer implements AutoCloseable {
      * @param onceTimeout the idle time after which a {@code ONCE} name expires
      * @param valueBytesMax maximum length of a value, in bytes
      * @param storeBound maximum size of the store
+     * @param clientBufferBytes the memory budget for the clients of each port; 0 selects a share of the heap
      */
     record Settings(
             ClusterId clusterName,
@@ -68,6 +69,7 @@ final class KvServer implements AutoCloseable {
             Duration onceTimeout,
             int valueBytesMax,
             StoreBound storeBound,
+            long clientBufferBytes,
             SnapshotSettings snapshots,
             String version) {}
 

@@ -163,6 +163,13 @@ final class ServerCommand implements Callable<Integer> {
     private @Nullable Long storeBytesMax;
 
     @Option(
+            names = "--client-buffer-bytes",
+            paramLabel = "N",
+            description = "Memory for the requests and replies of all clients of one port, in bytes. Above it, large"
+                    + " requests wait, and stalled clients are closed (default: 1/16 of the heap, at least 16 MiB).")
+    private @Nullable Long clientBufferBytes;
+
+    @Option(
             names = "--snapshot-every",
             paramLabel = "BYTES",
             defaultValue = "67108864",
@@ -249,6 +256,7 @@ final class ServerCommand implements Callable<Integer> {
                 Duration.ofMillis(onceTimeoutMillis),
                 valueBytesMax,
                 store,
+                clientBufferBytes == null ? 0 : clientBufferBytes,
                 new KvServer.SnapshotSettings(snapshotEvery, snapshotRate, snapshotWritePercent, snapshotRetained),
                 Main.Version.text());
         return KvServer.start(settings, tls, admin);
@@ -265,6 +273,9 @@ final class ServerCommand implements Callable<Integer> {
                 SessionOpening.TIMEOUT_MILLIS_MAX);
         requireInRange("--timeout-millis", timeoutMillis, 1, 86_400_000);
         requireInRange("--value-bytes-max", valueBytesMax, 1, VALUE_BYTES_LIMIT);
+        if (clientBufferBytes != null) {
+            requireInRange("--client-buffer-bytes", clientBufferBytes, 1 << 20, 1L << 40);
+        }
         requireInRange("--snapshot-every", snapshotEvery, 0, BYTES_LIMIT);
         requireInRange("--snapshot-rate", snapshotRate, 0, BYTES_LIMIT);
         requireInRange("--snapshot-write-percent", snapshotWritePercent, 1, 100);
