@@ -21,8 +21,17 @@ public final class TestRuns {
         return selected(SimulationOptions.DEFAULT);
     }
 
-    /** Returns the options that {@code -Dsimulation.members} selects, or the given ones if it is not set. */
+    /**
+     * Returns the options that {@code -Dsimulation.members} selects, or the given ones if it is not set.
+     * {@code -Dsimulation.always=SLOW_LINKS} adds that {@link FaultClass} to every run.
+     */
     static SimulationOptions selected(SimulationOptions fallback) {
+        SimulationOptions options = withSelectedMembers(fallback);
+        String always = System.getProperty("simulation.always");
+        return always == null ? options : options.withFaults(options.faults().with(FaultClass.valueOf(always)));
+    }
+
+    private static SimulationOptions withSelectedMembers(SimulationOptions fallback) {
         String members = System.getProperty("simulation.members", "");
         return switch (members) {
             case "" -> fallback;
