@@ -13,8 +13,8 @@ final class HealthReasons {
 
     private HealthReasons() {}
 
-    /** @param unreachable the voters that the transport cannot reach */
-    static List<String> of(NodeStatus status, List<NodeId> unreachable, boolean joining) {
+    /** @param unreachable sentences that name the voters that the transport cannot reach */
+    static List<String> of(NodeStatus status, List<String> unreachable, boolean joining) {
         List<String> reasons = new ArrayList<>(status.diskReasons());
         if (!status.driverStatus().ready() && status.mayVote()) {
             reasons.add(0, describeNotReady(status, unreachable, joining));
@@ -33,12 +33,28 @@ final class HealthReasons {
             reasons.add(
                     "has no vote, so the cluster tolerates fewer failures: run `member replace " + status.node() + "`");
         }
+        if (members != null && status.leader().isPresent()) { // without a leader, the first reason names the voters
+            reasons.addAll(describeMissingVotes(status, members, unreachable));
+        }
         List<NodeId> slowPeers = status.driverStatus().cluster().slowPeers();
         if (!slowPeers.isEmpty()) {
             reasons.add("slow link: data to or from " + slowPeers
                     + " is queued, and delays elections and commands; write less, or add bandwidth");
         }
         status.divergence().ifPresent(reasons::add);
+        return reasons;
+    }
+
+    /** Names the other voters with which this voter could not form a quorum if the leader failed. */
+    private static List<String> describeMissingVotes(NodeStatus status, MembersView members, List<String> unreachable) {
+        if (!members.history().current().isVoter(status.driverStatus().self())) {
+            return List.of();
+        }
+        List<String> reasons = new ArrayList<>(unreachable);
+        for (NodeId voter : members.wipedVoters()) {
+            reasons.add(voter + " has lost its vote, because it runs on a new directory: start it with rejoin, and run"
+                    + " `member replace " + voter + "`");
+        }
         return reasons;
     }
 
@@ -51,10 +67,10 @@ final class HealthReasons {
                 + (unrepaired.size() < 2 ? "" : "; and " + (unrepaired.size() - 1) + " more places");
     }
 
-    private static String describeMissingLeader(ClusterView cluster, List<NodeId> unreachable) {
+    private static String describeMissingLeader(ClusterView cluster, List<String> unreachable) {
         String reason = "no leader is known";
         if (!unreachable.isEmpty()) {
-            reason += "; voters " + unreachable + " cannot be reached: start them, or check the network";
+            reason += "; " + String.join("; ", unreachable);
         }
         if (!cluster.replacedVoters().isEmpty()) {
             reason += "; voters " + cluster.replacedVoters() + " run on new directories and have no vote";
@@ -62,10 +78,13 @@ final class HealthReasons {
         return reason;
     }
 
-    private static String describeNotReady(NodeStatus status, List<NodeId> unreachable, boolean joining) {
+    private static String describeNotReady(NodeStatus status, List<String> unreachable, boolean joining) {
         ClusterView cluster = status.driverStatus().cluster();
         if (status.role() == NodeStatus.Role.REMOVED) {
             return "this node was removed from the cluster: stop it and delete its directory";
+        }
+        if (cluster.rivalReason() != null) {
+            return cluster.rivalReason();
         }
         if (joining && cluster.membership() == null) {
             return "waits to be added: run `member add " + status.node() + " HOST:PORT` on a member; asking "

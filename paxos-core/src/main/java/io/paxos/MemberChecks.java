@@ -56,12 +56,23 @@ record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
         return needed;
     }
 
-    /** Returns the other voters that the transport cannot currently reach. */
-    List<NodeId> unreachableVoters(Membership membership) {
-        return membership.voters().stream()
-                .map(MemberId::node)
-                .filter(node -> !node.equals(self) && !transport.isReachable(node))
-                .toList();
+    /** Returns one sentence for each cause that keeps the transport from reaching other voters. */
+    List<String> unreachableVoters(Membership membership) {
+        List<NodeId> silent = new ArrayList<>();
+        List<NodeId> failingTls = new ArrayList<>();
+        for (MemberId voter : membership.voters()) {
+            if (!voter.node().equals(self) && !transport.isReachable(voter.node())) {
+                (transport.failsTlsWith(voter.node()) ? failingTls : silent).add(voter.node());
+            }
+        }
+        List<String> sentences = new ArrayList<>();
+        if (!failingTls.isEmpty()) {
+            sentences.add("voters " + failingTls + " cannot be reached, because TLS fails");
+        }
+        if (!silent.isEmpty()) {
+            sentences.add("voters " + silent + " cannot be reached: start them, or check the network");
+        }
+        return sentences;
     }
 
     /** Returns why the node cannot start on a directory that belongs to no cluster yet, or null if it can. */

@@ -13,13 +13,16 @@ import java.util.OptionalLong;
  * @param node the member's id
  * @param incarnation the random id of the data directory with which the member may vote; empty for a learner
  * @param role the member's role
- * @param address the address for other members as {@code host:port}, if the log contains one
+ * @param address the address for other members as {@code host:port}, from the log, or else the newest one at which
+ *     a member has reached it
  * @param clientAddress the address for clients, if the log contains one
  * @param reachable whether the transport reaches a process with this id; true for the reporting node
  * @param knownChosen the member has reported that it knows all slots up to this one as chosen
  * @param lagSlots the number of later slots that are known to be chosen
  * @param silentMillis the age of the member's last report
  * @param snapshotPercent the progress of a snapshot that the member fetches, from 0 to 100
+ * @param hasLostVote whether the member is a voter, but the reachable process with its id runs on another data
+ *     directory. The process counts in no quorum until a membership change replaces the voter
  */
 public record MemberStatus(
         NodeId node,
@@ -31,7 +34,34 @@ public record MemberStatus(
         OptionalLong knownChosen,
         OptionalLong lagSlots,
         OptionalLong silentMillis,
-        OptionalInt snapshotPercent) {
+        OptionalInt snapshotPercent,
+        boolean hasLostVote) {
+
+    /** Creates the status of a member that has not lost its vote. */
+    public MemberStatus(
+            NodeId node,
+            Optional<Incarnation> incarnation,
+            Role role,
+            Optional<String> address,
+            Optional<String> clientAddress,
+            boolean reachable,
+            OptionalLong knownChosen,
+            OptionalLong lagSlots,
+            OptionalLong silentMillis,
+            OptionalInt snapshotPercent) {
+        this(
+                node,
+                incarnation,
+                role,
+                address,
+                clientAddress,
+                reachable,
+                knownChosen,
+                lagSlots,
+                silentMillis,
+                snapshotPercent,
+                false);
+    }
 
     /** The role of a member. */
     public enum Role {

@@ -91,7 +91,8 @@ final class MembershipViews {
                         ? OptionalLong.empty()
                         : OptionalLong.of(Math.max(0, highestChosen - progress.knownChosen())),
                 progress == null ? OptionalLong.empty() : OptionalLong.of(progress.silentMillis()),
-                percent == null ? OptionalInt.empty() : OptionalInt.of(percent));
+                percent == null ? OptionalInt.empty() : OptionalInt.of(percent),
+                view.wipedVoters().contains(node));
     }
 
     private static Optional<Incarnation> incarnationIn(Membership membership, NodeId node) {

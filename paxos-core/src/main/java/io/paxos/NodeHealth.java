@@ -2,7 +2,6 @@
 package io.paxos;
 
 import io.paxos.model.Membership;
-import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,8 +27,7 @@ public final class NodeHealth {
     static NodeHealth of(NodeStatus status, NodeConfiguration configuration) {
         MemberChecks checks = MemberChecks.of(configuration);
         Membership membership = status.driverStatus().cluster().membership();
-        List<NodeId> unreachable =
-                membership == null || status.leader().isPresent() ? List.of() : checks.unreachableVoters(membership);
+        List<String> unreachable = membership == null ? List.of() : checks.unreachableVoters(membership);
         List<String> reasons = new ArrayList<>(HealthReasons.of(status, unreachable, configuration.join()));
         if (!configuration.join() || membership == null) {
             reasons.addAll(checks.mistakes(membership));
@@ -41,6 +39,13 @@ public final class NodeHealth {
     /** The health of a node that was closed or has failed. */
     static NodeHealth ended(PaxosException cause) {
         return new NodeHealth(false, false, List.of(String.valueOf(cause.getMessage())));
+    }
+
+    /** Returns this health with further reasons, which change neither liveness nor readiness. */
+    NodeHealth withReasons(List<String> more) {
+        List<String> all = new ArrayList<>(reasons);
+        all.addAll(more);
+        return new NodeHealth(live, ready, all);
     }
 
     /** Whether the node is running. A node that was closed or has failed must be restarted. */
@@ -55,7 +60,8 @@ public final class NodeHealth {
 
     /**
      * Returns the reasons why the node is not live or not ready. A ready node also reports problems here: a slow disk
-     * or link, a damaged log, a state that differs from another member's, or a mistake in the configured members.
+     * or link, a damaged log, a state that differs from another member's, a voter that is unreachable or has lost its
+     * vote, or a mistake in the configured members.
      */
     public List<String> reasons() {
         return reasons;

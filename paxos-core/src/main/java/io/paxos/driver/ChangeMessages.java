@@ -75,11 +75,14 @@ final class ChangeMessages {
     }
 
     /** Names the voters for which the change in progress may be waiting. */
-    static Open incomplete(MembershipHistory history, ProgressReports reports, long knownChosen) {
+    static Open incomplete(
+            MembershipHistory history, ProgressReports reports, List<NodeId> wipedVoters, long knownChosen) {
         Set<MemberId> needed = new TreeSet<>(history.current().voters());
         needed.addAll(history.forSlot(knownChosen + 1).voters());
         String causes = needed.stream()
-                .map(voter -> reports.describeIfLagging(voter, history.effectiveFrom() - 1))
+                .map(voter -> wipedVoters.contains(voter.node())
+                        ? hasLostVote(voter.node())
+                        : reports.describeIfLagging(voter, history.effectiveFrom() - 1))
                 .filter(Objects::nonNull)
                 .distinct()
                 .collect(Collectors.joining("; "));
@@ -92,7 +95,14 @@ final class ChangeMessages {
         return "the change to version " + version + " is not complete";
     }
 
-    static Open unreachable(NodeId node, MemberTable table) {
+    private static String hasLostVote(NodeId node) {
+        return node + " has lost its vote, because it runs on a new directory";
+    }
+
+    static Open unreachable(NodeId node, MemberTable table, List<NodeId> wipedVoters) {
+        if (wipedVoters.contains(node)) {
+            return new Open(Reason.UNREACHABLE, hasLostVote(node) + ", and does not answer: start it with --rejoin");
+        }
         String option = table.history().current().isLearner(node) ? "--join" : "--rejoin";
         String address = table.addressOf(node).member();
         return new Open(
@@ -119,19 +129,21 @@ final class ChangeMessages {
     }
 
     /** Explains the leader's answer to the request for {@code next}. */
-    static Open deferred(Message.ChangeAnswer answer, Membership next, MemberTable table, ProgressReports reports) {
+    static Open deferred(Message.ChangeAnswer answer, Membership next, MemberTable table, KnownMembers members) {
+        ProgressReports reports = members.reports();
         return switch (answer.reason()) {
             case NO_LEADER -> NO_LEADER;
             case OTHER_VERSION, CHANGE_IN_PROGRESS -> notChosen(next);
-            case UNREACHABLE -> unreachable(answer.node(), table);
+            case UNREACHABLE -> unreachable(answer.node(), table, members.wipedVoters());
             case NOT_CAUGHT_UP -> new Open(Reason.NOT_CAUGHT_UP, reports.describeLag(answer.node(), answer.lag()));
-            case NO_QUORUM -> noQuorum(next, answer.node(), reports);
+            case NO_QUORUM -> noQuorum(next, answer.node(), reports, members.wipedVoters());
             case UPGRADE_REQUIRED -> upgradeRequired(answer.node());
         };
     }
 
     /** @param unreachableVoter a voter that the leader does not reach, although this node may reach it */
-    private static Open noQuorum(Membership next, NodeId unreachableVoter, ProgressReports reports) {
+    private static Open noQuorum(
+            Membership next, NodeId unreachableVoter, ProgressReports reports, List<NodeId> wipedVoters) {
         List<NodeId> reachable = next.voters().stream()
                 .filter(reports::isReachable)
                 .map(MemberId::node)
@@ -141,7 +153,10 @@ final class ChangeMessages {
         return new Open(
                 Reason.NO_QUORUM,
                 "of the new voters " + votersOf(next) + " " + subject + (reachable.size() > 1 ? " are" : " is")
-                        + " reachable: the cluster would stop");
+                        + " reachable: the cluster would stop"
+                        + wipedVoters.stream()
+                                .map(node -> "; " + hasLostVote(node))
+                                .collect(Collectors.joining()));
     }
 
     private static String votersOf(Membership membership) {

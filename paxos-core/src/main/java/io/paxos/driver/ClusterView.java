@@ -15,14 +15,16 @@ import org.jspecify.annotations.Nullable;
  *     known
  * @param members the members' addresses and progress; null in the same case as {@code membership}
  * @param slowPeers the peers whose link has had a backlog for an election timeout
+ * @param rivalReason why this node refuses commands after it has met another cluster of its name, or null
  */
 public record ClusterView(
         @Nullable Membership membership,
         @Nullable Membership refusingMembership,
         List<NodeId> replacedVoters,
         @Nullable MembersView members,
-        List<NodeId> slowPeers) {
+        List<NodeId> slowPeers,
+        @Nullable String rivalReason) {
 
     /** The view of a node that has received nothing from other members. */
-    public static final ClusterView EMPTY = new ClusterView(null, null, List.of(), null, List.of());
+    public static final ClusterView EMPTY = new ClusterView(null, null, List.of(), null, List.of(), null);
 }

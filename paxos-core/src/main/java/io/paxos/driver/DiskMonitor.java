@@ -60,15 +60,19 @@ final class DiskMonitor {
         health.observe(oldestMillis(), clock.coreMillis());
     }
 
-    /** Returns the event for the core, or null if nothing has changed since the last one. */
-    Event.@Nullable HealthChanged takeChange() {
-        if (health.isFitToLead() == reportedCanLead
-                && health.mayVote() == reportedMayVote
-                && isBehind() != reportedKeepsUp) {
+    /**
+     * Returns the event for the core, or null if nothing has changed since the last one.
+     *
+     * @param isSuspended whether this member must not vote, whatever the state of its disk
+     */
+    Event.@Nullable HealthChanged takeChange(boolean isSuspended) {
+        boolean canLead = health.isFitToLead() && !isSuspended;
+        boolean mayVote = health.mayVote() && !isSuspended;
+        if (canLead == reportedCanLead && mayVote == reportedMayVote && isBehind() != reportedKeepsUp) {
             return null;
         }
-        reportedCanLead = health.isFitToLead();
-        reportedMayVote = health.mayVote();
+        reportedCanLead = canLead;
+        reportedMayVote = mayVote;
         reportedKeepsUp = !isBehind();
         return new Event.HealthChanged(reportedCanLead, reportedMayVote, reportedKeepsUp);
     }

@@ -70,6 +70,7 @@ public final class Driver {
     private final NodeSession session;
     private final CommandFeeder commandFeeder;
     private final ReadScheduler reads;
+    private final LoadTracker load;
     private final OutcomeQueries outcomeQueries = new OutcomeQueries();
     private final DivergenceDetector divergenceDetector;
     private final SnapshotCoordinator snapshots;
@@ -78,6 +79,8 @@ public final class Driver {
     private final PendingChanges changes;
     private final BacklogMonitor backlogs;
     private final UncertainVoters uncertainVoters;
+    private final RivalClusters rivals;
+    private final long heartbeatMillis;
 
     /**
      * The reason to stop because this node's state has diverged, or null. The stop waits for the next iteration, so
@@ -113,7 +116,7 @@ public final class Driver {
         this.boot = recovered.boot();
         this.ports = ports;
         this.limiter = limiter;
-        long heartbeatMillis = options.timing().heartbeatMillis();
+        this.heartbeatMillis = options.timing().heartbeatMillis();
         this.clock = new PauseAwareClock(options.timing().electionTimeoutMinMillis(), heartbeatMillis);
         this.filter = new FrameFilter(self.node(), peer -> ports.frameVersion(peer) >= FrameCodec.MEMBERSHIP_VERSION);
         this.disk = new DiskMonitor(options, clock);
@@ -142,6 +145,7 @@ public final class Driver {
                 ports::read,
                 options.timing().retransmitMillis(),
                 new SplittableRandom(~seed).nextLong(1, 1L << 62));
+        this.load = new LoadTracker(recovered, restored, options.timing().electionTimeoutMaxMillis());
         this.divergenceDetector = new DivergenceDetector(
                 self,
                 options.retryMillis(),
@@ -161,7 +165,9 @@ public final class Driver {
                 seed);
         this.chosenDispatcher = new ChosenValueDispatcher(options, ports, clock, feed, snapshots, outbox);
         var reports = new ProgressReports(self, clock, 2 * options.timing().electionTimeoutMaxMillis());
-        this.members = new KnownMembers(self, ports, filter, snapshots, divergenceDetector, reports);
+        var exchange = new AddressExchange(ports, outbox::send, options.timing());
+        this.members = new KnownMembers(self, ports, filter, snapshots, divergenceDetector, reports, exchange);
+        this.rivals = new RivalClusters(ports, outbox, members, clock, options.timing());
         this.changes = new PendingChanges(members, core, outbox, session, feed, clock, options.timing());
         this.backlogs = new BacklogMonitor(ports, outbox, clock, options.timing(), this::onBacklog);
         this.uncertainVoters = new UncertainVoters(recovered, core);
@@ -195,6 +201,8 @@ public final class Driver {
             }
             members.publishPeers();
             snapshots.begin(); // needs the clock for its writes, and must precede the first chosen slot
+            rivals.onTime();
+            reportHealth(); // the only voter would otherwise lead at once
         }
         uncertainVoters.update(feed.applied());
         if (timeAdvanced && !clock.wasPaused()) {
@@ -211,6 +219,7 @@ public final class Driver {
             filter.countDropped(DropReason.JOURNAL_FULL, 1);
             return;
         }
+        rivals.onFrame(frame);
         long knownBoot = filter.bootOf(frame.sender());
         if (filter.admits(frame, outbox.founding(), disk.isBehind(), !disk.mayVote())) {
             if (frame.boot() > knownBoot) {
@@ -238,6 +247,8 @@ public final class Driver {
         } else if (message instanceof Message.Receiving) {
             backlogs.report(from.node());
             commandFeeder.onOutboundBacklog(from.node());
+        } else if (message instanceof Message.Addresses addresses) {
+            members.onAddresses(from.node(), addresses);
         } else if (!(message instanceof AppliedDigest)) {
             if (message instanceof Heartbeat heartbeat) {
                 leaderMonitor.onHeartbeatReceived(heartbeat);
@@ -317,6 +328,7 @@ public final class Driver {
             return;
         }
         snapshots.onApplied(report);
+        load.onStateChanged(report.hasOwnSession());
         feed.applied(report.slot(), report.bytes());
         session.onApplied(report, clock.iterationMillis());
         if (report.agreedTimeMillis() > replica.agreedTimeMillis()) {
@@ -359,7 +371,13 @@ public final class Driver {
 
     /** Submits a command through this node's session. */
     public void submit(SubmittedCommand submission) {
-        session.submit(submission, clock.iterationMillis());
+        String refusal = rivals.refusal();
+        if (refusal == null) {
+            session.submit(submission, clock.iterationMillis());
+        } else {
+            limiter.release(submission.payload().length);
+            submission.completion().complete(new CommandOutcome.Refused(CommandOutcome.Reason.NO_LEADER, refusal));
+        }
     }
 
     /**
@@ -409,6 +427,10 @@ public final class Driver {
     public void endIteration() {
         if (!core.isStopped()) {
             backlogs.pollIfDue();
+            rivals.onTime();
+        }
+        if (!rivals.permitLeading()) {
+            reportHealth(); // before the commands of this iteration reach the core
         }
         if (clock.wasPaused()) {
             core.step(new Event.PauseDetected());
@@ -451,6 +473,7 @@ public final class Driver {
             reads.onRemoved();
         }
         members.publishPeers();
+        members.pollConnections(clock.iterationMillis(), heartbeatMillis);
         members.announceAddress(session);
         changes.endIteration(removed);
     }
@@ -459,6 +482,9 @@ public final class Driver {
         if (leaderMonitor.isSelfLeading() && members.isOnlyVoterOf(feed.knownChosen() + 1)) {
             leaderMonitor.onLeadingAlone(feed.knownChosen());
         }
+        boolean canCatchUp = leaderMonitor.isKnown() && disk.mayVote() && !removed;
+        load.update(clock.coreMillis(), feed.applied(), session.isOpen(), canCatchUp);
+        reads.setLoading(load.isLoading());
         reads.endIteration(
                 clock.iterationMillis(),
                 leaderMonitor.isKnown(),
@@ -467,7 +493,7 @@ public final class Driver {
     }
 
     private void reportHealth() {
-        Event.HealthChanged change = disk.takeChange();
+        Event.HealthChanged change = disk.takeChange(!rivals.permitLeading());
         if (change != null) {
             core.stepAndDrain(change);
         }
@@ -544,6 +570,7 @@ public final class Driver {
 
     private void onSnapshotInstalled(InstallResult report) {
         chosenDispatcher.onStateReplaced();
+        load.onStateChanged(report.restored().hasOwnSession());
         members.onApplied(report.restored().members());
         divergenceDetector.onRestored(report.restored().slot());
         reportNextExpiry(report.nothingExpiresBeforeMillis());
@@ -587,6 +614,7 @@ public final class Driver {
                 && leaderMonitor.isKnown()
                 && session.isOpen()
                 && disk.mayVote()
+                && rivals.permitLeading()
                 && feed.isCaughtUp();
     }
 
@@ -614,7 +642,9 @@ public final class Driver {
                 leaderMonitor.longestGapMillis(),
                 leaderMonitor.lateHeartbeats(),
                 filter.dropped(),
-                clusterView());
+                clusterView(),
+                load.isLoading(),
+                divergenceDetector.divergences());
     }
 
     private ClusterView clusterView() {
@@ -623,6 +653,6 @@ public final class Driver {
         Membership membership = view == null ? null : view.history().current();
         List<NodeId> replaced =
                 membership == null || leaderMonitor.isKnown() ? List.of() : filter.replacedVoters(membership);
-        return new ClusterView(membership, refusingMembership, replaced, view, backlogs.slowPeers());
+        return new ClusterView(membership, refusingMembership, replaced, view, backlogs.slowPeers(), rivals.refusal());
     }
 }

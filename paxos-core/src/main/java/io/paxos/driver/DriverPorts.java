@@ -54,6 +54,11 @@ public interface DriverPorts {
     /** Passes the peers to {@link io.paxos.transport.Transport#members}, once they are known and at each change. */
     default void setPeers(List<Peer> peers) {}
 
+    /** Returns the operations on the connections and addresses of peers. */
+    default PeerPorts peers() {
+        return PeerPorts.NONE;
+    }
+
     /** Reports newly chosen slots, for monitoring. */
     default void onChosen(List<Proposal> values) {}
 

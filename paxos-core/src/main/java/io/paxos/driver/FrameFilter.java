@@ -105,7 +105,8 @@ final class FrameFilter {
         return "this node has founded a second cluster: " + sender + " counts it as a member of another one with the"
                 + " same name, which lacks the commands applied here. If this node lost its directory, move the new"
                 + " one away, configure the current members, start with rejoin(true) or --rejoin, and run"
-                + " member replace. Otherwise give the two clusters different names";
+                + " member replace. If it was restored separately, start it empty with join(true) or --join, and run"
+                + " member add. Otherwise give the two clusters different names";
     }
 
     /** Records whether membership changes are enabled, and stops tracking removed members. */

@@ -5,8 +5,10 @@ import io.paxos.apply.MemberTable;
 import io.paxos.apply.NodeAddress;
 import io.paxos.apply.RestorePoint;
 import io.paxos.message.FrameCodec;
+import io.paxos.message.Message;
 import io.paxos.model.DurableState;
 import io.paxos.model.Incarnation;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There are two sources. The core's {@link MembershipHistory} covers the chosen log, and decides with whom the node
  * communicates. The {@link MemberTable} covers only the applied log, and holds addresses and earlier versions.
+ * The {@link AddressExchange} adds the addresses that the log lacks.
  *
  * <p>Used only by the driver's thread.
  */
@@ -37,11 +40,15 @@ final class KnownMembers {
     private final SnapshotCoordinator snapshots;
     private final DivergenceDetector divergenceDetector;
     private final ProgressReports reports;
+    private final AddressExchange exchange;
     private @Nullable MembershipHistory history;
     private @Nullable MemberTable table;
     private List<NodeId> others = List.of();
     private List<Peer> peers = List.of();
     private boolean peersOutdated;
+    private boolean isOnlyVoter;
+    private List<NodeId> wipedVoters = List.of();
+    private long pollAtMillis = Long.MIN_VALUE;
     private NodeAddress ownAddress = NodeAddress.UNKNOWN;
     /** The membership version at which this node last compared its address with the log. */
     private long announcedVersion;
@@ -52,13 +59,15 @@ final class KnownMembers {
             FrameFilter filter,
             SnapshotCoordinator snapshots,
             DivergenceDetector divergenceDetector,
-            ProgressReports reports) {
+            ProgressReports reports,
+            AddressExchange exchange) {
         this.self = self;
         this.ports = ports;
         this.filter = filter;
         this.snapshots = snapshots;
         this.divergenceDetector = divergenceDetector;
         this.reports = reports;
+        this.exchange = exchange;
     }
 
     void recover(DurableState recovered, RestorePoint restored) {
@@ -81,6 +90,7 @@ final class KnownMembers {
         }
         history = chosen;
         List<NodeId> nodes = new ArrayList<>(chosen.voterNodes());
+        isOnlyVoter = nodes.equals(List.of(self.node()));
         nodes.addAll(chosen.current().learners());
         others = nodes.stream()
                 .distinct()
@@ -89,6 +99,7 @@ final class KnownMembers {
         filter.onHistory(chosen);
         snapshots.members(others);
         reports.retain(others);
+        pollAtMillis = Long.MIN_VALUE;
         peersOutdated = true;
     }
 
@@ -152,6 +163,39 @@ final class KnownMembers {
         membership.learners().forEach(learner -> members.putIfAbsent(learner, Incarnation.NONE));
     }
 
+    /** Inspects the connections to the other members, once per interval. */
+    void pollConnections(long nowMillis, long intervalMillis) {
+        if (history == null || nowMillis < pollAtMillis) {
+            return;
+        }
+        pollAtMillis = nowMillis + intervalMillis;
+        Map<NodeId, MemberId> running = new TreeMap<>();
+        running.put(self.node(), self);
+        for (NodeId node : others) {
+            MemberAddress peer = ports.peers().connectionTo(node).orElse(null);
+            if (peer != null) {
+                running.put(node, peer.member());
+                exchange.onConnected(peer);
+            }
+        }
+        wipedVoters = history.current().voters().stream()
+                .filter(voter -> !running.getOrDefault(voter.node(), voter).equals(voter))
+                .map(MemberId::node)
+                .toList();
+        exchange.onTime(nowMillis, others);
+    }
+
+    void onAddresses(NodeId from, Message.Addresses message) {
+        if (history != null) {
+            exchange.onAddresses(from, message, history.current(), others);
+        }
+    }
+
+    /** Returns the voters whose node runs on another data directory, and has therefore lost its vote. */
+    List<NodeId> wipedVoters() {
+        return wipedVoters;
+    }
+
     void advertise(NodeAddress address) {
         ownAddress = address;
         announcedVersion = 0;
@@ -197,6 +241,23 @@ final class KnownMembers {
                 : others.stream().filter(this::isOutdated).findFirst().orElse(null);
     }
 
+    /** Whether this node is the only voter, also of a change in progress. */
+    boolean isOnlyVoter() {
+        return isOnlyVoter;
+    }
+
+    /** Whether the node is a member, or was recently removed. */
+    boolean isListed(NodeId node) {
+        return node.equals(self.node())
+                || others.contains(node)
+                || peers.stream().anyMatch(peer -> peer.node().equals(node));
+    }
+
+    /** Whether the node is listed, and the members have changed. Such a node may be reused in another cluster. */
+    boolean wasListedSinceChanges(NodeId node) {
+        return history != null && history.allowsChanges() && isListed(node);
+    }
+
     boolean isOnlyVoterOf(long slot) {
         return history != null
                 && history.forSlot(slot).voters().size() == 1
@@ -231,9 +292,22 @@ final class KnownMembers {
                 ? null
                 : new MembersView(
                         history,
-                        table.addresses(),
+                        addressesOf(table),
                         openChanges,
                         reports.mergeWith(progress),
-                        reports.snapshotPercent());
+                        reports.snapshotPercent(),
+                        wipedVoters);
+    }
+
+    /** Returns the addresses in the log, and the newest known ones where the log has none. */
+    private Map<NodeId, NodeAddress> addressesOf(MemberTable applied) {
+        if (exchange.hints().isEmpty() && ownAddress.member().isEmpty()) {
+            return applied.addresses();
+        }
+        Map<NodeId, NodeAddress> all = new TreeMap<>();
+        exchange.hints().forEach((node, address) -> all.put(node, new NodeAddress(address, "")));
+        all.put(self.node(), new NodeAddress(ownAddress.member(), ""));
+        applied.addresses().forEach((node, inLog) -> all.merge(node, inLog, NodeAddress::updatedBy));
+        return all;
     }
 }

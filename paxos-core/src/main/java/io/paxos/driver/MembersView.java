@@ -12,14 +12,16 @@ import java.util.Map;
  * The members and their progress, as one node sees them.
  *
  * @param history the latest chosen membership, and the change in progress
- * @param addresses the addresses in the applied log; may include recently removed nodes
+ * @param addresses the addresses in the applied log, or else the newest known ones; may include recently removed nodes
  * @param openChanges the progress of the requests that wait on this node
  * @param progress the last reports of other members; omits members that have not reported to this node
  * @param snapshotPercent how much of a snapshot each fetching member has received; known only during a change
+ * @param wipedVoters the voters whose node is known to run on another data directory, and has therefore lost its vote
  */
 public record MembersView(
         MembershipHistory history,
         Map<NodeId, NodeAddress> addresses,
         List<ChangeOutcome.Open> openChanges,
         List<MemberProgress> progress,
-        Map<NodeId, Integer> snapshotPercent) {}
+        Map<NodeId, Integer> snapshotPercent,
+        List<NodeId> wipedVoters) {}

@@ -244,7 +244,7 @@ final class PendingChanges {
             // Ignore answers from before this request, because the operator may have wiped the node's directory since.
             MemberId voter = reports.memberAnsweringSince(node, change.startMillis);
             if (voter == null) {
-                return ChangeMessages.unreachable(node, table);
+                return ChangeMessages.unreachable(node, table, members.wipedVoters());
             }
             if (table.history().current().isVoter(voter)) {
                 return ChangeMessages.notReplaced(node);
@@ -273,11 +273,11 @@ final class PendingChanges {
         core.stepAndDrain(new Event.ChangeRequested(change.nonce, next, change.request.force()));
         return change.answer == null
                 ? ChangeMessages.notChosen(next)
-                : ChangeMessages.deferred(change.answer, next, table, reports);
+                : ChangeMessages.deferred(change.answer, next, table, members);
     }
 
     private Open incomplete(MemberTable table) {
-        return ChangeMessages.incomplete(table.history(), reports, feed.knownChosen());
+        return ChangeMessages.incomplete(table.history(), reports, members.wipedVoters(), feed.knownChosen());
     }
 
     List<Open> progress() {

@@ -5,6 +5,7 @@ import io.paxos.model.Ballot;
 import io.paxos.model.Command;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
@@ -81,6 +82,15 @@ interface FieldSink {
     default FieldSink putRanges(List<SlotRange> ranges) {
         putInt(ranges.size());
         ranges.forEach(this::putRange);
+        return this;
+    }
+
+    default FieldSink putAddresses(List<MemberAddress> addresses) {
+        putInt(addresses.size());
+        for (MemberAddress each : addresses) {
+            putMember(each.member()).putLong(each.boot()).putByte(each.address().length());
+            each.address().chars().forEach(this::putByte);
+        }
         return this;
     }
 

@@ -8,6 +8,7 @@ import io.paxos.model.CorruptValueException;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipCodec;
@@ -18,6 +19,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -35,6 +37,7 @@ final class FieldSource {
 
     private static final int RANGE_BYTES = 8 + 8;
     private static final int PROPOSAL_BYTES = 8 + 8 + MembershipCodec.MEMBER_BYTES + 4 + 4;
+    private static final int ADDRESS_BYTES_MIN = MembershipCodec.MEMBER_BYTES + 8 + 1;
 
     private final ByteBuffer fields;
     private final int valuesEnd;
@@ -146,6 +149,16 @@ final class FieldSource {
 
     List<Command> getCommands() {
         return getList("commands", Command.OVERHEAD_BYTES, this::getCommand);
+    }
+
+    List<MemberAddress> getAddresses() {
+        return getList("addresses", ADDRESS_BYTES_MIN, () -> new MemberAddress(getMember(), getLong(), getText()));
+    }
+
+    private String getText() {
+        byte[] text = new byte[getByte()];
+        fields.get(text);
+        return new String(text, StandardCharsets.US_ASCII);
     }
 
     /** Reads a count and then the items, each of at least {@code itemBytesMin} bytes. */

@@ -5,6 +5,7 @@ import io.paxos.model.Ballot;
 import io.paxos.model.Command;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
@@ -74,7 +75,7 @@ public sealed interface Message {
 
     /**
      * Asks a voter for its founding, leader and known-chosen prefix. Learners and nodes that have rejoined without a
-     * vote send it periodically, to one voter at a time.
+     * vote send it periodically, to one voter at a time. A cluster's only voter sends it to configured non-members.
      *
      * @param adopted the founding that the sender follows, or {@link FoundingId#NONE}
      */
@@ -693,6 +694,20 @@ public sealed interface Message {
      * lasts. The receiver then expects late answers, and does not send its data again.
      */
     record Receiving() implements Message {}
+
+    // ---- addresses -------------------------------------------------------------------------------------------
+
+    /**
+     * Passes on the addresses at which members were reached. Needs frame version 4.
+     *
+     * @param known the newest address that the sender knows for each other member
+     * @param wantsReply whether the sender cannot reach a member, and asks for the receiver's addresses
+     */
+    record Addresses(List<MemberAddress> known, boolean wantsReply) implements Message {
+        public Addresses {
+            known = List.copyOf(known);
+        }
+    }
 
     // ---- rollback detection ----------------------------------------------------------------------------------
 

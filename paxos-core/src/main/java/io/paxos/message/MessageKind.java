@@ -321,7 +321,13 @@ enum MessageKind {
                     in.getNode(),
                     in.getLong())),
 
-    RECEIVING(130, 4, Message.Receiving.class, (m, out) -> {}, in -> new Message.Receiving());
+    RECEIVING(130, 4, Message.Receiving.class, (m, out) -> {}, in -> new Message.Receiving()),
+    ADDRESSES(
+            131,
+            4,
+            Message.Addresses.class,
+            (m, out) -> out.putAddresses(m.known()).putBoolean(m.wantsReply()),
+            in -> new Message.Addresses(in.getAddresses(), in.getBoolean()));
 
     private static final MessageKind[] ALL = values();
 

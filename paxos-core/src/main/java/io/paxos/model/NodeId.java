@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The id that an operator assigns to a node, written {@code n1}, {@code n2} and so on. Unlike the {@link Incarnation},
- * it stays the same when the node's directory is replaced. Never reuse the id of a removed member.
+ * it stays the same when the node's directory is replaced. The id of a removed member may be added again, if the node
+ * starts with an empty directory. Two running nodes must never share an id.
  *
  * @param number from 1 to {@link #NUMBER_MAX}; 0 only in {@link #NONE}
  */

@@ -3,11 +3,13 @@ package io.paxos.transport;
 
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -187,13 +189,23 @@ public final class InProcessTransport implements Transport {
 
     @Override
     public boolean isReachable(NodeId other) {
+        return reachableIdentity(other) != null;
+    }
+
+    @Override
+    public Optional<MemberAddress> connectionTo(NodeId peer) {
+        return Optional.ofNullable(reachableIdentity(peer))
+                .map(found -> new MemberAddress(found.self(), found.boot(), ""));
+    }
+
+    private @Nullable Introduction reachableIdentity(NodeId other) {
         Member self = member.get();
         InProcessTransport target = network.route(node, other);
         Member remote = target == null ? null : target.member.get();
-        return !closed
-                && self != null
-                && remote != null
-                && remote.identity().cluster().equals(self.identity().cluster());
+        if (closed || self == null || remote == null) {
+            return null;
+        }
+        return remote.identity().cluster().equals(self.identity().cluster()) ? remote.identity() : null;
     }
 
     @Override

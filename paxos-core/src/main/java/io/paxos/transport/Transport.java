@@ -2,6 +2,7 @@
 package io.paxos.transport;
 
 import io.paxos.message.Frame;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.time.Instant;
@@ -91,6 +92,23 @@ public interface Transport extends AutoCloseable {
     default void members(List<Peer> peers) {}
 
     /**
+     * Returns the process to which this node is connected under the peer's id, or an empty optional if that is unknown.
+     * Any thread may call this method, and it must not block.
+     *
+     * <p>The result has an address only if the peer announces that address, and this node reaches it there. The node
+     * stores the address and passes it on to other members, so it must not be that of a private proxy.
+     */
+    default Optional<MemberAddress> connectionTo(NodeId peer) {
+        return Optional.empty();
+    }
+
+    /**
+     * Replaces the addresses at which this node or another member has last reached each peer. A transport tries them if
+     * its other addresses fail. They are no proof of identity. Any thread may call it. Must not block or throw.
+     */
+    default void addressHints(Map<NodeId, String> addresses) {}
+
+    /**
      * Declares that this node waits to be added to a running cluster. Until {@link #members} lists this node, members
      * are expected to refuse its connections, which needs no warning. Called before {@link #start}.
      */
@@ -133,11 +151,19 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns a sentence for each problem that an operator should fix, such as a certificate that peers refuse. The node
-     * adds them to its health reasons, and stays ready. Any thread may call this method, and it must not block.
+     * Returns a sentence for each problem that an operator should fix, such as a certificate that peers refuse. The
+     * node adds them to its health reasons, and stays ready. Any thread may call this method, and it must not block.
      */
     default List<String> problems() {
         return List.of();
+    }
+
+    /**
+     * Returns whether the peer's address answers, but TLS fails. {@link #problems} has the reason. Any thread may call
+     * this method.
+     */
+    default boolean failsTlsWith(NodeId peer) {
+        return false;
     }
 
     /** Returns the maximum size of an encoded frame. Larger frames are dropped. Called before {@link #start}. */

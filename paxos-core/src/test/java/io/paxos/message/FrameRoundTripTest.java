@@ -9,6 +9,7 @@ import io.paxos.model.Command;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
@@ -179,7 +180,15 @@ class FrameRoundTripTest {
                                 prefixes())
                         .as(Message.ChangeAnswer::new);
             case RECEIVING -> Arbitraries.just(new Message.Receiving());
+            case ADDRESSES ->
+                Combinators.combine(addresses().list().ofMaxSize(5), Arbitraries.of(true, false))
+                        .as(Message.Addresses::new);
         };
+    }
+
+    private Arbitrary<MemberAddress> addresses() {
+        Arbitrary<String> texts = Arbitraries.strings().withCharRange('!', '~').ofMaxLength(MemberAddress.LENGTH_MAX);
+        return Combinators.combine(members(), slots(), texts).as(MemberAddress::new);
     }
 
     private Arbitrary<Message.ChosenValues> chosenValues() {

@@ -8,6 +8,7 @@ import io.paxos.model.Command;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
@@ -122,7 +123,9 @@ final class SampleFrames {
                 new Message.ChangeRequest(1, N3.node(), 0x7070707070707070L, true, MEMBERSHIP),
                 new Message.ChangeAnswer(
                         N3.node(), 0x7070707070707070L, ChangeObstacle.NOT_CAUGHT_UP, 4, N2.node(), 12_345),
-                new Message.Receiving());
+                new Message.Receiving(),
+                new Message.Addresses(
+                        List.of(new MemberAddress(N2, 5, "kv2:7101"), new MemberAddress(N3, 6, "[::1]:7103")), true));
     }
 
     static Frame frame(Message message) {

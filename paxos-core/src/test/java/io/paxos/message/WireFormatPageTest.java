@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.MembershipCodec;
 import io.paxos.model.SlotRange;
 import java.io.IOException;
@@ -82,6 +83,13 @@ class WireFormatPageTest {
             return 4
                     + commands.stream()
                             .mapToInt(command -> 45 + ((Command) command).payload().length)
+                            .sum();
+        }
+        if (type.equals("address") && value instanceof List<?> addresses) {
+            return 4
+                    + addresses.stream()
+                            .mapToInt(each ->
+                                    21 + ((MemberAddress) each).address().length())
                             .sum();
         }
         if (type.equals("membership")) {

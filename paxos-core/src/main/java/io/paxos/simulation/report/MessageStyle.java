@@ -49,7 +49,8 @@ enum MessageStyle {
     DURABLE_PROGRESS(Message.DurableProgress.class, "membership", "#d9b8cc"),
     CHANGE_REQUEST(Message.ChangeRequest.class, "membership", "#c2187b"),
     CHANGE_ANSWER(Message.ChangeAnswer.class, "membership", "#f062b2"),
-    RECEIVING(Message.Receiving.class, "slow links", "#a39b8b");
+    RECEIVING(Message.Receiving.class, "slow links", "#a39b8b"),
+    ADDRESSES(Message.Addresses.class, "membership", "#8c7b9e");
 
     private static final int TEXT_LENGTH_MAX = 600;
 

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.message.Frame;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
@@ -88,6 +89,21 @@ final class FencedTransport implements Transport {
     @Override
     public void members(List<Peer> peers) {
         delegate.members(peers);
+    }
+
+    @Override
+    public Optional<MemberAddress> connectionTo(NodeId peer) {
+        return delegate.connectionTo(peer);
+    }
+
+    @Override
+    public void addressHints(Map<NodeId, String> addresses) {
+        delegate.addressHints(addresses);
+    }
+
+    @Override
+    public boolean failsTlsWith(NodeId peer) {
+        return delegate.failsTlsWith(peer);
     }
 
     @Override

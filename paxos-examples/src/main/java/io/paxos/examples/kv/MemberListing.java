@@ -30,12 +30,13 @@ import java.util.stream.Stream;
 record MemberListing(Map<String, String> summary, List<Map<String, String>> members) {
 
     private static final String ABSENT = "-";
+    private static final String LOST = "lost";
 
     /**
      * Describes the membership as one node sees it.
      *
      * @param confirmed whether a quorum has confirmed that the node is up to date
-     * @param configured provides the addresses that the log does not contain
+     * @param configured provides the addresses that the node has not learned
      */
     static MemberListing of(NodeStatus status, boolean confirmed, ClusterOption configured) {
         MembershipStatus membership = status.membership();
@@ -74,6 +75,7 @@ record MemberListing(Map<String, String> summary, List<Map<String, String>> memb
                         : member.snapshotPercent().getAsInt() + "%");
         fields.put(
                 "incarnation", member.incarnation().map(Incarnation::toString).orElse(ABSENT));
+        fields.put("vote", member.hasLostVote() ? LOST : yesOrNo(member.role() != MemberStatus.Role.LEARNER));
         return fields;
     }
 
@@ -154,6 +156,13 @@ record MemberListing(Map<String, String> summary, List<Map<String, String>> memb
             }
         }
         rows.forEach(row -> out.println(row.toString().stripTrailing()));
+        for (Map<String, String> member : members) {
+            if (LOST.equals(member.get("vote"))) {
+                String node = member.get("node");
+                out.println(node + " has lost its vote, because it runs on a new directory: start it with --rejoin,"
+                        + " and run `member replace " + node + "`");
+            }
+        }
         out.flush();
     }
 }

@@ -12,10 +12,10 @@ import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.ForeignProtocol;
 import io.paxos.transport.netty.guard.RateLimitedLog;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +54,12 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     /** Lets the transport connect back to a peer. Called on the connection's event loop. */
     interface PeerListener {
 
-        /** Called after the peer was authenticated and admitted, and before its first frame. */
-        void onPeerConnected(HandshakeInfo hello, @Nullable Address announcedAddress);
+        /**
+         * Called after the peer was authenticated and admitted, and before its first frame.
+         *
+         * @param source the peer's end of the connection
+         */
+        void onPeerConnected(HandshakeInfo hello, @Nullable SocketAddress source);
 
         default void onPeerDisconnected(HandshakeInfo hello) {}
     }
@@ -232,8 +236,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         LOG.debug("{}: {} is connected from {}", local.nodeName(), hello, remote);
         HandshakeInfo welcome = local.greetingFor(hello.self().node());
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(new ControlFrame.Welcome(welcome))));
-        listener.onPeerConnected(
-                hello, hello.announcement().usableAddress(ctx.channel().remoteAddress()));
+        listener.onPeerConnected(hello, ctx.channel().remoteAddress());
     }
 
     private void refuse(ChannelHandlerContext ctx, ControlFrame.Refusal refusal, String warning) {

@@ -14,6 +14,7 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Introduction;
@@ -253,6 +254,19 @@ public final class NettyTransport implements Transport {
         applyMembers();
     }
 
+    @Override
+    public void addressHints(Map<NodeId, String> addresses) {
+        Running current = running;
+        if (current != null) {
+            current.links().updateHints(addresses);
+        }
+    }
+
+    @Override
+    public Optional<MemberAddress> connectionTo(NodeId peer) {
+        return Optional.ofNullable(linkTo(peer)).map(OutboundLink::connectedProcess);
+    }
+
     private synchronized void applyMembers() {
         Running current = running;
         if (current != null) {
@@ -369,6 +383,7 @@ public final class NettyTransport implements Transport {
     }
 
     /** Returns whether the peer's address answers, but TLS fails. {@link #problems} has the reason. */
+    @Override
     public boolean failsTlsWith(NodeId peer) {
         return tlsFailures.failsWith(peer);
     }

@@ -6,11 +6,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.net.InetAddress;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,10 +174,10 @@ final class OutboundLink implements PeerConnector.Listener {
         return connection == null ? ConnectionSecurity.NOT_CONNECTED : connection.security();
     }
 
-    void onPeerConnected(HandshakeInfo hello, @Nullable Address announced) {
+    void onPeerConnected(HandshakeInfo hello, @Nullable SocketAddress source) {
         inbound = hello;
         frameVersion = local.greeting().commonVersion(hello);
-        connector.onPeerConnected(hello, announced);
+        connector.onPeerConnected(hello, source);
     }
 
     @SuppressWarnings("ReferenceEquality") // a reconnecting process sends an equal hello, so compare by identity
@@ -184,6 +185,12 @@ final class OutboundLink implements PeerConnector.Listener {
         if (inbound == hello) {
             inbound = null;
         }
+    }
+
+    /** See {@link io.paxos.transport.Transport#connectionTo}. */
+    @Nullable
+    MemberAddress connectedProcess() {
+        return connector.connectedProcess();
     }
 
     void wake() {

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
+import io.netty.util.NetUtil;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,8 +20,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>the address that worked last, or the new address of a peer that has moved
  *   <li>the configured address
  *   <li>the address that the peer announced for itself in the latest handshake
+ *   <li>the address at which this node or another member has last reached the peer
  *   <li>the address that the replicated log records for the peer
  * </ol>
+ *
+ * <p>If the peer announces a host name, a lookup may still return its previous IP address from a cache. The source of
+ * the peer's own connection therefore counts as another IP address of that name.
  *
  * <p>The configured address can be a proxy or a tunnel. If it leads to a peer that announces another address, this
  * class skips that other address from then on. An outage of the tunnel therefore does not make this node connect to the
@@ -31,13 +39,16 @@ final class PeerAddresses {
     private @Nullable Address preferred;
     private @Nullable Address announcedAddress;
     private @Nullable Address addressBehindProxy;
+    private @Nullable InetAddress announcementSource;
 
     PeerAddresses(PeerDirectory directory, NodeId peer) {
         this.directory = directory;
         this.peer = peer;
     }
 
-    void onAnnounced(@Nullable Address address) {
+    /** @param source the peer's end of the connection that carried the announcement */
+    void onAnnounced(@Nullable Address address, @Nullable SocketAddress source) {
+        announcementSource = source instanceof InetSocketAddress socket ? socket.getAddress() : null;
         if (announcedAddress != null && !announcedAddress.equals(address)) {
             preferred = address;
         }
@@ -53,6 +64,13 @@ final class PeerAddresses {
         }
     }
 
+    /** Returns the IP address from which the peer has announced this host name, or null. */
+    @Nullable
+    InetAddress sourceOf(Address address) {
+        boolean isName = NetUtil.createByteArrayFromIpAddressString(address.host()) == null;
+        return isName && address.equals(announcedAddress) ? announcementSource : null;
+    }
+
     void beginRound() {
         tried.clear();
     }
@@ -61,7 +79,10 @@ final class PeerAddresses {
     @Nullable
     Address next() {
         List<Address> untried = Stream.of(
-                        directory.configuredAddress(peer), announcedAddress, directory.addressInLog(peer))
+                        directory.configuredAddress(peer),
+                        announcedAddress,
+                        directory.hintedAddress(peer),
+                        directory.addressInLog(peer))
                 .filter(address -> address != null && !address.equals(addressBehindProxy) && !tried.contains(address))
                 .toList();
         if (untried.isEmpty()) {

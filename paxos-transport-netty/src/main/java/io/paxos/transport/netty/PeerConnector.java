@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.Connector;
@@ -17,6 +18,7 @@ import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.TlsHandshakeLimit;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,6 +31,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -98,6 +101,8 @@ final class PeerConnector implements OutboundConnection.Owner {
     /** Why TLS failed at the current address, or null. */
     private @Nullable String tlsFailure;
 
+    private volatile @Nullable MemberAddress connectedProcess;
+
     private long openedNanos;
     private boolean outageLogged;
 
@@ -134,9 +139,9 @@ final class PeerConnector implements OutboundConnection.Owner {
     }
 
     /** Like {@link #wake}, but also closes a connection to the peer's previous process. Any thread may call it. */
-    void onPeerConnected(HandshakeInfo hello, @Nullable Address announcedAddress) {
+    void onPeerConnected(HandshakeInfo hello, @Nullable SocketAddress source) {
         EventLoops.executeUnlessShutDown(loop, () -> {
-            addresses.onAnnounced(announcedAddress);
+            addresses.onAnnounced(hello.announcement().usableAddress(source), source);
             if (state == State.OPEN && channel != null && welcome != null && replaces(hello, welcome)) {
                 channel.close();
             }
@@ -148,6 +153,12 @@ final class PeerConnector implements OutboundConnection.Owner {
         return hello.self().equals(currentPeer.self())
                 ? hello.boot() > currentPeer.boot()
                 : !local.directory().isVoter(currentPeer.self());
+    }
+
+    /** Returns the process at the other end of the open connection, or null. Any thread may call it. */
+    @Nullable
+    MemberAddress connectedProcess() {
+        return connectedProcess;
     }
 
     /** Closes the connection permanently. Any thread may call it. */
@@ -173,7 +184,22 @@ final class PeerConnector implements OutboundConnection.Owner {
 
     private void resolve(Address next) {
         address = next;
-        runOffLoop(() -> List.of(nameLookup.addressesOf(next.host())), this::onResolved);
+        InetAddress source = addresses.sourceOf(next);
+        runOffLoop(() -> lookUp(next.host(), source), this::onResolved);
+    }
+
+    /** Returns the host's IP addresses, followed by the source of its hello. The source also replaces a failed lookup. */
+    private List<InetAddress> lookUp(String host, @Nullable InetAddress source) throws UnknownHostException {
+        if (source == null) {
+            return List.of(nameLookup.addressesOf(host));
+        }
+        try {
+            return Stream.concat(Stream.of(nameLookup.addressesOf(host)), Stream.of(source))
+                    .distinct()
+                    .toList();
+        } catch (UnknownHostException unknown) {
+            return List.of(source);
+        }
     }
 
     private void onResolved(List<InetAddress> resolved) {
@@ -264,8 +290,14 @@ final class PeerConnector implements OutboundConnection.Owner {
         openedNanos = System.nanoTime();
         outageLogged = false;
         welcome = answer;
-        addresses.onConnected(
-                Objects.requireNonNull(address), answer.announcement().usableAddress(openChannel.remoteAddress()));
+        Address used = Objects.requireNonNull(address);
+        Address announced = answer.announcement().usableAddress(openChannel.remoteAddress());
+        addresses.onConnected(used, announced);
+        connectedProcess =
+                new MemberAddress(answer.self(), answer.boot(), used.equals(announced) ? used.toString() : "");
+        if (local.tls() != null) {
+            local.tls().failures().onConnected(peer);
+        }
         lastWorkingIp = candidates.getFirst();
         candidates.clear();
         local.metrics().connectionsOpened.increment();
@@ -294,6 +326,7 @@ final class PeerConnector implements OutboundConnection.Owner {
     @Override
     public void onClosed(String reason, boolean tlsRejected) {
         channel = null;
+        connectedProcess = null;
         listener.onDisconnected();
         if (state == State.CLOSED) {
             return;
@@ -305,6 +338,9 @@ final class PeerConnector implements OutboundConnection.Owner {
         }
         String tlsFailureToLog = tlsRejected ? reason : tlsFailure;
         if (tlsFailureToLog != null && state == State.CONNECTING) {
+            if (local.tls() != null) {
+                local.tls().failures().onFailure(peer, tlsFailureToLog);
+            }
             warnings.warn(
                     RateLimitedLog.Kind.REFUSED,
                     local.nodeName() + ": TLS with " + peer + " at " + address + " failed: " + tlsFailureToLog);

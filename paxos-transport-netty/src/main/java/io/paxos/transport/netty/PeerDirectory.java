@@ -30,6 +30,7 @@ final class PeerDirectory {
     private final Map<NodeId, Address> configuredAddresses;
     private final boolean joining;
     private volatile Map<NodeId, Peer> peersInLog = Map.of();
+    private volatile Map<NodeId, String> hints = Map.of();
     private volatile @Nullable Address ownAddress;
 
     /** @param joining whether this node was started to join an existing cluster, which must first add it as a member */
@@ -43,6 +44,11 @@ final class PeerDirectory {
         Map<NodeId, Peer> byNode = new TreeMap<>();
         members.forEach(peer -> byNode.merge(peer.node(), peer, (first, second) -> second.removed() ? first : second));
         peersInLog = byNode;
+    }
+
+    /** See {@link io.paxos.transport.Transport#addressHints}. */
+    void updateHints(Map<NodeId, String> addresses) {
+        hints = Map.copyOf(addresses);
     }
 
     /** Sets the address that this node announces, unless other nodes could not parse it. */
@@ -84,6 +90,11 @@ final class PeerDirectory {
     @Nullable
     Address configuredAddress(NodeId node) {
         return configuredAddresses.get(node);
+    }
+
+    @Nullable
+    Address hintedAddress(NodeId node) {
+        return Address.parseOrNull(hints.getOrDefault(node, ""));
     }
 
     @Nullable

@@ -4,8 +4,8 @@ package io.paxos.transport.netty;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Peer;
-import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,12 +63,18 @@ final class PeerLinks implements InboundConnection.PeerListener {
         links.values().forEach(OutboundLink::wake);
     }
 
+    /** Applies new address hints. Links without a connection try again at once. */
+    void updateHints(Map<NodeId, String> addresses) {
+        local.directory().updateHints(addresses);
+        links.values().forEach(OutboundLink::wake);
+    }
+
     @Override
-    public synchronized void onPeerConnected(HandshakeInfo hello, @Nullable Address announcedAddress) {
+    public synchronized void onPeerConnected(HandshakeInfo hello, @Nullable SocketAddress source) {
         reconcile();
         OutboundLink link = links.get(hello.self().node());
         if (link != null) {
-            link.onPeerConnected(hello, announcedAddress);
+            link.onPeerConnected(hello, source);
         }
     }
 

@@ -72,6 +72,7 @@ class FramePriorityTest {
                         Message.ChangeRequest.class,
                         Message.ChangeAnswer.class,
                         Message.Receiving.class,
+                        Message.Addresses.class,
                         Message.ProgressRequest.class,
                         Message.DurableProgress.class,
                         Message.Remembered.class));

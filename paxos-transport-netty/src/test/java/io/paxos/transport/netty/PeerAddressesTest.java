@@ -33,7 +33,7 @@ class PeerAddressesTest {
 
     @Test
     void roundBeginsWithTheAddressThatWorkedLast() {
-        addresses.onAnnounced(ANNOUNCED);
+        addresses.onAnnounced(ANNOUNCED, null);
         assertEquals(List.of(CONFIGURED, ANNOUNCED, IN_LOG), round());
         addresses.onConnected(IN_LOG, ANNOUNCED);
         assertEquals(List.of(IN_LOG, CONFIGURED, ANNOUNCED), round());
@@ -42,9 +42,9 @@ class PeerAddressesTest {
     @Test
     void proxyIsNotBypassedUntilThePeerMoves() {
         addresses.onConnected(CONFIGURED, IN_LOG);
-        addresses.onAnnounced(IN_LOG);
+        addresses.onAnnounced(IN_LOG, null);
         assertEquals(List.of(CONFIGURED), round());
-        addresses.onAnnounced(ANNOUNCED);
+        addresses.onAnnounced(ANNOUNCED, null);
         assertEquals(List.of(ANNOUNCED, CONFIGURED), round());
     }
 
