@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the name of the cluster in a backup file; null in the snapshots that a node writes
  * @param stateSlot the last slot that was applied to the stored state and client sessions, or 0 if none was. It equals
  *     {@code slot}, except in a {@linkplain #isRestored restored} snapshot
+ * @param backupEpochMillis when the backup was written, in milliseconds since 1970; 0 if unknown, or if this is no
+ *     backup
  */
 public record SnapshotMeta(
         FoundingId founding,
@@ -28,7 +30,8 @@ public record SnapshotMeta(
         long chain,
         @Nullable Membership pending,
         @Nullable ClusterId cluster,
-        long stateSlot) {
+        long stateSlot,
+        long backupEpochMillis) {
 
     public SnapshotMeta {
         if (founding.isNone()) {
@@ -44,6 +47,19 @@ public record SnapshotMeta(
         }
     }
 
+    /** Creates metadata without the date of a backup. */
+    public SnapshotMeta(
+            FoundingId founding,
+            Membership membership,
+            long slot,
+            long agreedTimeMillis,
+            long chain,
+            @Nullable Membership pending,
+            @Nullable ClusterId cluster,
+            long stateSlot) {
+        this(founding, membership, slot, agreedTimeMillis, chain, pending, cluster, stateSlot, 0);
+    }
+
     /** Creates the metadata of a node's snapshot without a pending membership. */
     public SnapshotMeta(FoundingId founding, Membership membership, long slot, long agreedTimeMillis, long chain) {
         this(founding, membership, slot, agreedTimeMillis, chain, null, null, slot);
@@ -51,17 +67,20 @@ public record SnapshotMeta(
 
     /** Returns a copy with this pending membership. */
     public SnapshotMeta withPending(@Nullable Membership next) {
-        return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, next, cluster, stateSlot);
+        return new SnapshotMeta(
+                founding, membership, slot, agreedTimeMillis, chain, next, cluster, stateSlot, backupEpochMillis);
     }
 
     /** Returns a copy that names its cluster. */
     public SnapshotMeta withCluster(ClusterId name) {
-        return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, pending, name, stateSlot);
+        return new SnapshotMeta(
+                founding, membership, slot, agreedTimeMillis, chain, pending, name, stateSlot, backupEpochMillis);
     }
 
     /**
      * Returns whether this is the first snapshot of a cluster that was restored from an old cluster's data. Such a
-     * snapshot holds a state of the old cluster, and the log entries that followed this state.
+     * snapshot holds a state of the old cluster, and the log entries that followed this state. A backup with log
+     * entries has the same form.
      */
     public boolean isRestored() {
         return stateSlot < slot;
