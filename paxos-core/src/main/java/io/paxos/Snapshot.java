@@ -9,6 +9,7 @@ import java.io.IOException;
  *
  * <p>The node calls {@link #writeTo} at most once, on its snapshot thread, while {@code apply} continues. Later
  * commands must not change the captured state. Use a copy, or a copy-on-write structure if a copy is too expensive.
+ * A capture that holds a resource, such as a database transaction, frees it in {@link #releaseCapture}.
  */
 @FunctionalInterface
 public interface Snapshot {
@@ -23,4 +24,13 @@ public interface Snapshot {
      * @throws IOException if the output fails
      */
     void writeTo(DataOutput out) throws IOException;
+
+    /**
+     * Frees the resources of this capture. The default does nothing.
+     *
+     * <p>The node calls this method exactly once, on its snapshot thread or apply thread. The call follows
+     * {@link #writeTo}, even if that throws. The node skips {@code writeTo} if it stops or cannot create the file. It
+     * logs an exception of this method and continues.
+     */
+    default void releaseCapture() {}
 }

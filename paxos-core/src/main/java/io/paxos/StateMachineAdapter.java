@@ -5,6 +5,7 @@ import io.paxos.apply.Application;
 import io.paxos.apply.CapturedState;
 import io.paxos.model.Entry;
 import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -74,11 +75,30 @@ final class StateMachineAdapter implements Application {
         if (snapshot == null) {
             throw new IllegalStateException("the state machine's snapshot() returned null");
         }
-        return snapshot::writeTo;
+        return new Capture(snapshot);
     }
 
     @Override
     public void restore(DataInput in) throws IOException {
         machine.restore(in);
+    }
+
+    private record Capture(Snapshot snapshot) implements CapturedState {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            snapshot.writeTo(out);
+        }
+
+        @Override
+        public void release() {
+            try {
+                snapshot.releaseCapture();
+            } catch (Exception | AssertionError | LinkageError | StackOverflowError thrown) {
+                LOG.warn(
+                        "{}.releaseCapture() failed. The node continues",
+                        snapshot.getClass().getName(),
+                        thrown);
+            }
+        }
     }
 }

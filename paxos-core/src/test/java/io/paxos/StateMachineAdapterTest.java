@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.model.Entry;
+import java.io.DataOutput;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +39,33 @@ class StateMachineAdapterTest {
         assertEquals(OptionalLong.empty(), digestOf(() -> {
             throw new AssertionError("a bug in digest()");
         }));
+    }
+
+    @Test
+    void anExceptionWhileReleasingACaptureIsNotPassedOn() {
+        AtomicInteger releases = new AtomicInteger();
+        class OwnSnapshot implements StateMachine, Snapshot {
+            @Override
+            public byte[] apply(Entry entry) {
+                return entry.command();
+            }
+
+            @Override
+            public Snapshot snapshot() {
+                return this;
+            }
+
+            @Override
+            public void writeTo(DataOutput out) {}
+
+            @Override
+            public void releaseCapture() {
+                releases.incrementAndGet();
+                throw new IllegalStateException("a bug in releaseCapture()");
+            }
+        }
+        new StateMachineAdapter(new OwnSnapshot()).capture().release();
+        assertEquals(1, releases.get());
     }
 
     @Test

@@ -10,4 +10,7 @@ public interface CapturedState {
 
     /** Writes the whole state. Called at most once. */
     void writeTo(DataOutput out) throws IOException;
+
+    /** Frees the captured resources. Called exactly once, after {@link #writeTo} or instead of it. Must not throw. */
+    default void release() {}
 }

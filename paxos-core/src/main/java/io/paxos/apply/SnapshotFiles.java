@@ -59,11 +59,20 @@ public final class SnapshotFiles {
 
     /**
      * Writes a captured state and makes it durable. After a failure, deletes the partial file and leaves the other
-     * snapshots unchanged.
+     * snapshots unchanged. Releases the capture in every case.
      *
      * @param throttle limits the speed of writing
      */
     public SnapshotId write(Founding founding, SnapshotContent capture, WriteThrottle throttle) throws IOException {
+        try {
+            return writeFile(founding, capture, throttle);
+        } finally {
+            capture.state().release();
+        }
+    }
+
+    private SnapshotId writeFile(Founding founding, SnapshotContent capture, WriteThrottle throttle)
+            throws IOException {
         MembershipHistory history = capture.history();
         Membership inForce = history == null ? founding.membership() : history.forSlot(capture.slot() + 1);
         SnapshotMeta meta = new SnapshotMeta(

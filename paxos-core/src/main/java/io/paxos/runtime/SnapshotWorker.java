@@ -2,6 +2,7 @@
 package io.paxos.runtime;
 
 import io.paxos.apply.ApplyTask;
+import io.paxos.apply.CapturedState;
 import io.paxos.apply.SnapshotContent;
 import io.paxos.apply.SnapshotFiles;
 import io.paxos.apply.SnapshotReadRequest;
@@ -9,10 +10,14 @@ import io.paxos.model.Founding;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.SnapshotStore;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +44,11 @@ final class SnapshotWorker {
     private final NodeInstruments instruments;
     private final DutyCycleThrottle throttle;
     private final BatchQueue<Task> tasks = new BatchQueue<>();
+
+    /** Captures that wait for their task, in order. The thread that takes one from here must release it. */
+    private final Queue<SnapshotContent> unwritten = new ConcurrentLinkedQueue<>();
+
+    private volatile boolean ended;
 
     /** The last {@link UnsupportedOperationException} that was logged, as text. Only the apply thread uses it. */
     private String loggedUnsupported = "";
@@ -75,7 +85,15 @@ final class SnapshotWorker {
                 batch = tasks.takeAll();
             }
         } finally {
+            ended = true;
+            releaseUnwritten();
             files.stopReceiving();
+        }
+    }
+
+    private void releaseUnwritten() {
+        for (SnapshotContent capture = unwritten.poll(); capture != null; capture = unwritten.poll()) {
+            capture.state().release();
         }
     }
 
@@ -116,12 +134,16 @@ final class SnapshotWorker {
         if (newestSlot == 0) {
             reportFailure(noSnapshot());
         } else {
-            inbox.put(driver -> {
-                driver.snapshots().onNotTaken(true);
-                callers.complete(newestSlot);
-            });
+            completeWithExisting(newestSlot);
         }
         return true;
+    }
+
+    private void completeWithExisting(long slot) {
+        inbox.put(driver -> {
+            driver.snapshots().onNotTaken(true);
+            callers.complete(slot);
+        });
     }
 
     /**
@@ -163,15 +185,46 @@ final class SnapshotWorker {
         });
     }
 
+    /** Queues a capture for writing. It is released even if the node stops first. */
     void write(Founding founding, SnapshotContent capture) {
-        tasks.put(() -> {
-            try {
+        unwritten.add(capture);
+        tasks.put(() -> writeNext(founding));
+        if (ended) {
+            releaseUnwritten();
+        }
+    }
+
+    private void writeNext(Founding founding) {
+        SnapshotContent capture = unwritten.remove();
+        try {
+            long newestSlot = files.newest().slot();
+            if (capture.slot() > newestSlot) {
                 writeNow(founding, capture);
-            } catch (Throwable thrown) {
-                NodeThreads.clearInterrupt();
-                onFailure(capture.slot(), thrown);
+            } else {
+                LOG.debug(
+                        "{}: discards the capture of slot {}, because snapshot {} has arrived",
+                        node,
+                        capture.slot(),
+                        newestSlot);
+                discard(capture.state());
+                completeWithExisting(newestSlot);
             }
-        });
+        } catch (Throwable thrown) {
+            NodeThreads.clearInterrupt();
+            onFailure(capture.slot(), thrown);
+        }
+    }
+
+    /**
+     * Discards a capture that a received snapshot has made obsolete. Still writes it, because a state machine without
+     * {@code releaseCapture} can free its resources only at the end of {@code writeTo}.
+     */
+    private static void discard(CapturedState state) throws IOException {
+        try {
+            state.writeTo(new DataOutputStream(OutputStream.nullOutputStream()));
+        } finally {
+            state.release();
+        }
     }
 
     private void writeNow(Founding founding, SnapshotContent capture) throws IOException {
