@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 public interface NodeListener {
 
     /**
-     * Reports a change or loss of the leader.
+     * Reports a change or loss of the leader. A leader also reports the loss when it is closed, fails or hangs. The
+     * report can come after another node has taken over, so it cannot replace a lock.
      *
      * @param leader the leader's node, or empty if none is known
      * @param leadsHere whether this node leads and takes commands; false while it transfers leadership, although it is
@@ -46,7 +47,8 @@ public interface NodeListener {
 
     /**
      * Reports that the node has stopped permanently. Called once, after it has stopped sending and has failed all
-     * pending futures.
+     * pending futures. On a leader, {@link #leaderChanged} precedes it. If an earlier event blocks, neither call waits
+     * for it longer than a second.
      *
      * @param reason a message for the operator
      * @param cause the exception that stopped the node, or null

@@ -43,6 +43,7 @@ public final class NodeMetrics {
                         storageMetrics(),
                         memberMetrics(),
                         networkMetrics(),
+                        latencyMetrics(),
                         figures())
                 .flatMap(List::stream)
                 .toList();
@@ -71,6 +72,16 @@ public final class NodeMetrics {
                         "paxos.availability.pct",
                         "Share of 100 ms windows in which waiting clients were served, in the last minute",
                         () -> recent().availabilityPercent()));
+    }
+
+    /** The latency of {@link #figures} in seconds, the base unit that Prometheus expects. */
+    private List<Metric> latencyMetrics() {
+        String description = "Time from submission to success, in the last minute";
+        return List.of(
+                seconds("paxos.consensus.latency", description, () -> recent().consensusLatencyMillisP50())
+                        .withTag("percentile", "p50"),
+                seconds("paxos.consensus.latency", description, () -> recent().consensusLatencyMillisP99())
+                        .withTag("percentile", "p99"));
     }
 
     private List<Metric> healthMetrics() {
@@ -184,9 +195,7 @@ public final class NodeMetrics {
 
     private boolean isLeader() {
         NodeStatus status = status();
-        return node.health().isLive()
-                && !node.runtime().instruments().isCoreStalled()
-                && status.leader().equals(Optional.of(status.node()));
+        return status.leader().equals(Optional.of(status.node()));
     }
 
     private double unknownSlotCount() {

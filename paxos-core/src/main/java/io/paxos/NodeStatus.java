@@ -103,8 +103,17 @@ public final class NodeStatus {
         return status.boot();
     }
 
+    /** Returns the role. A leader or candidate is a {@link Role#FOLLOWER} once it has stopped, or while it hangs. */
     public Role role() {
-        return Role.valueOf(status.replica().role().name());
+        Role last = Role.valueOf(status.replica().role().name());
+        return switch (last) {
+            case CANVASSING, PREPARING, RECOVERING, LEADING, HANDING_OVER -> canLead() ? last : Role.FOLLOWER;
+            case FOUNDING, FOLLOWER, FOLLOWER_WITHOUT_VOTE, LEARNER, REMOVED -> last;
+        };
+    }
+
+    private boolean canLead() {
+        return live && !stalls.coreStalled();
     }
 
     /**
@@ -128,15 +137,20 @@ public final class NodeStatus {
         return status.replica().promised();
     }
 
-    /** Returns the leader, which may be this node, or empty if none is known. */
+    /** Returns the leader, which may be this node, or empty if none is known. See {@link #leaderBallot}. */
     public Optional<NodeId> leader() {
-        Ballot leader = status.replica().leader();
+        Ballot leader = leaderBallot();
         return leader.isNone() ? Optional.empty() : Optional.of(leader.owner().node());
     }
 
-    /** Returns the leader's ballot, or {@link Ballot#NONE}. */
+    /**
+     * Returns the leader's ballot, or {@link Ballot#NONE}. A node that has stopped knows no leader, and a node that
+     * hangs does not name itself.
+     */
     public Ballot leaderBallot() {
-        return status.replica().leader();
+        Ballot last = status.replica().leader();
+        boolean isValid = last.owner().node().equals(node()) ? canLead() : live;
+        return isValid ? last : Ballot.NONE;
     }
 
     /** Returns the slot up to which this node knows all slots as chosen (the commit index), or 0. */
@@ -235,12 +249,12 @@ public final class NodeStatus {
 
     /** Returns the number of slots in flight, or 0 if this node does not lead. */
     public int inFlightSlots() {
-        return status.replica().inFlightSlots();
+        return canLead() ? status.replica().inFlightSlots() : 0;
     }
 
     /** Returns the total size of the commands that wait for a slot, or 0 if this node does not lead. */
     public long pendingBytes() {
-        return status.replica().pendingBytes();
+        return canLead() ? status.replica().pendingBytes() : 0;
     }
 
     /** Returns the number of local commands that are not applied yet. */

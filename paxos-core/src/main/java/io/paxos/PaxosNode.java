@@ -380,8 +380,7 @@ public final class PaxosNode implements AutoCloseable {
 
     /** Returns the current leader, or empty if this node knows none or has stopped. Never blocks. */
     public Optional<NodeId> leader() {
-        NodeId leader = runtime.status().replica().leader().owner().node();
-        return runtime.stopOutcome() != null || leader.isNone() ? Optional.empty() : Optional.of(leader);
+        return status().leader();
     }
 
     /** Returns the latest status. Never blocks, and also works after the node has stopped. */

@@ -6,11 +6,14 @@ import io.paxos.driver.SubmittedCommand;
 import io.paxos.session.client.CommandOutcome;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +29,9 @@ final class CallbackExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
     private static final int EVENTS_MAX = 1_024;
     private static final long IDLE_SECONDS = 5;
+
+    /** Maximum time that the report of a failure waits for the event before it. */
+    private static final long LAST_EVENT_WAIT_MILLIS = 1_000;
 
     private final String node;
     private final RuntimeListener listener;
@@ -103,24 +109,37 @@ final class CallbackExecutor {
 
     /** Notifies the listener. Its exceptions are logged. An {@link Error} stops the node. */
     void notifyListener(String name, Runnable event) {
+        enqueue(name, () -> callListener(name, event));
+    }
+
+    private void callListener(String name, Runnable event) {
         try {
-            listenerExecutor.execute(() -> {
-                try {
-                    event.run();
-                } catch (Exception thrown) {
-                    LOG.warn("{}: NodeListener.{} threw an exception", node, name, thrown);
-                } catch (Throwable error) {
-                    stop.fail("NodeListener." + name, error);
-                }
-            });
+            event.run();
+        } catch (Exception thrown) {
+            LOG.warn("{}: NodeListener.{} threw an exception", node, name, thrown);
+        } catch (Throwable error) {
+            stop.fail("NodeListener." + name, error);
+        }
+    }
+
+    private void enqueue(String name, Runnable call) {
+        try {
+            listenerExecutor.execute(call);
         } catch (RejectedExecutionException full) {
             LOG.warn("{}: dropped the event {}, because {} events wait for the listener", node, name, EVENTS_MAX);
         }
     }
 
-    /** Notifies the listener of the node's failure. Uses a new thread, because an earlier event may be blocked. */
-    void notifyFailure(String reason, @Nullable Throwable cause) {
+    /**
+     * Notifies the listener of the node's failure. Uses a new thread, because an earlier event may be blocked.
+     *
+     * @param leadershipEnd the call that must precede the notification, or null
+     */
+    void notifyFailure(String reason, @Nullable Throwable cause, @Nullable Runnable leadershipEnd) {
         Runnable notification = () -> {
+            if (leadershipEnd != null) {
+                notifyAndWait("leaderChanged", leadershipEnd);
+            }
             try {
                 listener.failed(reason, cause);
             } catch (Throwable thrown) {
@@ -131,6 +150,17 @@ final class CallbackExecutor {
             newDaemonThread("failed", notification).start();
         } catch (Throwable noThread) {
             notification.run();
+        }
+    }
+
+    /** Delivers an event after the earlier ones. If these block, the calling thread delivers it. */
+    private void notifyAndWait(String name, Runnable event) {
+        FutureTask<Boolean> call = new FutureTask<>(() -> callListener(name, event), true);
+        try {
+            enqueue(name, call);
+            call.get(LAST_EVENT_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException | ExecutionException | TimeoutException | OutOfMemoryError undelivered) {
+            call.run(); // This has no effect if the listener's thread has begun the call.
         }
     }
 

@@ -147,7 +147,7 @@ public final class ClientSessions {
 
     /** Returns the leader, or {@link NodeId#NONE}. A removed node falls back to the last other leader that it knew. */
     public NodeId leader() {
-        NodeId current = leader;
+        NodeId current = stop.isRequested() ? NodeId.NONE : leader;
         return removed && current.isNone() ? lastOtherLeader : current;
     }
 

@@ -27,6 +27,7 @@ final class EventReporter {
     private final CallbackExecutor callbacks;
     private final TransferRequests transfers;
     private final MembershipReporter membershipReporter;
+    private final LeaderReporter leaderReporter;
     private final Set<NodeId> uncomparedPeers = new TreeSet<>();
     private long nowMillis;
     private long foundingLoggedMillis;
@@ -42,7 +43,9 @@ final class EventReporter {
             String node,
             CallbackExecutor callbacks,
             TransferRequests transfers,
-            MembershipReporter membershipReporter) {
+            MembershipReporter membershipReporter,
+            LeaderReporter leaderReporter) {
+        this.leaderReporter = leaderReporter;
         this.membershipReporter = membershipReporter;
         this.node = node;
         this.callbacks = callbacks;
@@ -65,7 +68,7 @@ final class EventReporter {
         }
         if (status.ready() && !loggedReady) {
             loggedReady = true;
-            LOG.info("{}: ready, with {} slots applied", node, status.applied());
+            LOG.info("{}: ready, applied up to slot {}", node, status.applied());
             callbacks.notifyListener("ready", callbacks.listener()::ready);
         }
         membershipReporter.onStatus(status, nowMillis);
@@ -158,7 +161,8 @@ final class EventReporter {
     void onNotice(Notice notice) {
         transfers.onNotice(notice, nowMillis);
         if (notice instanceof Notice.LeaderChanged changed) {
-            onLeaderChanged(changed.leader(), changed.leadsHere());
+            logLeader(changed.leader(), changed.leadsHere());
+            leaderReporter.onLeaderChanged(changed);
         } else if (notice instanceof Notice.FoundingActivated activated) {
             LOG.info("{}: founding {} is activated; this node votes from now on", node, activated.id());
         } else if (notice instanceof Notice.FollowsWithoutVote withoutVote) {
@@ -194,7 +198,7 @@ final class EventReporter {
         }
     }
 
-    private void onLeaderChanged(Ballot leader, boolean leadsHere) {
+    private void logLeader(Ballot leader, boolean leadsHere) {
         if (!leadsHere && leader.owner().node().toString().equals(node)) {
             LOG.info("{}: transfers leadership and takes no commands", node);
         } else if (leadsHere) {
@@ -204,7 +208,6 @@ final class EventReporter {
         } else {
             LOG.info("{}: follows {} at ballot {}", node, leader.owner().node(), leader);
         }
-        callbacks.notifyListener("leaderChanged", () -> callbacks.listener().leaderChanged(leader, leadsHere));
     }
 
     private void logRefusal(Notice.Refused refused) {

@@ -117,8 +117,10 @@ public final class NodeRuntime {
         Replica replica = newReplica(random);
         this.transfers =
                 new TransferRequests(callbacks, components.options().timing().electionTimeoutMaxMillis());
-        reporter =
-                new EventReporter(node, callbacks, transfers, new MembershipReporter(recovered, components, callbacks));
+        var leaderReporter = new LeaderReporter(
+                recovered.self().node(), components.listener()::leaderChanged, callbacks::notifyListener);
+        var membershipReporter = new MembershipReporter(recovered, components, callbacks);
+        this.reporter = new EventReporter(node, callbacks, transfers, membershipReporter, leaderReporter);
         this.clients = new ClientSessions(
                 node, applyWorker, inbox, stop, components.submittedBytesMax(), instruments.commands());
         CoreLoop loop = new CoreLoop(
@@ -145,7 +147,8 @@ public final class NodeRuntime {
         var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, changes, clients, publisher);
         List<NodeThreads.Body> queueClosers =
                 List.of(writer::close, applyWorker::close, diskReader::close, snapshotWorker::close);
-        this.shutdown = new NodeShutdown(node, components, stop, callbacks, requests, threads, queueClosers);
+        this.shutdown =
+                new NodeShutdown(node, components, stop, callbacks, leaderReporter, requests, threads, queueClosers);
         threads.add(ThreadRole.CORE, () -> loop.run(driver, coreLock));
         threads.add(ThreadRole.JOURNAL, writer::run);
         threads.add(ThreadRole.APPLY, applyWorker::run);
@@ -155,6 +158,7 @@ public final class NodeRuntime {
                 ThreadRole.STOP,
                 () -> shutdown.run(loop::iterations, () -> {
                     instruments.stalls().check();
+                    leaderReporter.setCoreStalled(instruments.isCoreStalled());
                     freeSpace.refresh(diskReader);
                 }));
     }

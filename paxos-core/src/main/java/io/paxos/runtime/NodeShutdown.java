@@ -39,6 +39,7 @@ final class NodeShutdown {
     private final NodeComponents components;
     private final StopSignal stop;
     private final CallbackExecutor callbacks;
+    private final LeaderReporter leaderReporter;
     private final OpenRequests requests;
     private final NodeThreads threads;
     private final List<NodeThreads.Body> queueClosers;
@@ -51,6 +52,7 @@ final class NodeShutdown {
             NodeComponents components,
             StopSignal stop,
             CallbackExecutor callbacks,
+            LeaderReporter leaderReporter,
             OpenRequests requests,
             NodeThreads threads,
             List<NodeThreads.Body> queueClosers) {
@@ -58,6 +60,7 @@ final class NodeShutdown {
         this.components = components;
         this.stop = stop;
         this.callbacks = callbacks;
+        this.leaderReporter = leaderReporter;
         this.requests = requests;
         this.threads = threads;
         this.queueClosers = queueClosers;
@@ -108,7 +111,9 @@ final class NodeShutdown {
             attempt(() -> requests.submissions().completeAll(reason.outcome()));
             attempt(() -> requests.reads().failAll(reason.readFailure()));
             attempt(() -> LOG.error("{}: stopped permanently: {}", node, reason.reason(), reason.cause()));
-            attempt(() -> callbacks.notifyFailure(reason.reason(), reason.cause()));
+            attempt(() -> callbacks.notifyFailure(reason.reason(), reason.cause(), leaderReporter.end()));
+        } else {
+            attempt(this::reportLeadershipEnd);
         }
         attempt(components.transport()::close);
         queueClosers.forEach(this::attempt);
@@ -135,6 +140,13 @@ final class NodeShutdown {
         attempt(() -> shutdownFinished.complete(true));
         stop.endedLatch().countDown();
         attempt(callbacks::runRemaining); // This step is last, because a callback may block this thread.
+    }
+
+    private void reportLeadershipEnd() {
+        Runnable leadershipEnd = leaderReporter.end();
+        if (leadershipEnd != null) {
+            callbacks.notifyListener("leaderChanged", leadershipEnd);
+        }
     }
 
     /** Runs a short action at the end of the shutdown, or at once if the node has ended. */

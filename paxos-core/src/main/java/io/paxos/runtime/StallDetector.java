@@ -91,7 +91,7 @@ final class StallDetector {
         if (coreHangs) {
             reasons.add("this node has not worked for " + coreMillis / 1_000 + " s");
         }
-        return new StallReport(applyMillis, reasons);
+        return new StallReport(applyMillis, reasons, coreHangs);
     }
 
     /** Logs and records a stall of the state machine. One thread calls this method periodically. */

@@ -35,7 +35,7 @@ class StallDetectorTest {
     @Test
     void applyIsStalledAfterTenSeconds() {
         stalls.beginSlots(List.of(slot(7), slot(8)));
-        assertEquals(new StallReport(9_999, List.of()), reportWithHealthyCoreAt(9_999));
+        assertEquals(new StallReport(9_999, List.of(), false), reportWithHealthyCoreAt(9_999));
         assertEquals(
                 List.of("the state machine has not returned for 10 s, at slots 7 to 8"),
                 reportWithHealthyCoreAt(10_000).reasons());
