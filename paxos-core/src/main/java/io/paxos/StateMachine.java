@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  * The deterministic state of the application. Every node applies the same commands to its own instance.
  *
  * <p><b>Threads.</b> The node makes one call at a time, in slot order, so the state needs no lock. The exceptions are
- * {@link #validate} and {@link Snapshot#writeTo}, which run concurrently with other calls.
+ * {@link #validate} and the methods of {@link Snapshot}, which run concurrently with other calls.
  *
  * <p><b>Determinism.</b> The same entries must lead to the same state and results on every node. Do not use a clock,
  * random numbers, hash order or the environment.
@@ -31,6 +31,7 @@ import java.util.OptionalLong;
  *   <tr><td>{@link #query}</td><td>The read fails, and the node continues.</td></tr>
  *   <tr><td>{@link #digest}</td><td>The node logs it and skips this comparison of digests.</td></tr>
  *   <tr><td>{@link #snapshot}, {@link Snapshot#writeTo}</td><td>The node logs it and keeps its log.</td></tr>
+ *   <tr><td>{@link Snapshot#releaseCapture}</td><td>The node logs it and continues.</td></tr>
  *   <tr><td>{@link #restore}</td><td>The node stops, or does not start.</td></tr>
  * </table>
  */
@@ -62,7 +63,8 @@ public interface StateMachine {
      *
      * <p>If the state machine has no {@link #digest}, members compare the results of {@link #apply} instead. If a
      * majority of the voters has other results, a node with a release above 0 stops. With release 0, it reports the
-     * difference and continues.
+     * difference, but stays ready and answers reads, because an undeclared upgrade looks the same. New applications
+     * should therefore begin with release 1.
      *
      * <p>A new release must follow these rules:
      * <ol>
