@@ -174,7 +174,7 @@ public final class NodeMetrics {
         List<Metric> metrics = new ArrayList<>();
         metrics.add(seconds(
                 "paxos.certificate.expiry",
-                "Time until the member certificate expires",
+                "Time until the first certificate of the member port or a client endpoint expires",
                 this::certificateRemainingMillis));
         for (DropReason reason : DropReason.values()) {
             String tag = reason.name().toLowerCase(Locale.ROOT);
@@ -205,9 +205,7 @@ public final class NodeMetrics {
     }
 
     private double certificateRemainingMillis() {
-        return node.configuration()
-                .transport()
-                .certificateExpiry()
+        return node.firstCertificateExpiry()
                 .map(expiry -> (double) (expiry.toEpochMilli() - WallClock.epochMicros() / 1_000))
                 .orElse(Double.NaN);
     }

@@ -15,6 +15,7 @@ import io.paxos.runtime.StallReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,7 +54,7 @@ public final class PaxosNode implements AutoCloseable {
     private final NodeRuntime runtime;
     private final OutcomeMapper outcomeMapper;
     private final CommandSubmitter submitter;
-    private final ClientGateway gateway;
+    private final NodeClientGateway gateway;
     private final Object metricsLock = new Object();
     private @Nullable NodeMetrics metrics;
 
@@ -464,7 +465,7 @@ public final class PaxosNode implements AutoCloseable {
     public NodeHealth health() {
         var stopOutcome = runtime.stopOutcome();
         return stopOutcome == null
-                ? NodeHealth.of(status(), configuration)
+                ? NodeHealth.of(status(), configuration).withReasons(gateway.endpointProblems())
                 : NodeHealth.ended(OutcomeMapper.stopExceptionOf(stopOutcome));
     }
 
@@ -481,6 +482,11 @@ public final class PaxosNode implements AutoCloseable {
 
     NodeConfiguration configuration() {
         return configuration;
+    }
+
+    /** Returns when the first certificate of the member port or of a client endpoint expires. */
+    Optional<Instant> firstCertificateExpiry() {
+        return gateway.firstCertificateExpiry();
     }
 
     NodeRuntime runtime() {
