@@ -8,6 +8,7 @@ import io.paxos.NodeClosedException;
 import io.paxos.NodeFailedException;
 import io.paxos.OverloadedException;
 import io.paxos.PaxosException;
+import io.paxos.ReadTimedOutException;
 import io.paxos.ResultGoneException;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.examples.kv.resp.RespReply;
@@ -24,6 +25,9 @@ final class LogErrors {
 
     static final byte[] LOADING = RespReply.error("LOADING not applied: this node is reading its log, try again");
 
+    static final byte[] REMOVED =
+            RespReply.error("CLOSING this node was removed from the cluster, not applied: use a current member");
+
     private static final Logger LOG = LoggerFactory.getLogger(LogErrors.class);
 
     private static final String OUTCOME_UNKNOWN = "outcome unknown, may have been applied";
@@ -37,7 +41,7 @@ final class LogErrors {
             return RespReply.error("OVERLOADED too many reads are waiting: " + cause.getMessage());
         }
         if (cause instanceof NodeClosedException) {
-            return RespReply.error("CLOSING this node is closing: " + cause.getMessage());
+            return isRemoval(cause) ? REMOVED : RespReply.error("CLOSING this node is closing: " + cause.getMessage());
         }
         if (cause instanceof NodeFailedException) {
             return RespReply.error("FAILED this node failed: " + cause.getMessage());
@@ -47,6 +51,18 @@ final class LogErrors {
         }
         LOG.error("a read failed with an unexpected exception", cause);
         return RespReply.error("ERR the read failed: " + cause);
+    }
+
+    /** Returns the reply to a read that has waited without success for the node to load its state. */
+    static byte[] replyWhileLoading(Throwable failure) {
+        return unwrap(failure) instanceof ReadTimedOutException timeout
+                ? RespReply.error("LOADING " + timeout.getMessage())
+                : replyToRead(failure);
+    }
+
+    /** A removed node refuses requests like a closed one. Only the message distinguishes the two. */
+    private static boolean isRemoval(Throwable closed) {
+        return String.valueOf(closed.getMessage()).startsWith("this node was removed");
     }
 
     private static @Nullable Throwable unwrap(@Nullable Throwable failure) {
@@ -78,7 +94,9 @@ final class LogErrors {
             return RespReply.error("UNKNOWN " + OUTCOME_UNKNOWN + ": " + cause.getMessage());
         }
         if (cause instanceof NodeClosedException) {
-            return RespReply.error("CLOSING this node is closing, not applied: " + cause.getMessage());
+            return isRemoval(cause)
+                    ? REMOVED
+                    : RespReply.error("CLOSING this node is closing, not applied: " + cause.getMessage());
         }
         if (cause instanceof NodeFailedException failed) {
             return RespReply.error((failed.mayHaveBeenApplied()

@@ -5,10 +5,12 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.ReadResult;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -38,7 +40,14 @@ final class NodeLog implements KvLog, AutoCloseable {
     private static final byte[] STARTING_ONCE =
             RespReply.error("UNKNOWN this node is reading its log; retry with the same number on any node");
 
-    /** The parts that exist once the node runs. The node is loading until it has applied its startup commit index. */
+    /** The reply to a {@link OnceCommand} on a removed node, which cannot know the outcome of earlier attempts. */
+    private static final byte[] REMOVED_ONCE = RespReply.error(
+            "UNKNOWN this node was removed from the cluster; retry with the same number on a current member");
+
+    /** Timeout of a local read on a node without any data. Such a node may wait for its cluster indefinitely. */
+    private static final Duration EMPTY_NODE_TIMEOUT = Duration.ofMillis(100);
+
+    /** The parts that exist once the node runs. The node replays its log up to its startup commit index. */
     private record Running(
             PaxosNode node,
             OnceSessions onceSessions,
@@ -57,6 +66,7 @@ final class NodeLog implements KvLog, AutoCloseable {
 
     private volatile @Nullable Running running;
     private volatile @Nullable MemberService members;
+    private volatile boolean replayed;
     private volatile boolean loaded;
 
     NodeLog(KvStateMachine stateMachine, StoreBound storeBound) {
@@ -102,13 +112,22 @@ final class NodeLog implements KvLog, AutoCloseable {
         }
     }
 
-    /** Whether the node has not yet applied the log that it found at startup. */
+    /** Whether the node's state is still empty or incomplete. See {@link NodeStatus#isLoading}. */
     boolean isLoading() {
         Running current = running;
-        if (!loaded && current != null && current.node.status().applied() >= current.startupCommitIndex) {
+        if (!loaded && current != null && !current.node.status().isLoading()) {
             loaded = true;
         }
         return !loaded;
+    }
+
+    /** Whether the node has not yet applied the log that it found at startup. */
+    private boolean isReplaying() {
+        Running current = running;
+        if (!replayed && current != null && current.node.status().applied() >= current.startupCommitIndex) {
+            replayed = true;
+        }
+        return !replayed;
     }
 
     @Override
@@ -122,6 +141,9 @@ final class NodeLog implements KvLog, AutoCloseable {
         if (current == null) {
             return CompletableFuture.completedFuture(LogErrors.LOADING);
         }
+        if (current.node.clients().isRemoved()) {
+            return CompletableFuture.completedFuture(LogErrors.REMOVED);
+        }
         byte[] encoded = command.encode();
         byte[] refusal = storeBound.refusal(encoded, stateMachine.storeBytes());
         if (refusal != null) {
@@ -130,7 +152,7 @@ final class NodeLog implements KvLog, AutoCloseable {
         CompletableFuture<byte[]> result = mayDelay(command.operation())
                 ? afterUpgradeCheck(current, () -> current.node.submit(encoded))
                 : current.node.submit(encoded);
-        return isLoading() ? result.exceptionally(LogErrors::replyToWrite).thenApply(this::explainLoading) : result;
+        return isReplaying() ? result.exceptionally(LogErrors::replyToWrite).thenApply(this::explainLoading) : result;
     }
 
     private static CompletableFuture<byte[]> afterUpgradeCheck(
@@ -142,7 +164,7 @@ final class NodeLog implements KvLog, AutoCloseable {
 
     /** Replaces a {@code TRYAGAIN} error with {@code LOADING} while the node still replays its log. */
     private byte[] explainLoading(byte[] reply) {
-        return isLoading() && OptionParser.text(reply).startsWith("-TRYAGAIN") ? LogErrors.LOADING : reply;
+        return isReplaying() && OptionParser.text(reply).startsWith("-TRYAGAIN") ? LogErrors.LOADING : reply;
     }
 
     @Override
@@ -153,26 +175,30 @@ final class NodeLog implements KvLog, AutoCloseable {
         }
         boolean linearizable = level.equals(ReadLevel.LINEARIZABLE);
         LongAdder counter = linearizable ? linearizableReads : level.ageMillisMax() > 0 ? boundedReads : localReads;
-        return current.node
-                .read(
-                        level,
-                        () -> gate.read(
-                                () -> stateMachine.read(command, current.expiry.estimateMillis(System.nanoTime()))))
-                .handle((read, failure) -> {
-                    if (failure != null) {
-                        counter.increment();
-                        failedReads.increment();
-                        return explainLoading(LogErrors.replyToRead(failure));
-                    }
-                    if (linearizable && !loaded) {
-                        loaded = true; // this read proves that the log is applied, even if the status lags
-                    }
-                    byte[] reply = read.value();
-                    if (reply.length > 0) { // an empty reply means a deferred read, which is counted later
-                        counter.increment();
-                    }
-                    return reply;
-                });
+        Supplier<byte[]> reader =
+                () -> gate.read(() -> stateMachine.read(command, current.expiry.estimateMillis(System.nanoTime())));
+        boolean awaitsLoad = level.equals(ReadLevel.LOCAL) && isLoading();
+        CompletableFuture<ReadResult<byte[]>> result =
+                awaitsLoad && current.node.status().knownChosen() == 0
+                        ? current.node.read(level, reader, EMPTY_NODE_TIMEOUT)
+                        : current.node.read(level, reader);
+        return result.handle((read, failure) -> {
+            if (failure != null) {
+                counter.increment();
+                failedReads.increment();
+                return awaitsLoad
+                        ? LogErrors.replyWhileLoading(failure)
+                        : explainLoading(LogErrors.replyToRead(failure));
+            }
+            if (linearizable && !replayed) {
+                replayed = true; // this read proves that the log is applied, even if the status lags
+            }
+            byte[] reply = read.value();
+            if (reply.length > 0) { // an empty reply means a deferred read, which is counted later
+                counter.increment();
+            }
+            return reply;
+        });
     }
 
     @Override
@@ -180,6 +206,9 @@ final class NodeLog implements KvLog, AutoCloseable {
         Running current = running;
         if (current == null) {
             return CompletableFuture.completedFuture(STARTING_ONCE);
+        }
+        if (current.node.clients().isRemoved()) {
+            return CompletableFuture.completedFuture(REMOVED_ONCE);
         }
         if (!mayDelay(command.command().operation())) {
             return current.onceSessions.submit(command);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.MembershipChange;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.ResultGoneException;
@@ -145,6 +146,36 @@ class NodeLogTest {
             String reply = alone.ask(command);
             assertTrue(reply.startsWith("-TRYAGAIN "), reply);
         }
+    }
+
+    @Test
+    void localReadsAnswerLoadingUntilANewNodeHasCaughtUp() throws IOException {
+        InProcessKvNode first = start(1, InProcessKvNode.TIMEOUT);
+        for (String read : List.of("GET k", "MULTI,DBSIZE,EXEC")) {
+            String reply = first.ask(("READONLY," + read).split(","));
+            assertTrue(reply.contains("| -LOADING this node did not load its state"), reply);
+        }
+        assertTrue(first.log.isLoading());
+        start(2, InProcessKvNode.TIMEOUT);
+        start(3, InProcessKvNode.TIMEOUT);
+        assertEquals("+OK | +OK | $1 v", first.ask("SET k v", "READONLY", "GET k"));
+    }
+
+    @Test
+    void aRemovedNodeNamesItsRemoval() throws IOException {
+        startAll();
+        InProcessKvNode third = nodes.get(2);
+        assertEquals(":1", third.ask("ONCE me 1 INCR k"));
+        MembershipChange removal =
+                MembershipChange.from(third.node.status().membership()).remove(THIRD);
+        nodes.get(0).node.changeMembership(removal, InProcessKvNode.TIMEOUT).join();
+        KvCluster.await("removal", () -> third.node.clients().isRemoved());
+        for (String command : List.of("GET k", "SET k v", "SETEX k 9 v")) {
+            String reply = third.ask(command);
+            assertTrue(reply.startsWith("-CLOSING this node was removed from the cluster"), reply);
+        }
+        assertTrue(third.ask("ONCE me 2 INCR k").startsWith("-UNKNOWN this node was removed from the cluster"));
+        assertEquals("+OK | $1 1", third.ask("READONLY", "GET k"));
     }
 
     @Test
