@@ -5,6 +5,7 @@ import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -13,6 +14,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import javax.management.Attribute;
 import javax.management.AttributeNotFoundException;
@@ -111,10 +113,27 @@ class NodeMetricsTest {
             });
             try {
                 eventually("the gauge falls", () -> gauge("paxos.leader") == 0);
+                assertEquals(NodeStatus.Role.FOLLOWER, cluster.node(1).status().role());
+                assertEquals(Optional.empty(), cluster.node(1).leader());
             } finally {
                 resumed.complete(true);
             }
             eventually("the node leads again", () -> gauge("paxos.leader") == 1);
+        }
+    }
+
+    @Test
+    void aNodeWithWrongResultsShowsThemInItsMetricsAndHealth() {
+        try (LocalCluster cluster = new LocalCluster(home, 3).startAll()) {
+            cluster.node(2).submitAndWait(new byte[1], TIMEOUT);
+            cluster.stop(1);
+            PaxosNode wrong = cluster.start(1, cluster.builder(1).stateMachine(entry -> new byte[] {9}));
+            new PaxosMetrics(wrong).bindTo(registry);
+            eventually(
+                    "the majority differs",
+                    () -> registry.get("paxos.divergences").functionCounter().count() == 1);
+            assertEquals(1, gauge("paxos.diverged"));
+            assertTrue(wrong.health().toString().contains("its answers may be wrong"), wrong.health()::toString);
         }
     }
 

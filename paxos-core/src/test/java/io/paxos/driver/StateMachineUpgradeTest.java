@@ -63,9 +63,32 @@ class StateMachineUpgradeTest {
         assertEquals(
                 Divergence.Subject.RESULTS,
                 cluster.node(1).driver.status().divergence().subject());
+        assertTrue(cluster.node(1).driver.isReady(), "a rolling upgrade waits for this");
         upgrade(2, 3);
         upgrade(3, 3);
         assertHealthy();
+    }
+
+    @Test
+    void theMinorityKeepsItsCountOfDivergencesWhenLaterResultsAgree() {
+        cluster.release = 0;
+        for (int number = 1; number <= 3; number++) {
+            cluster.restart(number, 2);
+        }
+        writeUntilNextComparison();
+        var correct = cluster.node(2).machine;
+        cluster.node(2).machine = command -> new byte[] {2};
+        cluster.settle().submit("wrong on n2", 5_000);
+        cluster.run(200);
+        cluster.node(2).machine = correct;
+        writeUntilNextComparison();
+        writeUntilNextComparison();
+        assertHealthy();
+        assertEquals(
+                List.of(0L, 1L, 0L),
+                cluster.nodes.stream()
+                        .map(node -> node.driver.status().divergences())
+                        .toList());
     }
 
     @Test
