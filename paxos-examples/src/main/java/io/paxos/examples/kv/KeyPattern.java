@@ -3,7 +3,8 @@ package io.paxos.examples.kv;
 
 /**
  * Matches the glob patterns of {@code KEYS} and {@code SCAN}: {@code *}, {@code ?}, {@code [a-c]}, {@code [^a]} and the
- * escape character {@code \}. It backtracks only to the most recent star, so no pattern takes exponential time.
+ * escape character {@code \}. It backtracks only to the most recent star, so no pattern takes exponential time. The
+ * worst case is the length of the pattern times the length of the key.
  */
 final class KeyPattern {
 
@@ -14,18 +15,23 @@ final class KeyPattern {
 
     private KeyPattern() {}
 
-    static boolean matches(byte[] pattern, byte[] key) {
+    /** Returns whether the key matches. If the budget is exhausted afterwards, the result means nothing. */
+    static boolean matches(byte[] pattern, byte[] key, MatchBudget budget) {
+        budget.spend(MatchBudget.STEPS_PER_KEY);
         int patternIndex = 0;
         int keyIndex = 0;
         int patternIndexAfterStar = MISMATCH;
         int keyIndexAfterStar = 0;
         while (keyIndex < key.length) {
+            if (!budget.spend(1)) {
+                return false;
+            }
             if (patternIndex < pattern.length && pattern[patternIndex] == '*') {
                 patternIndexAfterStar = ++patternIndex;
                 keyIndexAfterStar = keyIndex;
                 continue;
             }
-            patternIndex = matchByte(pattern, patternIndex, key[keyIndex++]);
+            patternIndex = matchByte(pattern, patternIndex, key[keyIndex++], budget);
             if (patternIndex == MISMATCH) {
                 if (patternIndexAfterStar == MISMATCH) {
                     return false;
@@ -34,26 +40,26 @@ final class KeyPattern {
                 keyIndex = ++keyIndexAfterStar;
             }
         }
-        while (patternIndex < pattern.length && pattern[patternIndex] == '*') {
+        while (patternIndex < pattern.length && pattern[patternIndex] == '*' && budget.spend(1)) {
             patternIndex++;
         }
         return patternIndex == pattern.length;
     }
 
     /** Returns the index after the element at {@code start}, or {@link #MISMATCH}. */
-    private static int matchByte(byte[] pattern, int start, byte keyByte) {
+    private static int matchByte(byte[] pattern, int start, byte keyByte, MatchBudget budget) {
         if (start == pattern.length) {
             return MISMATCH;
         }
         if (pattern[start] == '[') {
-            return matchClass(pattern, start + 1, keyByte);
+            return matchClass(pattern, start + 1, keyByte, budget);
         }
         int literal = pattern[start] == '\\' && start + 1 < pattern.length ? start + 1 : start;
         return pattern[start] == '?' || pattern[literal] == keyByte ? literal + 1 : MISMATCH;
     }
 
     /** Matches a character class such as {@code [a-c]}. As in Redis, the closing bracket may be missing. */
-    private static int matchClass(byte[] pattern, int start, byte keyByte) {
+    private static int matchClass(byte[] pattern, int start, byte keyByte, MatchBudget budget) {
         boolean negated = start < pattern.length && pattern[start] == '^';
         boolean isInClass = false;
         int index = negated ? start + 1 : start;
@@ -71,6 +77,7 @@ final class KeyPattern {
                 isInClass |= pattern[index++] == keyByte;
             }
         }
+        budget.spend(index - start);
         return isInClass == negated ? MISMATCH : Math.min(index + 1, pattern.length);
     }
 }

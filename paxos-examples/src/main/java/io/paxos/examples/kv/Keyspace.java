@@ -2,8 +2,12 @@
 package io.paxos.examples.kv;
 
 import io.paxos.Snapshot;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +31,9 @@ final class Keyspace {
     /** The deadline of a key that does not expire. */
     static final long NEVER = Long.MAX_VALUE;
 
+    /** The length of the value of a missing key. */
+    static final int ABSENT = -1;
+
     private static final byte BASIC_VERSION = 1;
     private static final byte EXTENDED_VERSION = 2;
 
@@ -38,6 +45,10 @@ final class Keyspace {
     /** Built by the first {@code SCAN}, so that the index costs nothing if no client scans. */
     private @Nullable ScanIndex scanIndex;
 
+    /** The bytes that the current command has appended to each key, and that {@link #values} still lacks. */
+    private final TreeMap<byte[], ByteArrayOutputStream> suffixes = new TreeMap<>(Arrays::compareUnsigned);
+
+    private long keyBytes;
     private volatile long bytes;
     private volatile long nowMillis;
     private volatile long nextDeadlineMillis = NEVER;
@@ -47,25 +58,79 @@ final class Keyspace {
         return values.size();
     }
 
+    /** Returns the total length of all keys. */
+    long keyBytes() {
+        return keyBytes;
+    }
+
+    /** Returns the value, or null. After an {@link #append}, this copies the value. */
     byte @Nullable [] get(byte[] key) {
+        joinSuffix(key);
         return values.get(key);
+    }
+
+    /** Returns the length of the value, or {@link #ABSENT}. It never copies the value. */
+    int lengthOf(byte[] key) {
+        byte[] value = values.get(key);
+        if (value == null) {
+            return ABSENT;
+        }
+        ByteArrayOutputStream suffix = suffixes.isEmpty() ? null : suffixes.get(key);
+        return value.length + (suffix == null ? 0 : suffix.size());
+    }
+
+    /**
+     * Appends to the value, or adds the key. The copy is deferred, so that many appends in one transaction copy a value
+     * only once. Call {@link #finishAppends} at the end of the command.
+     */
+    void append(byte[] key, byte[] suffix) {
+        if (values.get(key) == null) {
+            put(key, suffix);
+            return;
+        }
+        suffixes.computeIfAbsent(key, any -> new ByteArrayOutputStream()).writeBytes(suffix);
+        adjustBytes(suffix.length);
+        watchedKeys.onChange(key);
+    }
+
+    /** Copies all appended bytes into their values. */
+    void finishAppends() {
+        while (!suffixes.isEmpty()) {
+            joinSuffix(suffixes.firstKey());
+        }
+    }
+
+    private void joinSuffix(byte[] key) {
+        ByteArrayOutputStream suffix = suffixes.isEmpty() ? null : suffixes.remove(key);
+        if (suffix != null) {
+            byte[] old = Objects.requireNonNull(values.get(key));
+            byte[] value = Arrays.copyOf(old, old.length + suffix.size());
+            System.arraycopy(suffix.toByteArray(), 0, value, old.length, suffix.size());
+            values.put(key, value);
+        }
     }
 
     /** Sets the value, and keeps the deadline. */
     void put(byte[] key, byte[] value) {
+        joinSuffix(key);
         byte[] old = values.put(key, value);
         adjustBytes(entryBytes(key, value) - entryBytes(key, old));
         watchedKeys.onChange(key);
-        if (old == null && scanIndex != null) {
-            scanIndex.add(key);
+        if (old == null) {
+            keyBytes += key.length;
+            if (scanIndex != null) {
+                scanIndex.add(key);
+            }
         }
     }
 
     /** Returns the removed value, or null. */
     byte @Nullable [] remove(byte[] key) {
         removeDeadline(key);
+        joinSuffix(key);
         byte[] old = values.remove(key);
         if (old != null) {
+            keyBytes -= key.length;
             adjustBytes(-entryBytes(key, old));
             watchedKeys.onChange(key);
             if (scanIndex != null) {
@@ -215,7 +280,11 @@ final class Keyspace {
         nextDeadlineMillis = NEVER;
         MapCodec.read(in, values, 0, KvCommand.VALUE_BYTES_LIMIT);
         bytes = 0;
-        values.forEach((key, value) -> adjustBytes(entryBytes(key, value)));
+        keyBytes = 0;
+        values.forEach((key, value) -> {
+            keyBytes += key.length;
+            adjustBytes(entryBytes(key, value));
+        });
         if (extended) {
             nowMillis = in.readLong();
             MapCodec.read(in, deadlines, Long.BYTES, Long.BYTES);

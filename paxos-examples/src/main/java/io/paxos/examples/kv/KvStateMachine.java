@@ -16,8 +16,11 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class KvStateMachine implements StateMachine {
 
-    /** Raise this number whenever the reply to a logged command changes. */
-    private static final int RELEASE = 1;
+    /**
+     * Raise this number whenever the reply to a logged command changes. Release 1 has no {@link MatchBudget}. It
+     * reaches the same state, but it lists keys where release 2 replies with an error.
+     */
+    private static final int RELEASE = 2;
 
     private final KvStore store = new KvStore();
     private final Keyspace keyspace = store.keyspace();
@@ -68,7 +71,7 @@ final class KvStateMachine implements StateMachine {
         if (!command.operation().isRead()) {
             throw new IllegalArgumentException("command: " + command.operation() + " is not a read");
         }
-        return store.execute(command, Math.max(estimatedMillis, keyspace.nowMillis()));
+        return store.read(command, Math.max(estimatedMillis, keyspace.nowMillis()));
     }
 
     /** Executes an encoded read for a {@code PaxosClient}. */
@@ -77,7 +80,7 @@ final class KvStateMachine implements StateMachine {
         try {
             KvCommand command = KvCommand.decode(query);
             return command.operation().isRead()
-                    ? store.execute(command)
+                    ? store.read(command, keyspace.nowMillis())
                     : RespReply.error("ERR query: " + command.operation() + " is not a read");
         } catch (CorruptCommandException e) {
             return RespReply.error("ERR query: " + e.getMessage());

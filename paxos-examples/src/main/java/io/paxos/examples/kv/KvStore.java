@@ -15,6 +15,9 @@ import java.util.OptionalLong;
  *
  * <p>The same commands give the same replies and the same state on every node, whatever its settings. Only the apply
  * thread may execute commands.
+ *
+ * <p>A transaction can repeat an operation thousands of times. So no operation copies or parses a stored value unless
+ * the reply contains it, and all listings of a transaction share one {@link MatchBudget}.
  */
 final class KvStore {
 
@@ -40,7 +43,14 @@ final class KvStore {
     private static final byte[] NOT_AN_INTEGER = RespReply.error("ERR value is not an integer or out of range");
     private static final byte[] OVERFLOW = RespReply.error("ERR increment or decrement would overflow");
 
+    /** The length of the longest 64-bit integer, with its sign. */
+    private static final int INTEGER_BYTES_MAX = 20;
+
     private final Keyspace keyspace = new Keyspace();
+    private final MatchBudget matchBudget = new MatchBudget();
+
+    /** Whether the replies of the current transaction have exceeded {@link #REPLY_BYTES_MAX}. */
+    private boolean repliesAreFull;
 
     Keyspace keyspace() {
         return keyspace;
@@ -51,17 +61,25 @@ final class KvStore {
         return keyspace.bytes();
     }
 
-    /** Executes a command and returns its reply. No input of a client makes it throw. */
+    /** Executes a command of the log and returns its reply. No input of a client makes it throw. */
     byte[] execute(KvCommand command) {
-        return execute(command, keyspace.nowMillis());
+        matchBudget.resetForLog();
+        byte[] reply = execute(command, keyspace.nowMillis());
+        keyspace.finishAppends();
+        return reply;
     }
 
     /**
-     * Executes a command and returns its reply.
+     * Executes a read that is not in the log, and returns its reply.
      *
      * @param nowMillis the agreed time (see {@link Keyspace}) from which {@code TTL} counts; it never affects the state
      */
-    byte[] execute(KvCommand command, long nowMillis) {
+    byte[] read(KvCommand command, long nowMillis) {
+        matchBudget.resetForRead(keyspace.size(), keyspace.keyBytes());
+        return execute(command, nowMillis);
+    }
+
+    private byte[] execute(KvCommand command, long nowMillis) {
         return switch (command.operation()) {
             case GET -> RespReply.bulk(keyspace.get(command.argument(0)));
             case SET -> set(command.argument(0), command.argument(1));
@@ -80,16 +98,17 @@ final class KvStore {
             case MSET -> setMany(command.arguments());
             case MSETNX -> booleanReply(setManyIfAbsent(command.arguments()));
             case APPEND -> append(command.argument(0), command.argument(1), command.number(2));
-            case GETDEL -> RespReply.bulk(keyspace.remove(command.argument(0)));
+            case GETDEL -> getAndDelete(command.argument(0));
             case GETEX -> getAndExpire(command.argument(0), command.number(1), command.number(2));
             case EXPIRE -> booleanReply(expire(command.argument(0), command.number(1), command.number(2)));
             case PERSIST -> booleanReply(keyspace.removeDeadline(command.argument(0)));
             case TTL -> RespReply.integer(secondsLeft(command.argument(0), nowMillis));
             case PTTL -> RespReply.integer(millisLeft(command.argument(0), nowMillis));
-            case STRLEN -> RespReply.integer(valueOrEmpty(command.argument(0)).length);
+            case STRLEN -> RespReply.integer(Math.max(0, keyspace.lengthOf(command.argument(0))));
             case TYPE -> RespReply.status(has(command.argument(0)) ? "string" : "none");
             case KEYS -> keys(command.argument(0));
-            case SCAN -> keyspace.scanIndex().page(command.number(0), command.number(1), command.argument(2));
+            case SCAN ->
+                keyspace.scanIndex().page(command.number(0), command.number(1), command.argument(2), matchBudget);
             case WATCH -> RespReply.integer(keyspace.watchedKeys().watch(command.arguments()));
             case UNCHANGED -> booleanReply(isUnchanged(command));
             case REPLY -> command.argument(0);
@@ -117,13 +136,15 @@ final class KvStore {
             if (part.operation() != Operation.UNCHANGED) {
                 // Once the replies are too large, reads are skipped. Writes still run, because the transaction must be
                 // atomic and its earlier writes cannot be undone.
-                boolean skipped = bytes > REPLY_BYTES_MAX && part.operation().isRead();
+                repliesAreFull = bytes > REPLY_BYTES_MAX;
+                boolean skipped = repliesAreFull && part.operation().isRead();
                 byte[] reply = skipped ? REPLY_OMITTED : execute(part, nowMillis);
                 bytes += reply.length;
                 boolean omitted = bytes > REPLY_BYTES_MAX && reply.length > REPLY_OMITTED.length && reply[0] != '-';
                 replies.add(omitted ? REPLY_OMITTED : reply);
             }
         }
+        repliesAreFull = false;
         return RespReply.array(replies);
     }
 
@@ -136,12 +157,14 @@ final class KvStore {
     }
 
     private boolean has(byte[] key) {
-        return keyspace.get(key) != null;
+        return keyspace.lengthOf(key) != Keyspace.ABSENT;
     }
 
-    private byte[] valueOrEmpty(byte[] key) {
-        byte[] value = keyspace.get(key);
-        return value == null ? new byte[0] : value;
+    /** Returns the value as the reply to a write. It does not build a reply that the transaction would omit. */
+    private byte[] valueReply(byte[] key) {
+        return repliesAreFull && keyspace.lengthOf(key) > REPLY_OMITTED.length
+                ? REPLY_OMITTED
+                : RespReply.bulk(keyspace.get(key));
     }
 
     private byte[] set(byte[] key, byte[] value) {
@@ -151,16 +174,13 @@ final class KvStore {
     }
 
     private byte[] set(byte[] key, byte[] value, long options, long lifetimeMillis) {
-        byte[] old = keyspace.get(key);
-        boolean refused = old == null ? WriteOption.XX.isIn(options) : WriteOption.NX.isIn(options);
+        boolean refused = (has(key) ? WriteOption.NX : WriteOption.XX).isIn(options);
+        byte[] reply = WriteOption.GET.isIn(options) ? valueReply(key) : refused ? NULL_REPLY : OK;
         if (!refused) {
             keyspace.put(key, value);
             updateDeadline(key, options, lifetimeMillis);
         }
-        if (WriteOption.GET.isIn(options)) {
-            return RespReply.bulk(old);
-        }
-        return refused ? NULL_REPLY : OK;
+        return reply;
     }
 
     private void updateDeadline(byte[] key, long options, long lifetimeMillis) {
@@ -189,24 +209,27 @@ final class KvStore {
     }
 
     private byte[] append(byte[] key, byte[] suffix, long bytesMax) {
-        byte[] old = valueOrEmpty(key);
-        int length = old.length + suffix.length;
+        int length = Math.max(0, keyspace.lengthOf(key)) + suffix.length;
         long limit = Math.min(bytesMax, KvCommand.VALUE_BYTES_LIMIT);
         if (length > limit) {
             return RespReply.error("ERR value is too large: " + length + " bytes, the limit is " + limit);
         }
-        byte[] value = Arrays.copyOf(old, length);
-        System.arraycopy(suffix, 0, value, old.length, suffix.length);
-        keyspace.put(key, value);
+        keyspace.append(key, suffix);
         return RespReply.integer(length);
     }
 
+    private byte[] getAndDelete(byte[] key) {
+        byte[] reply = valueReply(key);
+        keyspace.remove(key);
+        return reply;
+    }
+
     private byte[] getAndExpire(byte[] key, long options, long lifetimeMillis) {
-        byte[] value = keyspace.get(key);
-        if (value != null) {
+        byte[] reply = valueReply(key);
+        if (has(key)) {
             updateDeadline(key, options, lifetimeMillis);
         }
-        return RespReply.bulk(value);
+        return reply;
     }
 
     private boolean expire(byte[] key, long options, long lifetimeMillis) {
@@ -241,21 +264,23 @@ final class KvStore {
         List<byte[]> matches = new ArrayList<>();
         long[] bytes = {0};
         boolean complete = keyspace.visitKeysWhile(key -> {
-            if (KeyPattern.matches(pattern, key)) {
+            if (KeyPattern.matches(pattern, key, matchBudget)) {
                 byte[] bulk = RespReply.bulk(key);
                 matches.add(bulk);
                 bytes[0] += bulk.length;
             }
-            return bytes[0] <= REPLY_BYTES_MAX;
+            return bytes[0] <= REPLY_BYTES_MAX && !matchBudget.isExhausted();
         });
+        if (matchBudget.isExhausted()) {
+            return MatchBudget.EXHAUSTED;
+        }
         return complete
                 ? RespReply.array(matches)
                 : RespReply.error("ERR reply is too large: above " + REPLY_BYTES_MAX + " bytes, use SCAN");
     }
 
     private byte[] compareAndSet(byte[] key, byte[] expected, byte[] replacement) {
-        byte[] current = keyspace.get(key);
-        if (current == null || !Arrays.equals(current, expected)) {
+        if (keyspace.lengthOf(key) != expected.length || !Arrays.equals(keyspace.get(key), expected)) {
             return RespReply.integer(0);
         }
         keyspace.put(key, replacement);
@@ -263,6 +288,9 @@ final class KvStore {
     }
 
     private byte[] add(byte[] key, long delta) {
+        if (keyspace.lengthOf(key) > INTEGER_BYTES_MAX) {
+            return NOT_AN_INTEGER;
+        }
         byte[] current = keyspace.get(key);
         OptionalLong number =
                 current == null ? OptionalLong.of(0) : Decimal.parse(new String(current, StandardCharsets.ISO_8859_1));
@@ -289,18 +317,25 @@ final class KvStore {
     }
 
     private byte[] getMany(List<byte[]> keys) {
-        List<byte[]> replies = new ArrayList<>(keys.size());
         long bytes = 0;
         for (byte[] key : keys) {
-            byte[] reply = RespReply.bulk(keyspace.get(key));
-            bytes += reply.length;
-            if (bytes > REPLY_BYTES_MAX) {
-                return RespReply.error(
-                        "ERR reply is too large: above " + REPLY_BYTES_MAX + " bytes, ask for fewer keys");
-            }
-            replies.add(reply);
+            bytes += bulkBytes(keyspace.lengthOf(key));
+        }
+        if (bytes > REPLY_BYTES_MAX) {
+            return RespReply.error("ERR reply is too large: above " + REPLY_BYTES_MAX + " bytes, ask for fewer keys");
+        }
+        List<byte[]> replies = new ArrayList<>(keys.size());
+        for (byte[] key : keys) {
+            replies.add(RespReply.bulk(keyspace.get(key)));
         }
         return RespReply.array(replies);
+    }
+
+    /** Returns the size of the bulk string for a value of this length. */
+    private static int bulkBytes(int length) {
+        return length == Keyspace.ABSENT
+                ? NULL_REPLY.length
+                : "$\r\n\r\n".length() + Integer.toString(length).length() + length;
     }
 
     private static byte[] booleanReply(boolean value) {

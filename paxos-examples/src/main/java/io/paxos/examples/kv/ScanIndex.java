@@ -31,7 +31,7 @@ final class ScanIndex {
     }
 
     /** Inspects about {@code count} keys, and returns the reply: the next cursor and the keys that match. */
-    byte[] page(long cursor, long count, byte[] pattern) {
+    byte[] page(long cursor, long count, byte[] pattern, MatchBudget budget) {
         List<byte[]> found = new ArrayList<>();
         long inspected = 0;
         long bytes = 0;
@@ -43,7 +43,11 @@ final class ScanIndex {
             }
             inspected++;
             lastHash = each.rank();
-            if (KeyPattern.matches(pattern, each.key())) {
+            boolean matches = KeyPattern.matches(pattern, each.key(), budget);
+            if (budget.isExhausted()) {
+                return MatchBudget.EXHAUSTED;
+            }
+            if (matches) {
                 byte[] bulk = RespReply.bulk(each.key());
                 found.add(bulk);
                 bytes += bulk.length;
