@@ -4,10 +4,14 @@ package io.paxos.examples.admin;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Collects the fields of {@code INFO} with their types, and writes them in the format of Redis or as JSON. */
 public final class InfoWriter {
+    /** Any character at which some client ends a line. */
+    private static final Pattern LINE_BREAK = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
+
     private final StringBuilder text = new StringBuilder();
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
@@ -44,8 +48,25 @@ public final class InfoWriter {
         fields.put(name, value);
         text.append(name)
                 .append(':')
-                .append(formatted.replace('\r', ' ').replace('\n', ' '))
+                .append(withNamedParts(LINE_BREAK.matcher(formatted).replaceAll(" ")))
                 .append("\r\n");
+    }
+
+    /**
+     * Replaces a comma with a semicolon where it would leave a part without a name. Clients split a value that contains
+     * {@code ,} and {@code =} into {@code name=value} parts, and some fail on any other part.
+     */
+    private static String withNamedParts(String value) {
+        if (!value.contains("=")) {
+            return value;
+        }
+        String[] parts = value.split(",", -1);
+        StringBuilder joined = new StringBuilder(parts[0]);
+        for (int i = 1; i < parts.length; i++) {
+            boolean separatesNamedParts = parts[i].contains("=") && joined.indexOf("=") >= 0;
+            joined.append(separatesNamedParts ? ',' : ';').append(parts[i]);
+        }
+        return joined.toString();
     }
 
     private static String format(Object value) {

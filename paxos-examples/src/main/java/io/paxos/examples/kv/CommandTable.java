@@ -139,21 +139,21 @@ final class CommandTable {
                 a -> new Action.Watch(new KvCommand(Operation.WATCH, a), new AtomicLong(WatchedKeys.NO_TICKET));
         entries.put("WATCH", new Entry(1, UNLIMITED, "k*", watch));
         define("ONCE", 3, UNLIMITED, this::parseOnce);
-        define("PING", 0, 1, a -> immediateReply(a.isEmpty() ? RespReply.status("PONG") : RespReply.bulk(a.get(0))));
+        define("PING", 0, UNLIMITED, CommandTable::parsePing);
         define("ECHO", 1, 1, a -> immediateReply(RespReply.bulk(a.get(0))));
         define("QUIT", 0, UNLIMITED, a -> new Action.Answer(OK, true));
         define("SELECT", 1, 1, a -> parseSelect(a.get(0)));
-        define("AUTH", 1, UNLIMITED, a -> new Action.Reject(HandshakeCommands.NO_PASSWORDS));
+        define("AUTH", 1, UNLIMITED, a -> immediateReply(RespReply.error(HandshakeCommands.NO_PASSWORDS)));
         define("HELLO", 0, UNLIMITED, a -> new Action.Local(client -> handshake.answerHello(texts(a), client)));
-        define("CLIENT", 1, UNLIMITED, a -> new Action.Local(client -> handshake.answerClient(texts(a), client)));
-        define("CONFIG", 1, UNLIMITED, a -> new Action.Describe(client -> handshake.answerConfig(texts(a), client)));
-        define("COMMAND", 0, UNLIMITED, a -> immediateReply(handshake.answerCommand(texts(a), entries.size())));
+        define("CLIENT", 1, UNLIMITED, a -> handshake.parseClient(texts(a)));
+        define("CONFIG", 1, UNLIMITED, a -> handshake.parseConfig(texts(a)));
+        define("COMMAND", 0, UNLIMITED, a -> handshake.parseCommand(texts(a), entries.size()));
         define("INFO", 0, UNLIMITED, a -> new Action.Describe(handshake::info));
         define("READONLY", 0, 2, CommandTable::parseReadOnly);
         define("READWRITE", 0, 0, a -> new Action.SetReadLevel(ReadLevel.LINEARIZABLE));
         define("MEMBER", 1, UNLIMITED, CommandTable::parseMember);
         define("FAILOVER", 0, 2, CommandTable::parseFailover);
-        define("BGSAVE", 0, 1, a -> new Action.Local(client -> saves.answerBgsave()));
+        define("BGSAVE", 0, UNLIMITED, a -> parseBgsave(a, saves));
         define("LASTSAVE", 0, 0, a -> new Action.Describe(client -> saves.answerLastsave()));
     }
 
@@ -324,12 +324,28 @@ final class CommandTable {
         }
     }
 
-    private static Action parseSelect(byte[] number) {
-        OptionalLong database = Decimal.parse(text(number));
-        if (database.isEmpty()) {
-            return new Action.Reject("ERR invalid DB index");
+    private static Action parseSelect(byte[] number) throws InvalidArgumentException {
+        if (OptionParser.parseInteger(number) != 0) {
+            throw new InvalidArgumentException("ERR DB index is out of range");
         }
-        return database.getAsLong() == 0 ? immediateReply(OK) : new Action.Reject("ERR DB index is out of range");
+        return immediateReply(OK);
+    }
+
+    /** As in Redis, too many arguments do not abort a transaction. */
+    private static Action parsePing(List<byte[]> arguments) throws InvalidArgumentException {
+        if (arguments.size() > 1) {
+            throw new InvalidArgumentException(wrongArity("PING"));
+        }
+        return immediateReply(arguments.isEmpty() ? RespReply.status("PONG") : RespReply.bulk(arguments.get(0)));
+    }
+
+    /** Translates {@code BGSAVE [SCHEDULE]}. The option has no effect. */
+    private static Action parseBgsave(List<byte[]> arguments, Saves saves) throws InvalidArgumentException {
+        if (arguments.size() > 1
+                || (arguments.size() == 1 && !keyword(arguments.get(0)).equals("SCHEDULE"))) {
+            throw InvalidArgumentException.syntax();
+        }
+        return new Action.Local(client -> saves.answerBgsave());
     }
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.resp.Decimal;
 import io.paxos.examples.kv.resp.RespReply;
 import java.nio.charset.StandardCharsets;
@@ -17,10 +18,11 @@ final class HandshakeCommands {
     static final String NO_PASSWORDS = "ERR AUTH called, but this server has no users and no passwords";
 
     private static final byte[] OK = RespReply.status("OK");
+    private static final byte[] INVALID_NAME = notOneWord("Client names");
 
     /** The number of arguments of {@code CLIENT}, by subcommand. */
     private static final Map<String, Integer> CLIENT_ARGUMENT_COUNTS =
-            Map.of("SETNAME", 2, "GETNAME", 1, "ID", 1, "REPLY", 2);
+            Map.of("SETNAME", 2, "GETNAME", 1, "ID", 1, "REPLY", 2, "SETINFO", 3);
 
     private final String version;
     private final Supplier<String> info;
@@ -51,14 +53,17 @@ final class HandshakeCommands {
         }
         String name = client.name();
         for (int i = 1; i < arguments.size(); i += 2) {
-            String option = arguments.get(i).toLowerCase(Locale.ROOT);
-            if (option.equals("auth")) {
+            String option = arguments.get(i);
+            if (option.equalsIgnoreCase("AUTH") && i + 2 < arguments.size()) {
                 return RespReply.error(NO_PASSWORDS);
             }
-            if (!option.equals("setname") || i + 1 == arguments.size()) {
+            if (!option.equalsIgnoreCase("SETNAME") || i + 1 == arguments.size()) {
                 return RespReply.error("ERR Syntax error in HELLO option '" + option + "'");
             }
             name = arguments.get(i + 1);
+        }
+        if (!isOneWord(name)) {
+            return INVALID_NAME;
         }
         client.setName(name);
         if (!arguments.isEmpty()) {
@@ -74,23 +79,37 @@ final class HandshakeCommands {
                 RespReply.bulk("modules"), RespReply.array(List.of())));
     }
 
-    byte[] answerClient(List<String> arguments, ClientOptions client) {
+    /** Translates {@code CLIENT subcommand ...}. */
+    Action parseClient(List<String> arguments) {
         String subcommand = arguments.get(0).toUpperCase(Locale.ROOT);
         if (arguments.size() != CLIENT_ARGUMENT_COUNTS.getOrDefault(subcommand, arguments.size())) {
-            return RespReply.error(CommandTable.wrongArity("client|" + subcommand));
+            return wrongArity("CLIENT", arguments);
         }
         return switch (subcommand) {
-            case "SETNAME" -> {
-                client.setName(arguments.get(1));
-                yield OK;
-            }
+            case "SETNAME" -> new Action.Local(client -> setName(arguments.get(1), client));
             case "GETNAME" ->
-                RespReply.bulk(client.name().isEmpty() ? null : client.name().getBytes(StandardCharsets.ISO_8859_1));
-            case "SETINFO" -> OK;
-            case "ID" -> RespReply.integer(client.id());
-            case "REPLY" -> setReplyMode(arguments.get(1), client);
+                new Action.Local(client -> RespReply.bulk(client.name().isEmpty() ? null : bytesOf(client.name())));
+            case "SETINFO" -> new Action.Local(client -> checkLibraryInfo(arguments.get(1), arguments.get(2)));
+            case "ID" -> new Action.Local(client -> RespReply.integer(client.id()));
+            case "REPLY" -> new Action.Local(client -> setReplyMode(arguments.get(1), client));
             default -> unknownSubcommand("CLIENT", arguments);
         };
+    }
+
+    private static byte[] setName(String name, ClientOptions client) {
+        if (!isOneWord(name)) {
+            return INVALID_NAME;
+        }
+        client.setName(name);
+        return OK;
+    }
+
+    /** Answers {@code CLIENT SETINFO}. The server does not store the value, because no command reports it. */
+    private static byte[] checkLibraryInfo(String attribute, String value) {
+        if (!attribute.equalsIgnoreCase("LIB-NAME") && !attribute.equalsIgnoreCase("LIB-VER")) {
+            return RespReply.error("ERR Unrecognized option '" + attribute + "'");
+        }
+        return isOneWord(value) ? OK : notOneWord(attribute);
     }
 
     private static byte[] setReplyMode(String mode, ClientOptions client) {
@@ -105,35 +124,67 @@ final class HandshakeCommands {
         return OK;
     }
 
-    byte[] answerConfig(List<String> arguments, ClientOptions client) {
+    /** Translates {@code CONFIG GET pattern...}. */
+    Action parseConfig(List<String> arguments) {
         if (!arguments.get(0).equalsIgnoreCase("GET")) {
             return unknownSubcommand("CONFIG", arguments);
         }
-        List<byte[]> namesAndValues = new ArrayList<>();
-        for (Map.Entry<String, String> setting : SETTINGS.entrySet()) {
-            boolean isRequested = arguments.stream()
-                    .skip(1)
-                    .anyMatch(name -> name.equals("*") || name.equalsIgnoreCase(setting.getKey()));
-            if (isRequested) {
-                namesAndValues.add(RespReply.bulk(setting.getKey()));
-                namesAndValues.add(RespReply.bulk(setting.getValue()));
-            }
-        }
-        return client.encodeMap(namesAndValues);
+        return arguments.size() == 1
+                ? wrongArity("CONFIG", arguments)
+                : new Action.Describe(client -> getSettings(arguments.subList(1, arguments.size()), client));
     }
 
-    byte[] answerCommand(List<String> arguments, int commandCount) {
-        boolean wantsCount = !arguments.isEmpty() && arguments.get(0).equalsIgnoreCase("COUNT");
-        return wantsCount ? RespReply.integer(commandCount) : RespReply.array(List.of());
+    private static byte[] getSettings(List<String> patterns, ClientOptions client) {
+        MatchBudget budget = new MatchBudget();
+        List<byte[]> namesAndValues = new ArrayList<>();
+        SETTINGS.forEach((name, value) -> patterns.stream()
+                .filter(pattern -> KeyPattern.matches(bytesOf(pattern.toLowerCase(Locale.ROOT)), bytesOf(name), budget))
+                .findFirst()
+                .ifPresent(pattern -> {
+                    // Redis repeats an exact name in the client's spelling.
+                    namesAndValues.add(RespReply.bulk(pattern.equalsIgnoreCase(name) ? pattern : name));
+                    namesAndValues.add(RespReply.bulk(value));
+                }));
+        return budget.isExhausted() ? MatchBudget.EXHAUSTED : client.encodeMap(namesAndValues);
+    }
+
+    /** Translates {@code COMMAND}. Only {@code COUNT} has an answer. Tools accept an empty list for the others. */
+    Action parseCommand(List<String> arguments, int commandCount) {
+        return switch (arguments.isEmpty() ? "INFO" : arguments.get(0).toUpperCase(Locale.ROOT)) {
+            case "COUNT" ->
+                arguments.size() == 1
+                        ? new Action.Answer(RespReply.integer(commandCount), false)
+                        : wrongArity("COMMAND", arguments);
+            case "INFO", "DOCS", "LIST", "HELP", "GETKEYS", "GETKEYSANDFLAGS" ->
+                new Action.Answer(RespReply.array(List.of()), false);
+            default -> unknownSubcommand("COMMAND", arguments);
+        };
     }
 
     byte[] info(ClientOptions client) {
         return client.isResp3() ? RespReply.verbatim(info.get()) : RespReply.bulk(info.get());
     }
 
-    private static byte[] unknownSubcommand(String command, List<String> arguments) {
+    private static Action unknownSubcommand(String command, List<String> arguments) {
         String name = arguments.get(0);
-        return RespReply.error(
+        return new Action.Reject(
                 "ERR unknown subcommand '" + name.substring(0, Math.min(name.length(), 128)) + "' of " + command);
+    }
+
+    private static Action wrongArity(String command, List<String> arguments) {
+        return new Action.Reject(CommandTable.wrongArity(command + "|" + arguments.get(0)));
+    }
+
+    /** Whether the text consists of printable ASCII characters other than the space. */
+    private static boolean isOneWord(String text) {
+        return text.chars().allMatch(c -> c >= '!' && c <= '~');
+    }
+
+    private static byte[] notOneWord(String subject) {
+        return RespReply.error("ERR " + subject + " cannot contain spaces, newlines or special characters.");
+    }
+
+    private static byte[] bytesOf(String text) {
+        return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 }

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the reply to {@code INFO}: {@code name:value} lines under headings, as in Redis. Thread-safe. */
@@ -42,6 +43,7 @@ final class InfoPage {
     private final NettyTransport transport;
     private final long startedNanos = System.nanoTime();
     private volatile boolean closing;
+    private volatile Supplier<List<String>> limitReasons = List::of;
 
     /**
      * Creates the page of a server.
@@ -69,8 +71,16 @@ final class InfoPage {
         closing = true;
     }
 
+    /** Adds the limits that the server has reached to its health reasons. */
+    void reportLimits(Supplier<List<String>> reasons) {
+        limitReasons = reasons;
+    }
+
     ServerHealth health() {
-        return ServerHealth.of(node.get(), closing);
+        ServerHealth health = ServerHealth.of(node.get(), closing);
+        List<String> reasons = Stream.concat(health.reasons().stream(), limitReasons.get().stream())
+                .toList();
+        return new ServerHealth(health.live(), health.ready(), reasons);
     }
 
     String text() {
@@ -263,7 +273,7 @@ final class InfoPage {
     private void writePeer(InfoWriter page, NodeId peer, String address) {
         boolean isSelf = peer.equals(settings.id());
         String reachability = isSelf ? "this node" : transport.isReachable(peer) ? "reachable" : "unreachable";
-        page.field("peer_" + peer, "address=" + address + "," + reachability);
+        page.field("peer_" + peer, "address=" + address + ",state=" + reachability);
         if (!isSelf) {
             String tls =
                     switch (transport.security(peer)) {

@@ -15,7 +15,7 @@ import java.util.List;
  *   idle ── MULTI ──▶ open ── a rejected request ──▶ failed
  *   open ── EXEC ──▶ idle       all commands become one log entry, or one read
  *   failed ── EXEC ──▶ idle     no command runs
- *   open or failed ── DISCARD ──▶ idle
+ *   open or failed ── DISCARD, or a rejected EXEC ──▶ idle
  * </pre>
  *
  * <p>No command reaches the store before {@code EXEC}. If a {@code WATCH} failed, the transaction does not run.
@@ -24,6 +24,9 @@ final class Transaction {
 
     /** Maximum size of the encoded commands and watched keys, in bytes. They must fit into one log entry. */
     static final int BYTES_MAX = RespLimits.DEFAULT.requestBytesMax();
+
+    /** Estimated memory of a queued command or watched key besides its encoding, in bytes. */
+    private static final int PART_OVERHEAD_BYTES = 64;
 
     private static final Action OK = answer(RespReply.status("OK"));
     private static final Action QUEUED = answer(RespReply.status("QUEUED"));
@@ -58,6 +61,10 @@ final class Transaction {
             action = onControl(control);
         } else if (requested instanceof Action.Watch watch) {
             action = open ? error("ERR WATCH inside MULTI is not allowed") : watch(watch);
+        } else if (requested instanceof Action.Reject reject
+                && OptionParser.keyword(name).equals("EXEC")) {
+            String reason = reject.error().replaceFirst("^ERR ", "");
+            action = resetAfter(error("EXECABORT Transaction discarded because of: " + reason));
         } else if (open) {
             action = queue(requested);
         }
@@ -65,6 +72,11 @@ final class Transaction {
             failed |= open || OptionParser.keyword(name).equals("WATCH");
         }
         return action;
+    }
+
+    /** Estimates the memory of the queued commands and watched keys, in bytes. */
+    int heldBytes() {
+        return bytes + PART_OVERHEAD_BYTES * parts;
     }
 
     private Action onControl(Action.Control control) {

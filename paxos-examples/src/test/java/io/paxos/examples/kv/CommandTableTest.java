@@ -32,7 +32,7 @@ class CommandTableTest {
             ECHO hello          | $5 hello
             SELECT 0            | +OK
             SELECT 1            | -ERR DB index is out of range
-            SELECT x            | -ERR invalid DB index
+            SELECT x            | -ERR value is not an integer or out of range
             INFO                | $8 the page
             INFO server         | $8 the page
             COMMAND             | *0
@@ -42,6 +42,9 @@ class CommandTableTest {
             LASTSAVE x          | -ERR wrong number of arguments for 'lastsave' command
             BGSAVE              | -LOADING not applied: this node is reading its log, try again
             CONFIG GET save     | *2 $4 save $0
+            CONFIG GET D*s      | *2 $9 databases $1 1
+            BGSAVE now          | -ERR syntax error
+            CLIENT SETINFO x y  | -ERR Unrecognized option 'x'
             CONFIG GET nothing  | *0
             CONFIG GET appendonly save | *4 $10 appendonly $3 yes $4 save $0
             CONFIG SET save x   | -ERR unknown subcommand 'SET' of CONFIG
@@ -52,7 +55,7 @@ class CommandTableTest {
             HELLO 4             | -NOPROTO unsupported protocol version
             HELLO x             | -ERR Protocol version is not an integer or out of range
             HELLO 2 AUTH u p    | -ERR AUTH called, but this server has no users and no passwords
-            HELLO 2 SETNAME     | -ERR Syntax error in HELLO option 'setname'
+            HELLO 2 SETNAME     | -ERR Syntax error in HELLO option 'SETNAME'
             GET                 | -ERR wrong number of arguments for 'get' command
             GET a b             | -ERR wrong number of arguments for 'get' command
             Set a               | -ERR wrong number of arguments for 'set' command

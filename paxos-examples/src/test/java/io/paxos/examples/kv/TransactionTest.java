@@ -83,7 +83,7 @@ class TransactionTest {
                 "ONCE me 1 EXEC",
                 "CLIENT REPLY OFF",
                 "HELLO 3",
-                "SELECT 1",
+                "CONFIG GET",
                 "READONLY",
                 "FAILOVER",
                 "BGSAVE",
@@ -99,6 +99,14 @@ class TransactionTest {
     @Test
     void requestThatTheDecoderRefusesAbortsTheTransaction() {
         commandThatCannotBeQueuedAbortsTheTransaction("DEL" + " k".repeat(2_000));
+    }
+
+    @Test
+    void execThatTheDecoderRefusesEndsTheTransaction() {
+        client.ask("MULTI", "INCR n");
+        assertTrue(client.ask("EXEC" + " k".repeat(2_000))
+                .startsWith("-EXECABORT Transaction discarded because of: too many arguments"));
+        assertEquals(":1", client.ask("INCR n"));
     }
 
     @Test
@@ -130,7 +138,7 @@ class TransactionTest {
         assertTrue(client.ask("EXEC").startsWith("*17 :1 "));
         client.ask("MULTI", "SCAN 0");
         client.pipeline(listings);
-        assertTrue(client.ask("EXEC").startsWith("*17 "), "a read is not limited");
+        assertTrue(client.ask("EXEC").startsWith("*17 "), "a read may have more listings");
     }
 
     @Test
