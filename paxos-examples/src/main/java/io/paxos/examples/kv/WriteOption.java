@@ -16,7 +16,9 @@ enum WriteOption {
     /** The new deadline must be later than the current one. */
     GT(32),
     /** The new deadline must be earlier than the current one. */
-    LT(64);
+    LT(64),
+    /** The command contains a Unix time in place of the lifetime. {@link UnixTimes} replaces it before the log. */
+    UNIX_TIME(128);
 
     private final long bit;
 

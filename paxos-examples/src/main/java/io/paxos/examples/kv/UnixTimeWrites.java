@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.ReadLevel;
+import io.paxos.examples.kv.KvCommand.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Submits the writes of one connection in order, and converts their {@link UnixTimes} as late as possible.
+ *
+ * <p>A lifetime begins when the leader proposes the write. Any wait after the conversion would therefore move the
+ * deadline. So a write with a Unix time is <em>held</em> until the log is known to accept writes. Later writes are held
+ * too, because they must not overtake it.
+ * <pre>
+ *   passing ── a write has a Unix time ──▶ holding
+ *   holding ── a linearizable read succeeds ──▶ passing     all held writes are converted and submitted
+ *   holding ── the read fails ──▶ passing                   all held writes get its error, and have no effect
+ * </pre>
+ *
+ * <p>All state belongs to the connection's event loop.
+ */
+final class UnixTimeWrites {
+
+    /** A write that waits. {@code refusal} turns the error of the read into the write's reply. */
+    private record Held(
+            Supplier<CompletableFuture<byte[]>> write,
+            Function<byte[], byte[]> refusal,
+            CompletableFuture<byte[]> reply) {}
+
+    private final KvLog log;
+    private final LongSupplier unixMillis;
+
+    /** The requests that a connection has in flight bound its size. */
+    private List<Held> held = new ArrayList<>();
+
+    UnixTimeWrites(KvLog log, LongSupplier unixMillis) {
+        this.log = log;
+        this.unixMillis = unixMillis;
+    }
+
+    /** Works like {@link KvLog#submit}. */
+    CompletableFuture<byte[]> submit(KvCommand command, Executor eventLoop) {
+        if (held.isEmpty() && !UnixTimes.occurIn(command)) {
+            return log.submit(command);
+        }
+        return hold(() -> log.submit(convert(command)), error -> error, eventLoop);
+    }
+
+    /** Works like {@link KvLog#submitOnce}. */
+    CompletableFuture<byte[]> submitOnce(OnceCommand once, Executor eventLoop) {
+        if (held.isEmpty() && !UnixTimes.occurIn(once.command())) {
+            return log.submitOnce(once);
+        }
+        // LOADING would promise that the command had no effect, but an earlier attempt may have been applied.
+        return hold(
+                () -> log.submitOnce(new OnceCommand(once.client(), once.sequence(), convert(once.command()))),
+                error -> OptionParser.text(error).startsWith("-LOADING") ? OnceErrors.unknown(once) : error,
+                eventLoop);
+    }
+
+    private KvCommand convert(KvCommand command) {
+        return UnixTimes.toLifetimes(command, unixMillis.getAsLong());
+    }
+
+    private CompletableFuture<byte[]> hold(
+            Supplier<CompletableFuture<byte[]>> write, Function<byte[], byte[]> refusal, Executor eventLoop) {
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        held.add(new Held(write, refusal, reply));
+        if (held.size() == 1) {
+            var unused = start(this::probeLog)
+                    .exceptionally(LogErrors::replyToRead)
+                    .thenAcceptAsync(this::release, eventLoop);
+        }
+        return reply;
+    }
+
+    /** Waits for a leader, and then for the {@link UpgradeGuard}. Neither request changes a key. */
+    private CompletableFuture<byte[]> probeLog() {
+        return log.read(KvCommand.of(Operation.DBSIZE), ReadLevel.LINEARIZABLE, Supplier::get)
+                .thenCompose(reply -> !isError(reply) && log.mayDelay(Operation.TICK)
+                        ? log.submit(KvCommand.of(Operation.TICK))
+                        : CompletableFuture.completedFuture(reply));
+    }
+
+    private void release(byte[] probeReply) {
+        List<Held> writes = held;
+        held = new ArrayList<>();
+        for (Held each : writes) {
+            if (isError(probeReply)) {
+                each.reply.complete(each.refusal.apply(probeReply));
+            } else {
+                var unused =
+                        start(each.write).exceptionally(LogErrors::replyToWrite).thenAccept(each.reply::complete);
+            }
+        }
+    }
+
+    /** Starts a request, and reports any failure through the future. A missing reply would block all later ones. */
+    private static CompletableFuture<byte[]> start(Supplier<CompletableFuture<byte[]>> request) {
+        return CompletableFuture.completedFuture(request).thenCompose(Supplier::get);
+    }
+
+    private static boolean isError(byte[] reply) {
+        return reply[0] == '-';
+    }
+}
