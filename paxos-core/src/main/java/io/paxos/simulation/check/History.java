@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.check;
 
+import io.paxos.model.Position;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -27,8 +28,11 @@ public final class History<I, O> {
     private final List<Operation<I, O>> operations;
     private final int[] invocations;
     private final int[] responses;
+    private final Map<Integer, LogPlace> places;
 
-    private History(List<Operation<I, O>> operations, int[] invocations, int[] responses) {
+    private History(
+            List<Operation<I, O>> operations, int[] invocations, int[] responses, Map<Integer, LogPlace> places) {
+        this.places = places;
         this.operations = List.copyOf(operations);
         this.invocations = invocations;
         this.responses = responses;
@@ -88,7 +92,7 @@ public final class History<I, O> {
             sortedInvocations[i] = invocations[originalIndex];
             sortedResponses[i] = responses[originalIndex];
         }
-        return new History<>(sorted, sortedInvocations, sortedResponses);
+        return new History<>(sorted, sortedInvocations, sortedResponses, Map.of());
     }
 
     /** Returns an unmodifiable list of all operations, ordered by invocation. */
@@ -104,6 +108,12 @@ public final class History<I, O> {
     /** Returns the event index of an operation's response, or {@link #NEVER}. */
     int response(int operation) {
         return responses[operation];
+    }
+
+    /** Returns where an operation took effect in the log, or null if it has no mark. */
+    @Nullable
+    LogPlace place(int operation) {
+        return places.get(operation);
     }
 
     /** Returns whether the first ended before the second began. Both are indexes into {@link #operations()}. */
@@ -222,6 +232,7 @@ public final class History<I, O> {
             List<Operation<I, O>> operations = new ArrayList<>(entries.size());
             int[] invocations = new int[entries.size()];
             int[] responses = new int[entries.size()];
+            Map<Integer, LogPlace> places = new HashMap<>();
             int count = 0;
             for (Entry<I, O> entry : entries) {
                 if (!entry.dropped) {
@@ -229,10 +240,35 @@ public final class History<I, O> {
                             entry.client, entry.input, entry.output, entry.invokedAt, entry.respondedAt));
                     invocations[count] = entry.invocation;
                     responses[count] = entry.response;
+                    if (entry.place != null) {
+                        places.put(count, entry.place);
+                    }
                     count++;
                 }
             }
-            return new History<>(operations, Arrays.copyOf(invocations, count), Arrays.copyOf(responses, count));
+            return new History<>(
+                    operations, Arrays.copyOf(invocations, count), Arrays.copyOf(responses, count), places);
+        }
+
+        /**
+         * Records where the log holds a command. The {@link LinearizabilityChecker} tries the order of the marked
+         * operations first, and passes their times to {@link Model#atTime}. Only an operation's first mark counts.
+         *
+         * @param agreedTimeMillis the {@linkplain io.paxos.model.Entry#agreedTimeMillis agreed time} of the command
+         * @throws IllegalArgumentException if the operation does not exist
+         */
+        public synchronized void markApplied(int operation, Position position, long agreedTimeMillis) {
+            entry(operation, "is applied").mark(LogPlace.ofCommand(position, agreedTimeMillis));
+        }
+
+        /**
+         * Like {@link #markApplied}, for a query.
+         *
+         * @param slot the last slot that was applied before the query
+         * @throws IllegalArgumentException if the operation does not exist
+         */
+        public synchronized void markQueried(int operation, long slot) {
+            entry(operation, "is queried").mark(LogPlace.ofQuery(slot));
         }
 
         /**
@@ -315,6 +351,7 @@ public final class History<I, O> {
         private int response = NEVER;
         private int execution = NEVER;
         private @Nullable String outcome;
+        private @Nullable LogPlace place;
         private boolean dropped;
 
         private Entry(long client, I input, long invokedAt, int invocation) {
@@ -322,6 +359,12 @@ public final class History<I, O> {
             this.input = input;
             this.invokedAt = invokedAt;
             this.invocation = invocation;
+        }
+
+        private void mark(LogPlace first) {
+            if (place == null) {
+                place = first;
+            }
         }
     }
 }

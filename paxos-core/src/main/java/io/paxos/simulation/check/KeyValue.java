@@ -48,6 +48,11 @@ public final class KeyValue<K, S, I, O> implements Model<S, KeyValue.At<K, I>, O
     }
 
     @Override
+    public S atTime(S state, long agreedTimeMillis) {
+        return values.atTime(state, agreedTimeMillis);
+    }
+
+    @Override
     public boolean changesNothing(At<K, I> input, @Nullable O output) {
         return values.changesNothing(input.input(), output);
     }

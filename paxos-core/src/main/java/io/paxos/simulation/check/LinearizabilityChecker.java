@@ -21,6 +21,9 @@ import java.util.function.BooleanSupplier;
  * LinearizabilityChecker.of(new Register<String>()).assertLinearizable(record.build());
  * }</pre>
  *
+ * <p>If the history has marks from {@link History.Builder#markApplied}, the checker tries the log's order first. That
+ * takes one step per operation. It searches for another order only if this one fails.
+ *
  * <p>The problem is NP-complete, so the search has limits. If it reaches one, the verdict is {@link Verdict.Undecided}.
  * The checker reads no clock; use {@link #cancelledWhen} for a deadline.
  *
@@ -44,22 +47,22 @@ public final class LinearizabilityChecker<S, I, O> {
     public static final int CONFIGURATIONS_MAX_DEFAULT = 500_000;
 
     private final Model<S, I, O> model;
-    private final long stepsMax;
-    private final int configurationsMax;
-    private final BooleanSupplier cancelled;
+    private final SearchLimits limits;
 
     private LinearizabilityChecker(
-            Model<S, I, O> model, long stepsMax, int configurationsMax, BooleanSupplier cancelled) {
+            Model<S, I, O> model, long stepsMax, int configurationsMax, long bytesMax, BooleanSupplier cancelled) {
         this.model = model;
-        this.stepsMax = stepsMax;
-        this.configurationsMax = configurationsMax;
-        this.cancelled = cancelled;
+        this.limits = new SearchLimits(stepsMax, configurationsMax, bytesMax, cancelled);
     }
 
     /** Creates a checker with the default limits and no cancellation. */
     public static <S, I, O> LinearizabilityChecker<S, I, O> of(Model<S, I, O> model) {
         return new LinearizabilityChecker<>(
-                Objects.requireNonNull(model, "model"), STEPS_MAX_DEFAULT, CONFIGURATIONS_MAX_DEFAULT, () -> false);
+                Objects.requireNonNull(model, "model"),
+                STEPS_MAX_DEFAULT,
+                CONFIGURATIONS_MAX_DEFAULT,
+                Runtime.getRuntime().maxMemory() / 2,
+                () -> false);
     }
 
     /**
@@ -71,7 +74,8 @@ public final class LinearizabilityChecker<S, I, O> {
         if (stepsMaxPerKey < 1) {
             throw new IllegalArgumentException("stepsMax: " + stepsMaxPerKey + " is less than 1");
         }
-        return new LinearizabilityChecker<>(model, stepsMaxPerKey, configurationsMax, cancelled);
+        return new LinearizabilityChecker<>(
+                model, stepsMaxPerKey, limits.configurationsMax(), limits.memoryBytesMax(), limits.cancelled());
     }
 
     /**
@@ -83,18 +87,37 @@ public final class LinearizabilityChecker<S, I, O> {
         if (configurationsMaxAtOnce < 1) {
             throw new IllegalArgumentException("configurationsMax: " + configurationsMaxAtOnce + " is less than 1");
         }
-        return new LinearizabilityChecker<>(model, stepsMax, configurationsMaxAtOnce, cancelled);
+        return new LinearizabilityChecker<>(
+                model, limits.stepsMax(), configurationsMaxAtOnce, limits.memoryBytesMax(), limits.cancelled());
+    }
+
+    /**
+     * Returns a copy with another limit on the estimated memory of stored configurations, including their states. The
+     * default is half of the maximum heap.
+     *
+     * @throws IllegalArgumentException if the limit is below 1
+     */
+    public LinearizabilityChecker<S, I, O> memoryBytesMax(long bytesMax) {
+        if (bytesMax < 1) {
+            throw new IllegalArgumentException("memoryBytesMax: " + bytesMax + " is less than 1");
+        }
+        return new LinearizabilityChecker<>(
+                model, limits.stepsMax(), limits.configurationsMax(), bytesMax, limits.cancelled());
     }
 
     /**
      * Returns a copy whose search ends undecided when the supplier returns true.
      *
-     * @param supplier called on the checking thread, before each key and every
-     *     {@value LinearizationSearch#STEPS_PER_POLL} steps
+     * @param supplier called on the checking thread, before each search and every
+     *     {@value LinearizationSearch#STEPS_PER_POLL} steps of it
      */
     public LinearizabilityChecker<S, I, O> cancelledWhen(BooleanSupplier supplier) {
         return new LinearizabilityChecker<>(
-                model, stepsMax, configurationsMax, Objects.requireNonNull(supplier, "cancelledWhen"));
+                model,
+                limits.stepsMax(),
+                limits.configurationsMax(),
+                limits.memoryBytesMax(),
+                Objects.requireNonNull(supplier, "cancelledWhen"));
     }
 
     /**
@@ -110,14 +133,14 @@ public final class LinearizabilityChecker<S, I, O> {
         }
         List<Verdict.Order<I, O>> orders = new ArrayList<>(byKey.size());
         List<Verdict<I, O>> undecided = new ArrayList<>();
+        Map<Object, List<LogReplay.Logged>> logs = LogReplay.logsByKey(model, history);
         for (Map.Entry<Object, List<Integer>> part : byKey.entrySet()) {
-            OperationTimeline<I, O> timeline = new OperationTimeline<>(history, part.getValue());
-            Verdict<I, O> verdict = search(part.getKey(), timeline, true);
+            List<LogReplay.Logged> log = logs.get(part.getKey());
+            Verdict<I, O> verdict = log == null
+                    ? search(history, part.getKey(), part.getValue())
+                    : replayOrSearch(history, part.getKey(), part.getValue(), log);
             if (verdict instanceof Verdict.NotLinearizable<I, O>) {
-                // The first search prunes: it can abandon an order long before the operation with the wrong answer.
-                // Search again without pruning, so that the verdict names that operation.
-                Verdict<I, O> unpruned = search(part.getKey(), timeline, false);
-                return unpruned instanceof Verdict.NotLinearizable<I, O> ? unpruned : verdict;
+                return verdict;
             }
             if (verdict instanceof Verdict.Linearizable<I, O> linearizable) {
                 orders.addAll(linearizable.orders());
@@ -128,8 +151,29 @@ public final class LinearizabilityChecker<S, I, O> {
         return undecided.isEmpty() ? new Verdict.Linearizable<>(orders) : undecided.get(0);
     }
 
-    private Verdict<I, O> search(Object key, OperationTimeline<I, O> timeline, boolean prunes) {
-        return new LinearizationSearch<>(model, key, timeline, prunes, stepsMax, configurationsMax, cancelled).run();
+    private Verdict<I, O> replayOrSearch(
+            History<I, O> history, Object key, List<Integer> operations, List<LogReplay.Logged> log) {
+        LogReplay<S, I, O> replay = new LogReplay<>(model, history, key, log);
+        Verdict<I, O> replayed = replay.run(operations, limits.stepsMax());
+        if (replayed != null) {
+            return replayed;
+        }
+        Verdict<I, O> searched = search(history, key, operations);
+        return searched instanceof Verdict.Undecided<I, O> undecided
+                ? new Verdict.Undecided<>(key, undecided.reason() + "; " + replay.obstacle())
+                : searched;
+    }
+
+    private Verdict<I, O> search(History<I, O> history, Object key, List<Integer> operations) {
+        OperationTimeline<I, O> timeline = new OperationTimeline<>(history, operations);
+        Verdict<I, O> verdict = new LinearizationSearch<>(model, key, timeline, true, limits).run();
+        if (!(verdict instanceof Verdict.NotLinearizable<I, O>)) {
+            return verdict;
+        }
+        // The first search prunes: it can abandon an order long before the operation with the wrong answer. Search
+        // again without pruning, so that the verdict names that operation.
+        Verdict<I, O> unpruned = new LinearizationSearch<>(model, key, timeline, false, limits).run();
+        return unpruned instanceof Verdict.NotLinearizable<I, O> ? unpruned : verdict;
     }
 
     /**

@@ -8,7 +8,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,16 +40,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinearizationSearch<S, I, O> {
     /** The number of steps between two checks for cancellation. */
-    static final int STEPS_PER_POLL = 1024;
+    static final int STEPS_PER_POLL = 128;
+
+    /** The memory that a stored configuration takes without its state. */
+    private static final int CONFIGURATION_BYTES = 200;
 
     private static final int[] NONE = {};
 
     private final Model<S, I, O> model;
     private final Object key;
     private final OperationTimeline<I, O> timeline;
-    private final long stepsMax;
-    private final int configurationsMax;
-    private final BooleanSupplier cancelled;
+    private final SearchLimits limits;
     /** Whether each answered operation is read-only. */
     private final boolean[] readOnly;
 
@@ -59,25 +59,19 @@ final class LinearizationSearch<S, I, O> {
     private final int[] openOrder;
 
     private final Map<Configuration<S>, List<long[]>> visited = new HashMap<>();
+    private final StateSizes stateSizes = new StateSizes();
     private int storedCount;
+    private long storedBytes;
     private long visitCount;
     private long steps;
     private @Nullable String stopReason;
 
     LinearizationSearch(
-            Model<S, I, O> model,
-            Object key,
-            OperationTimeline<I, O> timeline,
-            boolean prunes,
-            long stepsMax,
-            int configurationsMax,
-            BooleanSupplier cancelled) {
+            Model<S, I, O> model, Object key, OperationTimeline<I, O> timeline, boolean prunes, SearchLimits limits) {
         this.model = model;
         this.key = key;
         this.timeline = timeline;
-        this.stepsMax = stepsMax;
-        this.configurationsMax = configurationsMax;
-        this.cancelled = cancelled;
+        this.limits = limits;
         this.readOnly = new boolean[timeline.answeredCount()];
         for (int j = 0; j < readOnly.length; j++) {
             Operation<I, O> operation = timeline.answered(j);
@@ -90,7 +84,7 @@ final class LinearizationSearch<S, I, O> {
 
     /** Searches until it has a verdict or reaches a limit. Call it only once. */
     Verdict<I, O> run() {
-        if (cancelled.getAsBoolean()) {
+        if (limits.cancelled().getAsBoolean()) {
             return new Verdict.Undecided<>(key, "cancelled before the search began");
         }
         Frame<S> start = new Frame<>(
@@ -222,18 +216,28 @@ final class LinearizationSearch<S, I, O> {
 
     private boolean fits(S state, Operation<I, O> operation) {
         S next = step(state, operation);
-        if (next != null && !next.equals(state)) {
-            throw new IllegalStateException("the model declares that " + operation + " changes nothing, but it changes "
-                    + state + " to " + next);
+        if (next != null) {
+            requireUnchanged(operation, state, next);
         }
         return next != null;
     }
 
+    /** Checks the claim of {@link Model#changesNothing}. */
+    static void requireUnchanged(Operation<?, ?> operation, Object state, Object next) {
+        if (!next.equals(state)) {
+            throw new IllegalStateException("the model declares that " + operation + " changes nothing, but it changes "
+                    + state + " to " + next);
+        }
+    }
+
     /** Returns null if the step is impossible or the search has stopped. */
     private @Nullable S step(S state, Operation<I, O> operation) {
-        if (stopReason == null && steps == stepsMax) {
-            stopReason = "would take more than " + stepsMax + " steps of the model, the most allowed (stepsMax)";
-        } else if (stopReason == null && steps > 0 && steps % STEPS_PER_POLL == 0 && cancelled.getAsBoolean()) {
+        if (stopReason == null && steps == limits.stepsMax()) {
+            stopReason = SearchLimits.tooManySteps(limits.stepsMax());
+        } else if (stopReason == null
+                && steps > 0
+                && steps % STEPS_PER_POLL == 0
+                && limits.cancelled().getAsBoolean()) {
             stopReason = "cancelled";
         }
         if (stopReason != null) {
@@ -257,9 +261,14 @@ final class LinearizationSearch<S, I, O> {
         usedOpenSets.add(frame.usedOpen);
         storedCount += usedOpenSets.size() - sizeBefore;
         visitCount++;
-        if (storedCount > configurationsMax) {
-            stopReason = "would have to remember more than " + configurationsMax
+        long stateBytes = frame.parent == null ? 0 : stateSizes.estimateBytes(frame.parent.state, frame.state);
+        storedBytes += (usedOpenSets.size() - sizeBefore) * CONFIGURATION_BYTES + (sizeBefore == 0 ? stateBytes : 0);
+        if (storedCount > limits.configurationsMax()) {
+            stopReason = "would have to remember more than " + limits.configurationsMax()
                     + " configurations, the most allowed (configurationsMax)";
+        } else if (storedBytes > limits.memoryBytesMax()) {
+            stopReason = "would take more than " + limits.memoryBytesMax()
+                    + " bytes of memory, the most allowed (memoryBytesMax)";
         }
         return true;
     }

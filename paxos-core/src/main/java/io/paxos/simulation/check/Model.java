@@ -39,6 +39,27 @@ public interface Model<S, I, O> {
     S step(S state, I input, @Nullable O output);
 
     /**
+     * Returns the state at an agreed time. Override this method if the state machine reads
+     * {@link io.paxos.model.Entry#agreedTimeMillis}. Remove what has expired, and keep the time in the state if
+     * {@link #step} needs it:
+     * <pre>{@code
+     * public Hold atTime(Hold hold, long now) {
+     *     return now < hold.endMillis() ? new Hold(hold.owner(), hold.endMillis(), now) : new Hold("", 0, now);
+     * }
+     * }</pre>
+     *
+     * <p>The checker calls it before each step in the log's order. A query gets the time of the last command before it,
+     * of any key. Only the log assigns times, so a model that uses them must accept the log's order. The simulator
+     * records that order. In a history of your own, call {@link History.Builder#markApplied}.
+     *
+     * @param agreedTimeMillis never less than in the previous call for this key
+     * @return the unchanged state by default
+     */
+    default S atTime(S state, long agreedTimeMillis) {
+        return state;
+    }
+
+    /**
      * Returns whether the operation is read-only in every state that allows its output. Examples are a read and a
      * failed compare-and-set. A write is never read-only, even if it writes the current value. The default, false, is
      * always safe but slows the search.

@@ -39,7 +39,7 @@ public sealed interface Verdict<I, O> {
 
     /**
      * One key's history has no linearization. The response of {@code stuck} is the first that no order of the
-     * operations can produce.
+     * operations can produce. If the model uses {@linkplain Model#atTime agreed time}, only the log's order counts.
      *
      * @param order the key, and an order that produces every earlier response
      * @param state the model's state after that order, as text

@@ -8,8 +8,8 @@
  *   History ──▶ LinearizabilityChecker ◀── Model                    ClientOracle ──▶ one ClientRule each:
  *                 │ one key at a time        Register, CasRegister,                  NoPhantomValues
  *                 ▼                          Counter, AppendList,                    OneEffectPerIdentity
- *               LinearizationSearch          KeyValue of any of them                 MonotoneReads
- *                 │                                                                  ReadYourWrites
+ *               LogReplay; if it fails,      KeyValue of any of them                 MonotoneReads
+ *               LinearizationSearch                                                  ReadYourWrites
  *                 │                                                                  RealTimeOrder
  *                 ▼                                                                     │
  *   Verdict: Linearizable (an order), NotLinearizable (where it breaks),                ▼

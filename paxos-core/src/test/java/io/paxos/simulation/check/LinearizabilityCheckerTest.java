@@ -101,7 +101,7 @@ class LinearizabilityCheckerTest {
         Verdict<Counter.Input, Long> verdict =
                 CHECKER.cancelledWhen(() -> asked.incrementAndGet() > 3).check(hard());
         assertTrue(undecided(verdict).reason().startsWith("cancelled; "), verdict::explanation);
-        assertTrue(undecided(verdict).reason().endsWith(" and 3072 steps"), verdict::explanation);
+        assertTrue(undecided(verdict).reason().endsWith(" and 384 steps"), verdict::explanation);
         assertEquals(4, asked.get());
     }
 
