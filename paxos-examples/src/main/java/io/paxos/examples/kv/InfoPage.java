@@ -130,7 +130,7 @@ final class InfoPage {
         return page;
     }
 
-    /** Returns the members' addresses. If the replicated membership lacks one, the configured address is used. */
+    /** Returns the members' addresses. If the node has not learned one, the configured address is used. */
     private Map<NodeId, String> addresses(@Nullable MembershipStatus membership) {
         Map<NodeId, String> configured = new TreeMap<>();
         settings.cluster().addresses().forEach((id, address) -> configured.put(id, address.toString()));
@@ -211,6 +211,9 @@ final class InfoPage {
             parts.put("known_chosen_slot", boxed(member.knownChosen()));
             parts.put("lag_slots", boxed(member.lagSlots()));
             parts.put("silent_millis", boxed(member.silentMillis()));
+            if (member.hasLostVote()) {
+                parts.put("vote", "lost");
+            }
             member.snapshotPercent().ifPresent(percent -> parts.put("snapshot_percent", percent));
             page.parts("member_" + member.node(), parts);
         }
