@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.backup.BackupFile;
 import io.paxos.backup.BackupObserver;
 import io.paxos.backup.BackupWriter;
 import io.paxos.backup.RestoreWriter;
@@ -10,20 +11,22 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 import io.paxos.runtime.WallClock;
 import io.paxos.snapshot.SnapshotException;
+import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.storage.FileStorage;
+import io.paxos.storage.PathCheck;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Objects;
+import java.time.Instant;
+import java.util.List;
 
 /**
  * Copies the state of a node into a file, and makes a new cluster from such a file or from a surviving directory.
  *
  * <pre>{@code
- * node.snapshot().join();
  * Backup.copy(nodeDirectory, file);
  * Backup.restore(file, newDirectory, new ClusterId("orders-2"), new NodeId(1));
  * }</pre>
@@ -33,6 +36,7 @@ import java.util.Objects;
  */
 public final class Backup {
     private static final BackupListener LOGGING = new BackupListener() {};
+    private static final BackupOption[] NO_OPTIONS = {};
 
     private record ListenerObserver(BackupListener listener) implements BackupObserver {
         @Override
@@ -49,10 +53,15 @@ public final class Backup {
     private Backup() {}
 
     /**
-     * Copies the newest intact snapshot of a running or stopped node. On return, the file is durable. Only its owner
-     * can read it. It replaces an existing file atomically.
+     * Copies the newest intact snapshot of a running or stopped node, and the chosen (committed) log after it. On
+     * return, the file is durable. Only its owner can read it. It replaces an existing file atomically.
      *
-     * @throws IOException if the directory holds no intact snapshot, or the target cannot be written
+     * <p>The files of a node that is cut off do not show what it has missed. To include every acknowledged command,
+     * first wait for a {@linkplain ReadLevel#LINEARIZABLE linearizable} read on that node, and then for {@link
+     * PaxosNode#snapshot()}. Votes with an unknown result are left out, with a warning.
+     *
+     * @throws IOException if the directory holds no data or lacks a slot, or the target cannot be written or holds a
+     *     newer backup of the same cluster. The target then stays as it was
      */
     public static BackupInfo copy(Path nodeDirectory, Path target) throws IOException {
         return copy(nodeDirectory, target, LOGGING);
@@ -60,21 +69,35 @@ public final class Backup {
 
     /** Like {@link #copy(Path, Path)}, and reports to the listener. */
     public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener) throws IOException {
-        return infoOf(writerOf(nodeDirectory, listener).writeToFile(nodeDirectory, target));
+        return copy(nodeDirectory, target, listener, NO_OPTIONS);
+    }
+
+    /** Like {@link #copy(Path, Path, BackupListener)}, with options. */
+    public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener, BackupOption... options)
+            throws IOException {
+        return infoOf(writerOf(nodeDirectory, listener, options).writeToFile(PathCheck.locate(nodeDirectory), target));
     }
 
     /**
      * Like {@link #copy(Path, Path, BackupListener)}, but writes to a stream, which is flushed and stays open. Reads
-     * the snapshot twice, because it must be verified before the first byte is written.
+     * the snapshot twice, because it must be verified before the first byte is written. More than 4 MiB of log need a
+     * file in {@code java.io.tmpdir}.
      */
     public static BackupInfo copy(Path nodeDirectory, OutputStream target, BackupListener listener) throws IOException {
-        return infoOf(writerOf(nodeDirectory, listener).writeToStream(target));
+        return copy(nodeDirectory, target, listener, NO_OPTIONS);
+    }
+
+    /** Like {@link #copy(Path, OutputStream, BackupListener)}, with options. */
+    public static BackupInfo copy(
+            Path nodeDirectory, OutputStream target, BackupListener listener, BackupOption... options)
+            throws IOException {
+        return infoOf(writerOf(nodeDirectory, listener, options).writeToStream(target));
     }
 
     /**
      * Verifies every checksum of a backup.
      *
-     * @throws IOException if the file is unreadable, is damaged or has a newer format
+     * @throws IOException if the file is unreadable, is no backup, is damaged or has a newer format
      */
     public static BackupInfo verify(Path backup) throws IOException {
         return verify(backup, LOGGING);
@@ -82,17 +105,28 @@ public final class Backup {
 
     /** Like {@link #verify(Path)}, and reports to the listener. */
     public static BackupInfo verify(Path backup, BackupListener listener) throws IOException {
-        try (SnapshotSource source = open(backup)) {
+        return inspect(backup, listener).info();
+    }
+
+    /** Like {@link #verify(Path, BackupListener)}, and also returns the backup's cluster and date. */
+    public static BackupDetails inspect(Path backup, BackupListener listener) throws IOException {
+        try (SnapshotSource source = BackupFile.open(backup)) {
             source.verify(bytes -> listener.progress(bytes, source.bytes()));
-            return new BackupInfo(source.meta().slot(), source.bytes());
+            SnapshotMeta header = source.meta();
+            return new BackupDetails(
+                    new BackupInfo(header.slot(), source.bytes()),
+                    header.cluster(),
+                    header.backupEpochMillis() == 0 ? null : Instant.ofEpochMilli(header.backupEpochMillis()));
         } catch (SnapshotException unusable) {
-            throw explain(backup, unusable);
+            throw BackupFile.explain(backup, unusable);
         }
     }
 
     /**
      * Creates the directory of a new cluster with one voter. Stop all members of the old cluster first. If the restore
      * fails or is interrupted, no node starts on the files that it wrote, and it can be run again.
+     *
+     * <p>Restore on one machine only. Start the other nodes with empty directories and {@link NodeBuilder#join}.
      *
      * <p>Restored commands keep their log positions, and new commands get higher ones. Two restores of one backup must
      * not use the same new positions. The new log therefore continues at a slot (log index) derived from the current
@@ -114,31 +148,37 @@ public final class Backup {
     public static RestoreReport restore(
             Path source, Path newDirectory, ClusterId cluster, NodeId node, BackupListener listener)
             throws IOException {
-        if (Files.exists(newDirectory) && !Files.isDirectory(newDirectory)) {
+        Path target = PathCheck.resolve(newDirectory);
+        if (Files.exists(target) && !Files.isDirectory(target)) {
             throw new IOException(newDirectory + " is not a directory");
         }
         RestoreWriter writer = new RestoreWriter(
-                new FileStorage(newDirectory, false),
+                new FileStorage(target, false),
                 cluster,
                 node,
                 new SecureRandom(),
                 WallClock.epochMicros(),
                 new ListenerObserver(listener));
-        if (Files.isDirectory(source)) {
+        if (Files.isDirectory(PathCheck.resolve(source))) {
             return reportOf(writer.restoreDirectory(new FileStorage(source)));
         }
-        try (SnapshotSource backup = open(source)) {
+        try (SnapshotSource backup = BackupFile.open(source)) {
             return reportOf(writer.restoreBackup(backup));
         } catch (SnapshotException unusable) {
-            throw explain(source, unusable);
+            throw BackupFile.explain(source, unusable);
         }
     }
 
-    private static BackupWriter writerOf(Path nodeDirectory, BackupListener listener) throws IOException {
-        if (!Files.isDirectory(nodeDirectory)) {
+    private static BackupWriter writerOf(Path nodeDirectory, BackupListener listener, BackupOption... options)
+            throws IOException {
+        if (!Files.isDirectory(PathCheck.resolve(nodeDirectory))) {
             throw new IOException(nodeDirectory + " is not a directory");
         }
-        return new BackupWriter(new FileStorage(nodeDirectory), new ListenerObserver(listener));
+        return new BackupWriter(
+                new FileStorage(nodeDirectory),
+                new ListenerObserver(listener),
+                WallClock.epochMicros() / 1_000,
+                List.of(options).contains(BackupOption.ALLOW_STALE));
     }
 
     private static BackupInfo infoOf(SnapshotId written) {
@@ -147,24 +187,5 @@ public final class Backup {
 
     static RestoreReport reportOf(RestoredSlots slots) {
         return new RestoreReport(slots.certain(), slots.uncertainCount(), slots.last(), slots.firstNew());
-    }
-
-    private static SnapshotSource open(Path backup) throws IOException {
-        if (Files.notExists(backup)) {
-            throw new IOException(backup + " does not exist");
-        }
-        Path file = backup.toRealPath();
-        if (!Files.isRegularFile(file)) {
-            throw new IOException(backup + " is not a regular file");
-        }
-        return SnapshotSource.open(
-                new FileStorage(Objects.requireNonNull(file.getParent())), String.valueOf(file.getFileName()));
-    }
-
-    private static IOException explain(Path backup, SnapshotException unusable) {
-        return unusable.kind() == SnapshotException.Kind.DAMAGED
-                ? new IOException(
-                        backup + " is damaged at offset " + unusable.offset() + "; use another backup", unusable)
-                : unusable;
     }
 }

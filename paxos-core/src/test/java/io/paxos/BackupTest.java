@@ -235,7 +235,10 @@ final class BackupTest {
         });
         assertEquals(
                 List.of("the snapshot of slot " + newer + " is damaged; copied the one of slot " + older), warnings);
-        assertEquals(older, Backup.copy(old, home.resolve("file")).slot());
+        assertEquals(newer, Backup.copy(old, home.resolve("file")).slot(), "the log follows the older snapshot");
+        assertEquals(stream.size(), Files.size(home.resolve("file")));
+        Files.write(home.resolve("file"), stream.toByteArray());
+        assertEquals(newer, Backup.verify(home.resolve("file")).slot());
 
         Files.delete(old.resolve(SnapshotSource.fileOf(older)));
         assertThrows(IOException.class, () -> Backup.copy(old, home.resolve("file")));

@@ -2,13 +2,11 @@
 package io.paxos.backup;
 
 import io.paxos.journal.SurvivingLog;
-import io.paxos.model.ClusterId;
 import io.paxos.model.SnapshotId;
-import io.paxos.snapshot.SnapshotCopy;
 import io.paxos.snapshot.SnapshotException;
+import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.storage.ChannelFile;
-import io.paxos.storage.FileStorage;
 import io.paxos.storage.Storage;
 import io.paxos.storage.StorageOutputStream;
 import java.io.IOException;
@@ -17,26 +15,57 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
-/** Implements {@link io.paxos.Backup#copy}. A backup is a snapshot whose header also names the cluster. */
+/**
+ * Implements {@link io.paxos.Backup#copy}, once. A backup is the newest intact snapshot and the chosen log after it,
+ * under a header that names the cluster.
+ *
+ * <p>A node records its commit index shortly after it acknowledges a command. So the log of a running node is read
+ * again, until every slot that it held at the first reading is known as chosen.
+ */
 public final class BackupWriter {
+    /** Maximum number of readings of a running node's log. The pause between two of them doubles. */
+    private static final int READINGS_MAX = 6;
+
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private final Storage storage;
-    private final ClusterId cluster;
     private final BackupObserver observer;
+    private final long epochMillis;
+    private final boolean allowsStale;
+    private final List<Long> damagedSnapshots = new ArrayList<>();
+
+    /** The highest slot that the node held at the first reading, or -1 before it. */
+    private long wantedSlot = -1;
+
+    /** Whether the damage in the last reading is real, and not the effect of a concurrent write. */
+    private boolean isDamageCertain;
 
     private interface CopyAttempt {
-        SnapshotId run(SnapshotSource source) throws IOException;
+        SnapshotId run(BackupContent content, SnapshotMeta header) throws IOException;
     }
 
-    /** @param storage the directory of a running or stopped node */
-    public BackupWriter(Storage storage, BackupObserver observer) throws IOException {
+    /** Prepares a backup without a date, of whatever the directory still holds. */
+    public BackupWriter(Storage storage, BackupObserver observer) {
+        this(storage, observer, 0, true);
+    }
+
+    /**
+     * @param storage the directory of a running or stopped node
+     * @param epochMillis the time of day
+     * @param allowsStale whether a missing or damaged slot causes only a warning
+     */
+    public BackupWriter(Storage storage, BackupObserver observer, long epochMillis, boolean allowsStale) {
         this.storage = storage;
-        this.cluster = SurvivingLog.ownerOf(storage).cluster();
         this.observer = observer;
+        this.epochMillis = epochMillis;
+        this.allowsStale = allowsStale;
     }
 
     /**
@@ -44,16 +73,17 @@ public final class BackupWriter {
      *
      * @param directory the path of the node's directory, which must not contain the target
      */
-    public SnapshotId writeToFile(Path directory, Path target) throws IOException {
-        Path parent = checkedParentOf(directory, target);
-        return copyNewest(source -> {
-            Path temporary = Files.createTempFile(parent, "backup-", ".new"); // has mode 0600
+    public SnapshotId writeToFile(Path directory, Path path) throws IOException {
+        BackupTarget target = new BackupTarget(path, directory);
+        return copyNewest(target.directory(), (content, header) -> {
+            target.requireReplaceable(header, warning -> {}); // fails before a long copy
+            Path temporary = Files.createTempFile(target.directory(), "backup-", ".new"); // has mode 0600
             temporary.toFile().deleteOnExit(); // in case a signal ends the process
             try (OutputStream out =
                     new StorageOutputStream(new ChannelFile(FileChannel.open(temporary, StandardOpenOption.WRITE)))) {
-                SnapshotId id = write(source, out, target.toString(), 0);
-                Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-                new FileStorage(parent).force();
+                SnapshotId id = content.writeTo(
+                        out, path.toString(), header, bytes -> observer.progress(bytes, content.bytes()));
+                target.replaceWith(temporary, header, observer);
                 return id;
             } finally {
                 Files.deleteIfExists(temporary);
@@ -61,30 +91,14 @@ public final class BackupWriter {
         });
     }
 
-    /**
-     * Returns the target's parent directory, with symbolic links resolved. Refuses a target that a backup must not
-     * replace.
-     */
-    private static Path checkedParentOf(Path directory, Path target) throws IOException {
-        Path parent = target.toAbsolutePath().getParent();
-        if (parent == null || Files.isSymbolicLink(target) || (Files.exists(target) && !Files.isRegularFile(target))) {
-            throw new IOException(target + " is not a regular file");
-        }
-        if (!Files.isDirectory(parent)) {
-            throw new IOException(parent + " is not a directory");
-        }
-        if (Files.isSameFile(parent, directory)) {
-            throw new IOException(target + " is in the node's directory; choose a place on another disk");
-        }
-        return parent.toRealPath();
-    }
-
-    /** Verifies the snapshot, and then writes it. The stream is flushed and stays open. */
+    /** Verifies the snapshot, and then writes the backup. The stream is flushed and stays open. */
     public SnapshotId writeToStream(OutputStream out) throws IOException {
-        return copyNewest(source -> {
-            source.verify(bytes -> observer.progress(bytes, 2 * source.bytes()));
+        return copyNewest(null, (content, header) -> {
+            long verified = content.snapshotBytes();
+            long total = verified + content.bytes();
+            content.verify(bytes -> observer.progress(bytes, total));
             try {
-                return write(source, out, "(stream)", source.bytes());
+                return content.writeTo(out, "(stream)", header, bytes -> observer.progress(verified + bytes, total));
             } catch (SnapshotException failed) {
                 // The stream already holds some bytes, so no other snapshot may be tried.
                 throw new IOException(failed.getMessage(), failed);
@@ -92,44 +106,125 @@ public final class BackupWriter {
         });
     }
 
-    private SnapshotId write(SnapshotSource source, OutputStream out, String name, long bytesBefore)
-            throws IOException {
-        SnapshotCopy copy = new SnapshotCopy(source.meta().withCluster(cluster), out, name);
-        source.copyTo(copy, bytes -> observer.progress(bytesBefore + bytes, bytesBefore + source.bytes()));
-        SnapshotId id = copy.finish();
-        out.flush();
-        return id;
+    private SnapshotId copyNewest(@Nullable Path spoolDirectory, CopyAttempt attempt) throws IOException {
+        SurvivingLog.ownerOf(storage); // throws if this is no node's directory
+        while (true) {
+            try (BackupContent content = readUntilCurrent(spoolDirectory)) {
+                String shortfall = checkCompleteness(content);
+                SnapshotId id;
+                try {
+                    id = attempt.run(content, content.headerFor(SurvivingLog.ownerOf(storage), epochMillis));
+                } catch (SnapshotException failed) {
+                    skipIfDamaged(content.snapshotSlot(), failed);
+                    continue;
+                }
+                warnOfDamage(content);
+                if (shortfall != null) {
+                    observer.warning(shortfall);
+                }
+                return id;
+            }
+        }
+    }
+
+    private BackupContent readUntilCurrent(@Nullable Path spoolDirectory) throws IOException {
+        List<String> earlierDamage = List.of();
+        for (int reading = 1; ; reading++) {
+            BackupContent content = open(spoolDirectory);
+            boolean isFinal = false;
+            try {
+                content.readLog(damagedSnapshots.stream().reduce(content.snapshotSlot(), Math::max));
+                if (wantedSlot < 0 && content.isLogReadable()) {
+                    wantedSlot = content.highestSlot();
+                }
+                boolean isCurrent = content.isLogReadable()
+                        && content.lastSlot() >= wantedSlot
+                        && (content.damage().isEmpty() || reading > 1);
+                boolean isStopped = !isCurrent && !SurvivingLog.isInUse(storage);
+                if (isStopped) {
+                    content.addVotesOfOnlyVoter(SurvivingLog.ownerOf(storage));
+                }
+                isDamageCertain = isStopped || content.damage().equals(earlierDamage);
+                isFinal = isCurrent || isStopped || reading == READINGS_MAX;
+                if (isFinal) {
+                    return content;
+                }
+                earlierDamage = content.damage();
+            } finally {
+                if (!isFinal) {
+                    content.close();
+                }
+            }
+            LockSupport.parkNanos(FIRST_PAUSE_NANOS << (reading - 1));
+        }
     }
 
     /** Lists the directory for each attempt, because a running node replaces its snapshots. */
-    private SnapshotId copyNewest(CopyAttempt attempt) throws IOException {
-        List<Long> damagedSlots = new ArrayList<>();
+    private BackupContent open(@Nullable Path spoolDirectory) throws IOException {
         while (true) {
-            long slot = newestExcept(damagedSlots);
-            try (SnapshotSource source = SnapshotSource.open(storage, SnapshotSource.fileOf(slot))) {
-                SnapshotId id = attempt.run(source);
-                damagedSlots.forEach(each -> observer.warning(
-                        "the snapshot of slot " + each + " is damaged; copied the one of slot " + slot));
-                return id;
+            long slot = SnapshotSource.slotsIn(storage).stream()
+                    .filter(each -> !damagedSnapshots.contains(each))
+                    .findFirst()
+                    .orElse(0L);
+            try {
+                SnapshotSource snapshot = slot == 0 ? null : SnapshotSource.open(storage, SnapshotSource.fileOf(slot));
+                if (snapshot != null && snapshot.meta().slot() != slot) {
+                    snapshot.close();
+                    damagedSnapshots.add(slot);
+                } else {
+                    return new BackupContent(storage, snapshot, new LogSpool(slot, spoolDirectory));
+                }
             } catch (SnapshotException failed) {
-                if (failed.kind() == SnapshotException.Kind.DAMAGED) {
-                    damagedSlots.add(slot);
-                } else if (!(failed.getCause() instanceof NoSuchFileException)
+                if (!(failed.getCause() instanceof NoSuchFileException)
                         || SnapshotSource.slotsIn(storage).contains(slot)) {
-                    throw failed;
+                    skipIfDamaged(slot, failed);
                 }
             }
         }
     }
 
-    private long newestExcept(List<Long> damagedSlots) throws IOException {
-        for (long slot : SnapshotSource.slotsIn(storage)) {
-            if (!damagedSlots.contains(slot)) {
-                return slot;
-            }
+    private void skipIfDamaged(long slot, SnapshotException failed) throws SnapshotException {
+        if (failed.kind() != SnapshotException.Kind.DAMAGED) {
+            throw failed;
         }
-        throw new IOException(
-                storage + (damagedSlots.isEmpty() ? " holds no snapshot yet" : " holds only damaged snapshots")
-                        + "; take one with --server or PaxosNode.snapshot()");
+        damagedSnapshots.add(slot);
+    }
+
+    /** Returns a warning if the content lacks slots, or null. Throws if it is empty, or too stale. */
+    private @Nullable String checkCompleteness(BackupContent content) throws IOException {
+        long last = content.lastSlot();
+        if (last == 0) {
+            throw new IOException(
+                    storage + (damagedSnapshots.isEmpty() ? " holds no snapshot yet" : " holds only damaged snapshots")
+                            + "; take one with --server or PaxosNode.snapshot()");
+        }
+        long lacking = damagedSnapshots.stream().reduce(wantedSlot, Math::max) - last;
+        if (content.isLogReadable() && lacking <= 0) {
+            return null;
+        }
+        String amount = content.isLogReadable() ? lacking + (lacking == 1 ? " slot" : " slots") : "all slots";
+        String shortfall = "the backup lacks " + amount + " after slot " + last + content.describeAge(epochMillis);
+        if (content.endsAtVote()) {
+            return shortfall + ", because the node has only voted and does not know the result;"
+                    + " a restore from its directory includes the votes";
+        }
+        shortfall += content.isLogReadable()
+                ? ", because slot " + (last + 1) + " is missing or damaged"
+                : ", because the log cannot be read: " + content.damage().get(0);
+        if (!allowsStale) {
+            throw new IOException(
+                    shortfall + "; back up another node, or use --allow-stale or BackupOption.ALLOW_STALE");
+        }
+        return shortfall;
+    }
+
+    private void warnOfDamage(BackupContent content) {
+        String replacement = content.snapshotSlot() == 0 ? "the log" : "the one of slot " + content.snapshotSlot();
+        for (long slot : damagedSnapshots) {
+            observer.warning("the snapshot of slot " + slot + " is damaged; copied " + replacement);
+        }
+        if (isDamageCertain && content.isLogReadable() && !content.damage().isEmpty()) {
+            observer.warning("the log is damaged: " + content.damage().get(0));
+        }
     }
 }

@@ -4,7 +4,9 @@ package io.paxos.simulation;
 import io.paxos.backup.BackupWriter;
 import io.paxos.backup.RestoreWriter;
 import io.paxos.backup.RestoredSlots;
+import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Founding;
 import io.paxos.model.NodeId;
 import io.paxos.snapshot.SnapshotSource;
 import java.io.ByteArrayOutputStream;
@@ -51,18 +53,30 @@ final class SimulatedRestore {
         if (survivor.isDamaged()) {
             return 0;
         }
-        return fromBackup ? survivor.snapshotSlot() : Math.max(survivor.snapshotSlot(), survivor.knownChosen());
+        return Math.max(survivor.snapshotSlot(), survivor.knownChosen());
     }
 
     /** Fills an empty disk. */
     RestoredSlots writeTo(SimulatedDisk target) throws IOException {
         SimulatedDisk source = newDisk("source");
         source.rollBack(survivor.files());
-        if (fromBackup) {
-            ByteArrayOutputStream backup = new ByteArrayOutputStream();
-            new BackupWriter(source, warning -> {}).writeToStream(backup);
-            source.rollBack(Map.of(BACKUP_FILE, backup.toByteArray()));
+        if (!fromBackup) {
+            return restoreOnceOrTwice(source, target);
         }
+        Founding founding = SurvivingLog.ownerOf(source).founding();
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        new BackupWriter(source, warning -> {}).writeToStream(backup);
+        source.rollBack(Map.of(BACKUP_FILE, backup.toByteArray()));
+        RestoredSlots slots = restoreOnceOrTwice(source, target);
+        if (founding == null || founding.membership().voters().size() > 1) {
+            return slots;
+        }
+        // The backup of an only voter holds its last votes. The old cluster may have lost them after the copy.
+        long certain = Math.min(slots.certain(), Math.max(survivor.snapshotSlot(), survivor.knownChosen()));
+        return new RestoredSlots(certain, slots.current(), slots.last(), slots.firstNew());
+    }
+
+    private RestoredSlots restoreOnceOrTwice(SimulatedDisk source, SimulatedDisk target) throws IOException {
         if (random.nextInt(SECOND_RESTORE_ONE_IN) > 0) {
             return restoreWithFaults(source, target, NAME);
         }

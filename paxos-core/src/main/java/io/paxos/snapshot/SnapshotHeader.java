@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * magic u64 | formatVersion u16 | flags u16 (1 restored) | 0 u32 | founding u128 | slot u64 | agreedTime u64
  * | chain u64 | membershipLength u32 | membership | pendingLength u32 | pending
- * | clusterLength u8 | cluster | stateSlot u64, if restored | 0 … | CRC32C u32
+ * | clusterLength u8 | cluster | stateSlot u64, if restored | backupTime u64 | 0 … | CRC32C u32
  * </pre>
  *
  * <p>The fixed size lets a reader verify the checksum before it uses any length. An absent field has length 0.
@@ -47,6 +47,7 @@ final class SnapshotHeader {
         if (meta.isRestored()) {
             out.putLong(meta.stateSlot());
         }
+        out.putLong(meta.backupEpochMillis()); // earlier releases write 0 here, and do not read it
         out.putInt(CRC_OFFSET, Crc32c.of(out, 0, CRC_OFFSET));
         return out.rewind();
     }
@@ -88,7 +89,8 @@ final class SnapshotHeader {
             in.get(name);
             ClusterId cluster = name.length == 0 ? null : new ClusterId(new String(name, StandardCharsets.US_ASCII));
             long stateSlot = flags == FLAG_RESTORED ? in.getLong() : slot;
-            return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, pending, cluster, stateSlot);
+            return new SnapshotMeta(
+                    founding, membership, slot, agreedTimeMillis, chain, pending, cluster, stateSlot, in.getLong());
         } catch (CorruptValueException | IllegalArgumentException | BufferUnderflowException malformed) {
             throw SnapshotException.damaged(file, 0, "the header holds a field out of range: " + malformed);
         }

@@ -3,15 +3,17 @@ package io.paxos.examples.backup;
 
 import io.paxos.Backup;
 import io.paxos.BackupInfo;
+import io.paxos.BackupOption;
+import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.AddressList;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,12 +21,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command {@code backup}, which copies a node's newest intact snapshot into one file. */
+/** The command {@code backup}, which copies a node's snapshot and chosen log into one file. */
 @Command(
         name = "backup",
         sortOptions = false,
         subcommands = BackupVerifyCommand.class,
-        description = "Copies the newest snapshot of a running or stopped node into one file.")
+        description = "Copies the data of a running or stopped node into one file.")
 public final class BackupCommand implements Callable<Integer> {
     private static final int WAIT_SECONDS_MAX = 86_400;
 
@@ -35,13 +37,13 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--to",
             paramLabel = "FILE",
-            description = "The file to write or replace, or - for standard output. Required.")
+            description = "The file to write, or - for standard output. A newer backup is never replaced. Required.")
     private @Nullable Path target;
 
     @Option(
             names = "--server",
             paramLabel = "HOST:PORT",
-            description = "The Redis port of this node. It is asked for a new snapshot first.")
+            description = "The Redis port of this node. It must confirm that it is up to date, and take a snapshot.")
     private @Nullable String server;
 
     @Option(
@@ -49,6 +51,11 @@ public final class BackupCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             description = "Maximum wait for the new snapshot, 1..86400 (default: ${DEFAULT-VALUE}).")
     private int waitSeconds = 3_600;
+
+    @Option(
+            names = "--allow-stale",
+            description = "Write the backup even if the node is cut off or lacks slots, as after a lost majority.")
+    private boolean allowsStale;
 
     @Option(
             names = {"-h", "--help"},
@@ -74,17 +81,19 @@ public final class BackupCommand implements Callable<Integer> {
                     "--wait-seconds: " + waitSeconds + " is outside the allowed range 1.." + WAIT_SECONDS_MAX);
         }
         BackupConsole console = new BackupConsole(spec, System::nanoTime);
+        BackupOption[] options = allowsStale ? new BackupOption[] {BackupOption.ALLOW_STALE} : new BackupOption[0];
         try {
             if (server != null) {
-                new FreshSnapshot(addressOf(server), Duration.ofSeconds(waitSeconds), console).requestAndAwait(data);
+                new FreshSnapshot(addressOf(server), Duration.ofSeconds(waitSeconds), console)
+                        .requestAndAwait(data, allowsStale);
             }
             if (target.toString().equals("-")) {
                 // System.out would hide a broken pipe or a full disk.
-                BackupInfo info = Backup.copy(data, new FileOutputStream(FileDescriptor.out), console);
+                BackupInfo info = Backup.copy(data, new FileOutputStream(FileDescriptor.out), console, options);
                 console.printNote("wrote " + BackupConsole.describe(info));
             } else {
                 console.printResult(
-                        target + " holds " + BackupConsole.describe(Backup.copy(data, target, console)) + ".");
+                        target + " holds " + BackupConsole.describe(Backup.copy(data, target, console, options)) + ".");
             }
             return 0;
         } catch (IOException failed) {
@@ -93,10 +102,16 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private InetSocketAddress addressOf(String text) {
-        Matcher parts = Pattern.compile("(.+):([1-9][0-9]{0,4})").matcher(text);
-        if (!parts.matches() || Integer.parseInt(parts.group(2)) > 0xFFFF) {
-            throw new ParameterException(spec.commandLine(), "--server: '" + text + "' is not HOST:PORT");
+        String bracketed = text.strip().replaceFirst("^([0-9A-Fa-f]*:[0-9A-Fa-f:]*):", "[$1]:"); // allows ::1:7001
+        List<Address> addresses;
+        try {
+            addresses = AddressList.parse("--server", bracketed);
+        } catch (IllegalArgumentException malformed) {
+            addresses = List.of();
         }
-        return new InetSocketAddress(parts.group(1), Integer.parseInt(parts.group(2)));
+        if (addresses.size() != 1) {
+            throw new ParameterException(spec.commandLine(), "--server: '" + text + "' is not HOST:PORT of one node");
+        }
+        return new InetSocketAddress(addresses.get(0).host(), addresses.get(0).port());
     }
 }

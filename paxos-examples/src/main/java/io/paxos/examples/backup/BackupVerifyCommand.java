@@ -2,8 +2,12 @@
 package io.paxos.examples.backup;
 
 import io.paxos.Backup;
+import io.paxos.BackupDetails;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,7 +16,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The command {@code backup verify}. */
-@Command(name = "verify", description = "Verifies every checksum of a backup.")
+@Command(name = "verify", description = "Verifies every checksum of a backup, and shows its cluster and date.")
 final class BackupVerifyCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The backup.")
     private Path file = Path.of("");
@@ -31,8 +35,11 @@ final class BackupVerifyCommand implements Callable<Integer> {
     public Integer call() {
         BackupConsole console = new BackupConsole(spec, System::nanoTime);
         try {
-            console.printResult(
-                    file + " is intact. It holds " + BackupConsole.describe(Backup.verify(file, console)) + ".");
+            BackupDetails details = Backup.inspect(file, console);
+            console.printResult(file + " is intact. It holds " + BackupConsole.describe(details.info()) + ".");
+            Instant writtenAt = details.writtenAt();
+            console.printResult("Cluster: " + Objects.toString(details.cluster(), "not recorded") + ". Written: "
+                    + (writtenAt == null ? "not recorded" : writtenAt.truncatedTo(ChronoUnit.SECONDS)) + ".");
             return 0;
         } catch (IOException failed) {
             return console.fail(failed);

@@ -38,12 +38,23 @@ final class FreshSnapshot {
         this.console = console;
     }
 
-    /** Checks that the directory belongs to the server, then requests a snapshot and waits for it. */
-    void requestAndAwait(Path directory) throws IOException, InterruptedException {
+    /**
+     * Checks that the directory belongs to the server, then requests a snapshot and waits for it.
+     *
+     * @param allowsStale whether to continue if the server cannot confirm that it is up to date
+     */
+    void requestAndAwait(Path directory, boolean allowsStale) throws IOException, InterruptedException {
         requireOwner(ask("INFO"), directory);
         // After this linearizable read, even a follower has applied every acknowledged write.
-        if (ask("DBSIZE").startsWith("-")) {
-            console.warning(name + " cannot confirm that it is up to date; the backup may lack recent writes");
+        String reply = ask("DBSIZE");
+        if (!reply.startsWith(":")) {
+            String doubt = name + " cannot confirm that it is up to date";
+            if (!allowsStale) {
+                throw new IOException(
+                        doubt + " (" + reply.replaceFirst("^-", "").strip()
+                                + "); back up another node, or use --allow-stale if the majority is lost");
+            }
+            console.warning(doubt + "; the backup may lack recent writes");
         }
         long wanted = lastAppliedSlot(ask("INFO"));
         int idlePolls = 0;

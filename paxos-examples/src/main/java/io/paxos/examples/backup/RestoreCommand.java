@@ -20,7 +20,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Makes a new cluster from a backup, or from the directory of a survivor.",
-            "Stop all old members first. The new cluster has one voter; add the others with 'member add'."
+            "Stop all old members first. The new cluster has one voter, so restore on one machine only.",
+            "Start the others empty with --join, and add them with 'member add'."
         })
 public final class RestoreCommand implements Callable<Integer> {
     @Option(
@@ -75,6 +76,8 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         console.printResult("Commands after slot " + report.lastSlot() + " are lost. New positions begin at slot "
                 + report.firstNewSlot() + ".");
+        console.printResult("Restore only once: each restore makes a separate cluster.");
+        console.printResult("Start the other nodes empty with --join, and add them with 'member add'.");
         return 0;
     }
 

@@ -10,11 +10,17 @@ import io.paxos.PaxosNode;
 import io.paxos.journal.JournalInspection;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,6 +118,56 @@ class BackupCommandsTest {
         assertEquals(2, run("journal verify ~/new").exitCode());
         restore("file", "new", "new").assertSucceeded();
         run("journal verify ~/new").assertSucceeded();
+    }
+
+    @Test
+    void nodeThatIsCutOffIsBackedUpOnlyOnRequest() throws Exception {
+        int[] ports = KvCluster.freePorts(4);
+        ClusterId name = JournalInspection.of(home.resolve("n1")).owner().cluster();
+        String options = "--id n1 --data ~/n1 --timeout-millis 50 --port " + ports[0] + " --cluster-name " + name
+                + " --cluster n1=127.0.0.1:" + ports[1] + ",n2=127.0.0.1:" + ports[2] + ",n3=127.0.0.1:" + ports[3];
+        KvServer survivor = CommandLine.populateCommand(new ServerCommand(), wordsOf(options))
+                .start();
+        try (survivor) {
+            String backup = "backup --data ~/n1 --to ~/file --server 127.0.0.1:" + ports[0];
+            run(backup).assertFailed(1, "cannot confirm that it is up to date");
+            assertFalse(Files.exists(home.resolve("file")));
+            CommandRun allowed = run(backup + " --allow-stale");
+            allowed.assertSucceeded();
+            assertTrue(allowed.err().contains("the backup may lack recent writes"), allowed::toString);
+        }
+        String verified = run("backup verify ~/file").assertSucceeded();
+        assertTrue(verified.contains("Cluster: " + name + ". Written: 2"), verified);
+        String restored = restore("file", "new", "new").assertSucceeded();
+        assertTrue(restored.contains("Restore only once") && restored.contains("empty with --join"), restored);
+    }
+
+    @Test
+    void fileOfAnotherKindIsNotCalledDamaged() throws IOException {
+        run("backup --data ~/n1 --to ~/file").assertSucceeded();
+        byte[] backup = Files.readAllBytes(home.resolve("file"));
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (OutputStream gzip = new GZIPOutputStream(compressed)) {
+            gzip.write(backup);
+        }
+        assertUnusable(compressed.toByteArray(), "is not a backup: it is compressed with gzip");
+        assertUnusable(Base64.getEncoder().encode(backup), "is not a backup: it is encoded in Base64");
+        assertUnusable(Files.readAllBytes(Path.of("src/test/resources/compatibility/format-1.zip")), "a zip archive");
+        assertUnusable(new byte[0], "is not a backup: it is empty");
+        assertUnusable("Welcome\nPAXOSSNP".getBytes(StandardCharsets.UTF_8), "seems to begin at offset 8");
+        assertUnusable(Files.readAllBytes(home.resolve("n1/identity")), "is not a backup: it does not begin with");
+        assertUnusable(Arrays.copyOf(backup, 5), "is damaged at offset 5; use another backup (it ends 4091 bytes");
+        backup[2] ^= 1;
+        assertUnusable(backup, "is damaged at offset 0");
+        run("backup verify -").assertFailed(1, "cannot be read from standard input or a pipe");
+        run("restore --from - --to ~/new --id n1 --cluster-name new").assertFailed(1, "save it to a file first");
+    }
+
+    private void assertUnusable(byte[] content, String reason) throws IOException {
+        Files.write(home.resolve("other"), content);
+        run("backup verify ~/other").assertFailed(1, reason);
+        restore("other", "new", "new").assertFailed(1, reason);
+        assertFalse(Files.exists(home.resolve("new")));
     }
 
     @Test

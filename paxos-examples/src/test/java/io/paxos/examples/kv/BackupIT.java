@@ -186,7 +186,7 @@ class BackupIT {
         assertSucceeds(process(commands.get(1)));
         Process server = process(commands.get(2)).start();
         try (KvClient redis = new KvClient()) {
-            assertEquals(":4", redis.callUntilAnswered(ports[0], "DBSIZE")); // the fifth key is only in the log
+            assertEquals(":5", redis.callUntilAnswered(ports[0], "DBSIZE")); // the fifth key is only in the log
             assertEquals("v", redis.callUntilAnswered(ports[0], "GET expiring"));
         } finally {
             KvCluster.kill(server);

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.backup;
+
+import io.paxos.snapshot.SnapshotException;
+import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.snapshot.SnapshotSource;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.PathCheck;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Objects;
+
+/** The file that a backup creates or replaces. An intact, newer backup of the same cluster is never replaced. */
+final class BackupTarget {
+    private final Path name;
+    private final Path directory;
+    private final Path file;
+
+    /** Refuses a target that is no regular file, or is in the node's directory. */
+    BackupTarget(Path target, Path nodeDirectory) throws IOException {
+        Path located = PathCheck.resolve(target);
+        Path parent = located.getParent();
+        if (parent == null
+                || Files.isSymbolicLink(located)
+                || (Files.exists(located) && !Files.isRegularFile(located))) {
+            throw new IOException(target + " is not a regular file");
+        }
+        if (!Files.isDirectory(parent)) {
+            throw new IOException(parent + " is not a directory");
+        }
+        if (Files.isSameFile(parent, nodeDirectory)) {
+            throw new IOException(target + " is in the node's directory; choose a place on another disk");
+        }
+        this.name = target;
+        this.directory = parent.toRealPath();
+        this.file = directory.resolve(Objects.requireNonNull(located.getFileName()));
+    }
+
+    /** Returns the directory of the file, with symbolic links resolved. */
+    Path directory() {
+        return directory;
+    }
+
+    /**
+     * Throws if the present file is newer than the replacement, or cannot be compared with it. A cluster that was
+     * founded again under its old name counts as the same cluster, because its data may be lost.
+     */
+    void requireReplaceable(SnapshotMeta replacement, BackupObserver observer) throws IOException {
+        if (Files.notExists(file)) {
+            return;
+        }
+        try (SnapshotSource present = BackupFile.openUnchecked(file)) {
+            SnapshotMeta old = present.meta();
+            boolean isSameFounding = old.founding().equals(replacement.founding());
+            if (old.slot() > replacement.slot()
+                    && (isSameFounding || Objects.equals(old.cluster(), replacement.cluster()))) {
+                present.verify(bytes -> {});
+                throw new IOException(name + " holds a newer backup, of slot " + old.slot() + ", but this node is at"
+                        + " slot " + replacement.slot() + "; back up another node, or choose another file");
+            }
+            if (!isSameFounding) {
+                observer.warning("replacing " + name + ", which holds a backup of another cluster"
+                        + (old.cluster() == null ? "" : ", named " + old.cluster()));
+            }
+        } catch (SnapshotException unusable) {
+            if (unusable.kind() != SnapshotException.Kind.DAMAGED) {
+                throw new IOException(
+                        name + " may hold a newer backup; delete it, or choose another file: " + unusable.getMessage(),
+                        unusable);
+            }
+            if (Files.size(file) > 0) {
+                observer.warning("replacing " + name + ", which holds no intact backup");
+            }
+        }
+    }
+
+    /** Checks again, because another job may have written the file meanwhile. Then replaces it atomically. */
+    void replaceWith(Path temporary, SnapshotMeta replacement, BackupObserver observer) throws IOException {
+        requireReplaceable(replacement, observer);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        new FileStorage(directory).force();
+    }
+}

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.LocalCluster.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.journal.JournalInspection;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Entry;
+import io.paxos.model.NodeId;
+import io.paxos.snapshot.SnapshotSource;
+import io.paxos.transport.InProcessNetwork;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A backup holds the log after the snapshot, or reports what it lacks. It never replaces a newer one. */
+final class BackupLogTest {
+    private static final NodeId N1 = new NodeId(1);
+
+    @TempDir
+    Path home;
+
+    private final List<String> warnings = new ArrayList<>();
+    private final BackupListener listener = new BackupListener() {
+        @Override
+        public void warning(String text) {
+            warnings.add(text);
+        }
+    };
+
+    private static final class Digest implements StateMachine {
+        volatile long value;
+
+        @Override
+        public byte[] apply(Entry entry) {
+            long next = 31 * value + Arrays.hashCode(entry.command());
+            value = next;
+            return new byte[0];
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long captured = value;
+            return out -> out.writeLong(captured);
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            value = in.readLong();
+        }
+    }
+
+    private PaxosNode start(String directory, String cluster, Digest machine) {
+        PaxosNode node = PaxosNode.builder()
+                .cluster(cluster)
+                .node(N1)
+                .voters(N1)
+                .directory(home.resolve(directory))
+                .formatIfEmpty(true)
+                .transport(new InProcessNetwork().transport(N1))
+                .heartbeat(Duration.ofMillis(5))
+                .retransmit(Duration.ofMillis(10))
+                .electionTimeout(Duration.ofMillis(20), Duration.ofMillis(40))
+                .stateMachine(machine)
+                .start();
+        node.awaitReady(PATIENCE);
+        return node;
+    }
+
+    private static void write(PaxosNode node, int count, int bytes) {
+        for (int i = 0; i < count; i++) {
+            byte[] command = new byte[bytes];
+            command[0] = (byte) i;
+            node.submitAndWait(command, PATIENCE);
+        }
+    }
+
+    private BackupInfo copy(String directory, BackupOption... options) throws IOException {
+        return Backup.copy(home.resolve(directory), home.resolve("file"), listener, options);
+    }
+
+    private long restoredValue(String cluster) throws IOException {
+        RestoreReport report = Backup.restore(home.resolve("file"), home.resolve(cluster), new ClusterId(cluster), N1);
+        assertEquals(0, report.uncertainSlots());
+        Digest restored = new Digest();
+        start(cluster, cluster, restored).close();
+        return restored.value;
+    }
+
+    @Test
+    void backupOfARunningNodeHoldsItsLastWriteWithAndWithoutASnapshot() throws IOException {
+        Instant begin = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        Digest original = new Digest();
+        try (PaxosNode node = start("old", "old", original)) {
+            write(node, 3, 10);
+            copy("old");
+            assertEquals(original.value, restoredValue("from-log"));
+
+            node.snapshot().join();
+            write(node, 9, 500_000); // more than the backup keeps in memory
+            ByteArrayOutputStream stream = new ByteArrayOutputStream();
+            Backup.copy(home.resolve("old"), stream, listener);
+            Files.write(home.resolve("file"), stream.toByteArray());
+            assertEquals(original.value, restoredValue("from-both"));
+        }
+        assertEquals(List.of(), warnings);
+        BackupDetails details = Backup.inspect(home.resolve("file"), listener);
+        assertEquals(new ClusterId("old"), details.cluster());
+        assertFalse(details.writtenAt().isBefore(begin) || details.writtenAt().isAfter(Instant.now()));
+    }
+
+    @Test
+    void backupOfAStoppedNodeHoldsItsLastWrite() throws IOException {
+        Digest original = new Digest();
+        try (PaxosNode node = start("old", "old", original)) {
+            write(node, 3, 10);
+        }
+        copy("old");
+        assertEquals(List.of(), warnings);
+        assertEquals(original.value, restoredValue("new"));
+    }
+
+    @Test
+    void missingLogFailsUnlessAStaleBackupIsAllowed() throws IOException {
+        long older;
+        long newer;
+        try (PaxosNode node = start("old", "old", new Digest())) {
+            write(node, 1, 10);
+            older = node.snapshot().join();
+            write(node, 4, 10);
+            newer = node.snapshot().join();
+        }
+        Path old = home.resolve("old");
+        Files.write(old.resolve(SnapshotSource.fileOf(newer)), new byte[10]);
+        for (JournalInspection.Segment segment : JournalInspection.of(old).segments()) {
+            Files.delete(old.resolve(segment.file()));
+        }
+        String shortfall = "the backup lacks " + (newer - older) + " slots after slot " + older + " (the snapshot of";
+        String refusal = assertThrows(IOException.class, () -> copy("old")).getMessage();
+        assertTrue(refusal.startsWith(shortfall) && refusal.contains("--allow-stale"), refusal);
+        assertFalse(Files.exists(home.resolve("file")));
+        assertEquals(older, copy("old", BackupOption.ALLOW_STALE).slot());
+        assertTrue(warnings.get(warnings.size() - 1).startsWith(shortfall), warnings::toString);
+    }
+
+    @Test
+    void newerBackupOfTheSameNameStaysUnlessItIsDamaged() throws IOException {
+        Path file = home.resolve("file");
+        try (PaxosNode node = start("lost", "shop", new Digest())) {
+            write(node, 5, 10);
+            copy("lost");
+        }
+        byte[] newer = Files.readAllBytes(file);
+        try (PaxosNode node = start("empty", "shop", new Digest())) {
+            write(node, 1, 10);
+            node.snapshot().join();
+        }
+        String refusal = assertThrows(IOException.class, () -> copy("empty", BackupOption.ALLOW_STALE))
+                .getMessage();
+        assertTrue(refusal.contains("holds a newer backup"), refusal);
+        assertArrayEquals(newer, Files.readAllBytes(file));
+
+        Files.write(file, Arrays.copyOf(newer, newer.length - 1));
+        assertEquals(copy("empty"), Backup.verify(file));
+        copy("lost");
+        assertEquals(
+                List.of(
+                        "replacing " + file + ", which holds no intact backup",
+                        "replacing " + file + ", which holds a backup of another cluster, named shop"),
+                warnings);
+    }
+
+    @Test
+    void newerBackupThatAppearsDuringTheCopyStays() throws IOException {
+        Path file = home.resolve("file");
+        try (PaxosNode node = start("old", "old", new Digest())) {
+            write(node, 1, 10);
+            BackupListener slowJob = new BackupListener() {
+                @Override
+                public void progress(long bytesRead, long bytesTotal) {
+                    if (Files.notExists(file)) {
+                        write(node, 1, 10);
+                        assertDoesNotThrow(() -> copy("old"));
+                    }
+                }
+            };
+            String refusal = assertThrows(IOException.class, () -> Backup.copy(home.resolve("old"), file, slowJob))
+                    .getMessage();
+            assertTrue(refusal.contains("holds a newer backup"), refusal);
+            assertEquals(node.status().applied(), Backup.verify(file).slot());
+        }
+    }
+}
