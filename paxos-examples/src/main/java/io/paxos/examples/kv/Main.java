@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.PaxosException;
 import io.paxos.examples.admin.StatusCommand;
 import io.paxos.examples.backup.BackupCommand;
 import io.paxos.examples.backup.RestoreCommand;
@@ -9,17 +8,21 @@ import io.paxos.examples.bench.BenchCommand;
 import io.paxos.examples.journal.JournalCommand;
 import io.paxos.examples.lock.LockCli;
 import io.paxos.examples.simulate.SimulateCommand;
-import java.io.IOException;
-import java.io.PrintWriter;
+import io.paxos.storage.PathCheck;
+import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * The command line of {@code paxos-kv}. An expected failure prints one line to standard error. The exit code is 2 for
@@ -74,6 +77,7 @@ public final class Main implements Runnable {
 
     /** Runs one command and exits with its code. */
     public static void main(String[] arguments) {
+        NameCache.shorten();
         int code = CommandLine.ExitCode.SOFTWARE;
         try {
             code = commandLine(arguments).execute(arguments);
@@ -97,9 +101,49 @@ public final class Main implements Runnable {
         if (named.isEmpty()) {
             root.addSubcommand(CommandLine.HelpCommand.class);
         }
+        ArgumentFiles files = new ArgumentFiles();
+        FailureReporter reporter = new FailureReporter(files);
+        root.getCommandSpec().preprocessor((stack, command, option, info) -> {
+            expand(stack, files, root);
+            return false;
+        });
+        mentionArgumentFiles(root);
         return root.setUsageHelpWidth(100)
-                .setParameterExceptionHandler(Main::explainArguments)
-                .setExecutionExceptionHandler(Main::explainFailure);
+                .setExpandAtFiles(false)
+                .registerConverter(Path.class, Main::checkedPath)
+                .setParameterExceptionHandler(reporter)
+                .setExecutionExceptionHandler(reporter);
+    }
+
+    /** Expands the argument files in picocli's stack, whose last element is the first argument. */
+    private static void expand(List<String> stack, ArgumentFiles files, CommandLine root) {
+        Collections.reverse(stack);
+        try {
+            List<String> expanded = files.expand(stack);
+            stack.clear();
+            stack.addAll(expanded);
+        } catch (IllegalArgumentException unusable) {
+            throw new ParameterException(root, String.valueOf(unusable.getMessage()));
+        }
+        Collections.reverse(stack);
+    }
+
+    private static void mentionArgumentFiles(CommandLine command) {
+        // Subcommands come first, because they may inherit the footer of their parent.
+        command.getSubcommands().values().forEach(Main::mentionArgumentFiles);
+        UsageMessageSpec usage = command.getCommandSpec().usageMessage();
+        usage.footer(Stream.concat(Stream.of(usage.footer()), Stream.of("", ArgumentFiles.HELP))
+                .toArray(String[]::new));
+    }
+
+    /** Converts the value of every option and parameter that is a path. */
+    private static Path checkedPath(String text) {
+        Path path = Path.of(text);
+        String problem = PathCheck.problemOf(path);
+        if (problem != null) {
+            throw new TypeConversionException(problem);
+        }
+        return path;
     }
 
     @Override
@@ -111,29 +155,5 @@ public final class Main implements Runnable {
 
     private static String nameOf(Class<?> command) {
         return command.getAnnotation(Command.class).name();
-    }
-
-    private static int explainArguments(ParameterException e, String[] arguments) {
-        CommandLine command = e.getCommandLine();
-        PrintWriter err = command.getErr();
-        err.println(command.getCommandSpec().qualifiedName() + ": " + oneLine(e) + " (try --help)");
-        err.flush();
-        return command.getCommandSpec().exitCodeOnInvalidInput();
-    }
-
-    private static int explainFailure(Exception e, CommandLine command, CommandLine.ParseResult parsed) {
-        PrintWriter err = command.getErr();
-        if (e instanceof OperatorException || e instanceof PaxosException || e instanceof IOException) {
-            err.println(command.getCommandSpec().qualifiedName() + ": " + oneLine(e));
-        } else {
-            e.printStackTrace(err);
-        }
-        err.flush();
-        return command.getCommandSpec().exitCodeOnExecutionException();
-    }
-
-    private static String oneLine(Exception e) {
-        String message = e.getMessage();
-        return (message == null ? e.toString() : message).replaceAll("\\s*\\R\\s*", " ");
     }
 }

@@ -47,6 +47,38 @@ class StartErrorsTest {
         }
     }
 
+    @Test
+    void everyCommandRefusesAPathThatNobodyMeant() throws IOException {
+        assertFails(2, "'--data': the path is empty", "server", "--id=n1", "--cluster=n1=127.0.0.1:2", "--data", "");
+        assertFails(2, "'--data': the path is empty", "lock", "serve", "--data=");
+        assertFails(2, "'--to': the path is empty", "restore", "--to", "");
+        assertFails(2, "no shell has expanded", "demo", "--dir", home + "/${USER}");
+        assertFails(2, "no shell has expanded", "backup", "--to", home + "/kv-$(date +%F)");
+    }
+
+    @Test
+    void unrelatedFilesDoNotTurnOffTheChecksOfAFirstStart() throws IOException {
+        Files.createDirectory(home.resolve("lost+found"));
+        Files.createFile(home.resolve(".keep"));
+        CommandRun.of(
+                        "server",
+                        "--id=n2",
+                        "--cluster=n1=127.0.0.1:2",
+                        "--advertise=127.0.0.1:3",
+                        "--port=1",
+                        "--data=" + home)
+                .assertFailed(2, "to join a running cluster, use --join");
+        CommandRun.of("server", "--id=n1", "--cluster=n1=127.0.0.1:2", "--rejoin", "--port=1", "--data=" + home)
+                .assertFailed(2, "--cluster must name another member");
+    }
+
+    @Test
+    void failedStartIsOneJsonObjectIfTheLogIsJson() throws IOException {
+        String json = "\"message\":\"paxos-kv server: ";
+        assertFails(2, json + "--timeout-millis: 0 is outside", server("--log-format", "json", "--timeout-millis=0"));
+        assertFails(2, json + "Unknown option", server("--unknown", "--log-format=json"));
+    }
+
     private String[] server(String... options) {
         Stream<String> required =
                 Stream.of("server", "--id=n1", "--cluster=n1=127.0.0.1:2", "--port=1", "--data=" + home.resolve("n1"));

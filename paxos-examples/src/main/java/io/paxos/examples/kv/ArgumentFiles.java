@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.storage.IoFailures;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Replaces each argument {@code @FILE} of one command line by the words in that file.
+ *
+ * <p>If there is no such file, the argument stays as it is, because a value such as a lock's name may begin with
+ * {@code @}. The argument {@code @@x} always means {@code @x}.
+ */
+final class ArgumentFiles {
+    /** The paragraph for {@code --help}. */
+    static final String HELP = "@FILE reads further arguments from a file. Write @@ for a value that begins with @.";
+
+    /** Maximum size of all files together. */
+    private static final int BYTES_MAX = 1 << 20;
+
+    /** Maximum length of a chain of files that name each other. */
+    private static final int DEPTH_MAX = 16;
+
+    private final List<String> words = new ArrayList<>();
+    private final Set<String> notes = new LinkedHashSet<>();
+    private int bytesLeft = BYTES_MAX;
+
+    /**
+     * Returns the arguments with all files expanded.
+     *
+     * @throws IllegalArgumentException with a message that names the file
+     */
+    List<String> expand(List<String> arguments) {
+        arguments.forEach(argument -> add(argument, 0));
+        return List.copyOf(words);
+    }
+
+    /** Returns the arguments that were expanded so far. */
+    List<String> words() {
+        return List.copyOf(words);
+    }
+
+    /** Returns a suffix for error messages that names the files, or an empty string. */
+    String describeSources() {
+        return notes.isEmpty() ? "" : " (" + String.join("; ", notes) + ")";
+    }
+
+    private void add(String argument, int depth) {
+        if (!argument.startsWith("@") || argument.equals("@")) {
+            words.add(argument);
+            return;
+        }
+        String name = argument.substring(1);
+        if (name.startsWith("@")) {
+            words.add(name);
+        } else if (isFile(name)) {
+            List<String> content = read(name, depth);
+            requireUnambiguous(name, content);
+            content.forEach(word -> add(word, depth + 1));
+            notes.add("with arguments from " + name);
+        } else {
+            notes.add("there is no argument file " + name);
+            words.add(argument);
+        }
+    }
+
+    /** Accepts pipes too. */
+    private static boolean isFile(String name) {
+        try {
+            return Files.exists(Path.of(name)) && !Files.isDirectory(Path.of(name));
+        } catch (InvalidPathException noPath) {
+            return false;
+        }
+    }
+
+    private List<String> read(String name, int depth) {
+        if (depth == DEPTH_MAX) {
+            throw refusal(name, "it includes itself, or is nested in " + DEPTH_MAX + " other files");
+        }
+        try (InputStream in = Files.newInputStream(Path.of(name))) {
+            byte[] content = in.readNBytes(bytesLeft + 1);
+            bytesLeft -= content.length;
+            if (bytesLeft < 0) {
+                throw new IllegalArgumentException("the arguments exceed " + BYTES_MAX + " bytes");
+            }
+            return ArgumentText.wordsOf(content);
+        } catch (IOException failed) {
+            throw refusal(name, "it cannot be read: " + IoFailures.describe(failed));
+        } catch (IllegalArgumentException malformed) {
+            throw refusal(name, String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    /** Refuses an argument that could also name a file, a lock or a lock's owner. */
+    private void requireUnambiguous(String name, List<String> content) {
+        boolean mayBeLockName = !words.isEmpty()
+                && words.get(0).equals("lock")
+                && !words.contains("serve")
+                && !words.get(words.size() - 1).equals("--servers")
+                && content.stream().noneMatch(word -> word.startsWith("--") || word.startsWith("@"));
+        if (mayBeLockName || Files.exists(Path.of("@" + name))) {
+            throw refusal(name, "@" + name + " could also be a name; write @@" + name + " for the name");
+        }
+    }
+
+    private static IllegalArgumentException refusal(String name, String reason) {
+        return new IllegalArgumentException("argument file " + name + ": " + reason);
+    }
+}

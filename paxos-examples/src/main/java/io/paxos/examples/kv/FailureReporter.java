@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxy;
+import io.paxos.PaxosException;
+import io.paxos.examples.admin.JsonLogLayout;
+import io.paxos.examples.kv.Main.OperatorException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** Prints why a command failed, in one line. With {@code --log-format json}, that line is a JSON object. */
+final class FailureReporter implements IParameterExceptionHandler, IExecutionExceptionHandler {
+    private final ArgumentFiles arguments;
+
+    FailureReporter(ArgumentFiles arguments) {
+        this.arguments = arguments;
+    }
+
+    @Override
+    public int handleParseException(ParameterException e, String[] unexpanded) {
+        CommandLine command = e.getCommandLine();
+        print(command, oneLine(e) + arguments.describeSources() + " (try --help)", null);
+        return command.getCommandSpec().exitCodeOnInvalidInput();
+    }
+
+    @Override
+    public int handleExecutionException(Exception e, CommandLine command, ParseResult parsed) {
+        boolean isExpected = e instanceof OperatorException || e instanceof PaxosException || e instanceof IOException;
+        print(command, oneLine(e) + arguments.describeSources(), isExpected ? null : e);
+        return command.getCommandSpec().exitCodeOnExecutionException();
+    }
+
+    private void print(CommandLine command, String reason, @Nullable Exception bug) {
+        PrintWriter err = command.getErr();
+        String line = command.getCommandSpec().qualifiedName() + ": " + reason;
+        if (isJsonRequested()) {
+            err.print(jsonOf(line, bug));
+        } else if (bug == null) {
+            err.println(line);
+        } else {
+            bug.printStackTrace(err);
+        }
+        err.flush();
+    }
+
+    /** Checks the words, because the parser may have failed before it reached the option. */
+    private boolean isJsonRequested() {
+        List<String> words = arguments.words();
+        return words.contains("--log-format=json")
+                || Collections.indexOfSubList(words, List.of("--log-format", "json")) >= 0;
+    }
+
+    /** Bypasses the logger, because no log level may hide the reason. */
+    private static String jsonOf(String line, @Nullable Exception bug) {
+        LoggingEvent event = new LoggingEvent();
+        event.setInstant(Instant.now());
+        event.setLevel(Level.ERROR);
+        event.setLoggerName(Main.class.getName());
+        event.setMessage(line);
+        if (bug != null) {
+            event.setThrowableProxy(new ThrowableProxy(bug));
+        }
+        return new JsonLogLayout().doLayout(event);
+    }
+
+    private static String oneLine(Exception e) {
+        String message = e.getMessage();
+        return (message == null ? e.toString() : message).replaceAll("\\s*\\R\\s*", " ");
+    }
+}
