@@ -6,6 +6,7 @@ import io.paxos.model.DurableState;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -72,6 +73,17 @@ public interface Journal extends AutoCloseable {
      * that fails, only logs the error. Thread-safe.
      */
     default void markAsCopy() {}
+
+    /** Returns the bytes of the last {@link #writeAddresses}, or none. They are hints, and may be damaged. */
+    default ByteBuffer readAddresses() throws IOException {
+        return ByteBuffer.allocate(0);
+    }
+
+    /**
+     * Stores the members' last known addresses next to the log. A crash may undo this. One thread at a time may call
+     * it, also during other calls.
+     */
+    default void writeAddresses(ByteBuffer content) throws IOException {}
 
     /**
      * Appends a record which confirms that the last batch was forced. Without a confirmation on disk, recovery would

@@ -269,6 +269,16 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
+    public ByteBuffer readAddresses() throws IOException {
+        return AddressFile.read(directory.storage());
+    }
+
+    @Override
+    public void writeAddresses(ByteBuffer content) throws IOException {
+        AddressFile.write(directory.storage(), content);
+    }
+
+    @Override
     public void checkOwnership() throws IOException {
         runOrFail(directory::checkOwnership);
     }

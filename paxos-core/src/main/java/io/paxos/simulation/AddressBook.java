@@ -3,7 +3,9 @@ package io.paxos.simulation;
 
 import io.paxos.driver.MembershipEdits;
 import io.paxos.driver.MembershipEdits.Edit;
+import io.paxos.driver.PeerPorts;
 import io.paxos.model.FoundingPlan;
+import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;
@@ -11,10 +13,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operator's records: the address of each node, and the peer list in its configuration. A peer list becomes
- * outdated when members change or move, because the operator seldom edits it.
+ * outdated when members change or move, because the operator seldom edits it. Also stands for the file in which
+ * each node stores the addresses that it has learned.
  */
 final class AddressBook {
 
@@ -22,6 +26,8 @@ final class AddressBook {
 
     private final Map<NodeId, String> currentAddresses = new TreeMap<>();
     private final Map<NodeId, PeerList> peerLists = new TreeMap<>();
+    private final Map<NodeId, AddressPorts> latestProcesses = new TreeMap<>();
+    private final Map<MemberId, List<MemberAddress>> storedAddresses = new TreeMap<>();
 
     String addressOf(NodeId node) {
         return currentAddresses.computeIfAbsent(node, IntendedChange::addressOf);
@@ -61,6 +67,27 @@ final class AddressBook {
         Map<NodeId, String> peers =
                 Objects.requireNonNull(peerLists.get(node.id())).addresses();
         return new SimulatedTransport(node.id(), addressOf(node.id()), peers, node.runsOldRelease());
+    }
+
+    /** Creates the ports of a starting process. An old release neither announces nor learns addresses. */
+    PeerPorts newPorts(SimulatedNode node, long boot, SimulatedTransport transport, SimulatedNetwork network) {
+        String announced = node.runsOldRelease() ? "" : transport.address();
+        AddressPorts ports = new AddressPorts(network, transport, new MemberAddress(node.member(), boot, announced));
+        latestProcesses.put(node.id(), ports);
+        return node.runsOldRelease() ? PeerPorts.NONE : ports;
+    }
+
+    @Nullable
+    AddressPorts latestProcessOf(NodeId node) {
+        return latestProcesses.get(node);
+    }
+
+    List<MemberAddress> storedBy(MemberId directory) {
+        return storedAddresses.getOrDefault(directory, List.of());
+    }
+
+    void store(MemberId directory, List<MemberAddress> addresses) {
+        storedAddresses.put(directory, addresses);
     }
 
     /** Returns the request as the operator types it now, with the current addresses of its nodes. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +10,7 @@ import java.util.List;
  *
  * <ul>
  *   <li>If one node moves, the operator edits only that node's configuration. Its other entries may stay outdated once
- *       the log stores addresses, as long as the entry of one other voter is right.
+ *       the node has joined, as long as the entry of one other voter is right.
  *   <li>If all nodes move at once, the operator updates every peer list.
  * </ul>
  *
@@ -76,9 +75,8 @@ final class AddressFaults implements FaultScheduler.Fault {
     }
 
     private boolean canKeepPeerList(SimulatedNode node) {
-        MembershipHistory history = cluster.history();
-        return history.allowsChanges()
-                && history.current().voters().stream()
+        return node.knownChosenDurably() > 0
+                && cluster.history().current().voters().stream()
                         .anyMatch(voter -> !voter.node().equals(node.id())
                                 && !cluster.node(voter.node()).isLostPermanently()
                                 && addresses.listsCurrentAddress(node, voter.node()));

@@ -14,6 +14,7 @@ import io.paxos.driver.DropReason;
 import io.paxos.driver.JournalRead;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.driver.NodeOutcomes;
+import io.paxos.driver.PeerPorts;
 import io.paxos.driver.SnapshotPorts;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
@@ -72,6 +73,7 @@ final class SimulatedProcess implements DriverPorts {
     private final SimulatedSnapshots snapshots;
     private final SimulatedRelease release;
     private final SimulatedTransport transport;
+    private final PeerPorts peers;
     private final Driver driver;
 
     private List<Input> inputs = new ArrayList<>();
@@ -99,6 +101,7 @@ final class SimulatedProcess implements DriverPorts {
         this.release = SimulatedRelease.draw(scheduler, node.id(), recovered.boot());
         this.applyWorker = new SimulatedApplyWorker(this, node, cluster, snapshots, release, recovered);
         this.transport = cluster.network().addresses().newTransport(node, recovered.activated());
+        this.peers = cluster.network().addresses().newPorts(node, recovered.boot(), transport, cluster.network());
         Replica replica = new Replica(
                 recovered,
                 node.plan(),
@@ -382,6 +385,11 @@ final class SimulatedProcess implements DriverPorts {
     @Override
     public Set<NodeId> backloggedPeers() {
         return node.runsOldRelease() ? Set.of() : cluster.network().backloggedSenders(node);
+    }
+
+    @Override
+    public PeerPorts peers() {
+        return peers;
     }
 
     @Override

@@ -18,8 +18,8 @@ import java.util.TreeSet;
  * unknown                                      while it is connected here    if its own log lists it
  * </pre>
  *
- * <p>A process tries the configured address of a peer, the address in the log, and the one from the latest handshake. A
- * release without membership changes uses only its configuration, and announces nothing.
+ * <p>A process tries the configured address of a peer, the address in the log, the driver's hint, and the one from the
+ * latest handshake. A release without membership changes uses only its configuration, and announces nothing.
  */
 final class SimulatedTransport {
 
@@ -30,6 +30,7 @@ final class SimulatedTransport {
     private final Map<NodeId, Peer> peersInLog = new TreeMap<>();
     private final Map<NodeId, String> announcedAddresses = new TreeMap<>();
     private final Set<NodeId> inboundPeers = new TreeSet<>();
+    private Map<NodeId, String> hints = Map.of();
 
     SimulatedTransport(NodeId self, String address, Map<NodeId, String> configuredAddresses, boolean oldRelease) {
         this.self = self;
@@ -54,12 +55,21 @@ final class SimulatedTransport {
         }
     }
 
+    Set<NodeId> configuredNodes() {
+        return configuredAddresses.keySet();
+    }
+
+    void setHints(Map<NodeId, String> addresses) {
+        hints = addresses;
+    }
+
     /** Returns whether this process connects to the peer, and tries this address for it. */
     boolean connectsTo(NodeId peer, String peerAddress) {
         Peer inLog = peersInLog.get(peer);
         return hasLinkTo(peer)
                 && (peerAddress.equals(configuredAddresses.get(peer))
                         || peerAddress.equals(announcedAddresses.get(peer))
+                        || peerAddress.equals(hints.get(peer))
                         || (inLog != null && peerAddress.equals(inLog.address())));
     }
 
