@@ -24,6 +24,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.simulation.trace.Fingerprint;
 import io.paxos.simulation.trace.TraceEvent;
 import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -260,9 +261,17 @@ final class SimulatedApplyWorker {
         public CapturedState capture() {
             Snapshot snapshot = machine.snapshot();
             long capturedHash = appliedHash;
-            return out -> {
-                out.writeLong(capturedHash);
-                snapshot.writeTo(out);
+            return new CapturedState() {
+                @Override
+                public void writeTo(DataOutput out) throws IOException {
+                    out.writeLong(capturedHash);
+                    snapshot.writeTo(out);
+                }
+
+                @Override
+                public void release() {
+                    snapshot.releaseCapture();
+                }
             };
         }
 

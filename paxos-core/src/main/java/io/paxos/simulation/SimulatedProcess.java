@@ -69,6 +69,7 @@ final class SimulatedProcess implements DriverPorts {
     private final VirtualTimeScheduler scheduler;
     private final SubmissionLimiter limiter;
     private final SimulatedJournalWriter journalWriter;
+    private final long chosenAtStart;
     private final SimulatedApplyWorker applyWorker;
     private final SimulatedSnapshots snapshots;
     private final SimulatedRelease release;
@@ -95,6 +96,7 @@ final class SimulatedProcess implements DriverPorts {
         SplittableRandom random = node.random();
         RunConfig config = cluster.config();
         DurableState recovered = journal.recovered();
+        this.chosenAtStart = recovered.knownChosen();
         this.limiter = new SubmissionLimiter(config.submittedCommandsMax(), config.submittedBytesMax());
         this.journalWriter = new SimulatedJournalWriter(this, node, cluster, journal);
         this.snapshots = new SimulatedSnapshots(this, node, cluster, SnapshotStore.open(node.disk()));
@@ -228,6 +230,11 @@ final class SimulatedProcess implements DriverPorts {
 
     long appliedSlot() {
         return applyWorker.appliedSlot();
+    }
+
+    /** Returns the commit index that this process found in its journal. */
+    long chosenAtStart() {
+        return chosenAtStart;
     }
 
     boolean isDead() {

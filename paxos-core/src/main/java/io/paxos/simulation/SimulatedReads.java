@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Linearizable and lease-based reads are recorded in the {@link History} for the linearizability check. Each answer
  * also names the last applied slot (log index), which allows two immediate checks. The slot must be recent enough for
- * the consistency level. Equal queries at the same slot must have equal answers on all nodes.
+ * the consistency level. Equal queries at the same slot must have equal answers on all nodes. No read may see an
+ * empty state, or less than the chosen log that its node found at startup.
  */
 final class SimulatedReads<I, O> {
 
@@ -187,6 +188,7 @@ final class SimulatedReads<I, O> {
             } else {
                 answerCount++;
                 checkAnswer(level, node, slotMin, query, result, slot);
+                checkLoaded(level, node, process, slot);
                 highestSlotByReader[reader] = Math.max(highestSlotByReader[reader], slot);
                 if (linearizable) {
                     onAcknowledged(slot);
@@ -243,6 +245,17 @@ final class SimulatedReads<I, O> {
             }
         }
         return null;
+    }
+
+    private void checkLoaded(String level, SimulatedNode node, SimulatedProcess process, long slot) {
+        if (slot == 0 || slot < process.chosenAtStart()) {
+            cluster.recorder()
+                    .reportViolation(
+                            "ReadsAreNotOld",
+                            "a " + level + " read at " + node.id() + " saw slot " + slot
+                                    + " before the node had loaded its state; its log held slot "
+                                    + process.chosenAtStart());
+        }
     }
 
     private void checkAnswer(String level, SimulatedNode node, long slotMin, byte[] query, byte[] result, long slot) {

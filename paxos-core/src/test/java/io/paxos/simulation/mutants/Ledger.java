@@ -20,6 +20,7 @@ final class Ledger {
         all.addAll(TimingMutants.all());
         all.addAll(SnapshotMutants.all());
         all.addAll(ReadMutants.all());
+        all.addAll(LoadingMutants.all());
         all.addAll(LearnerMutants.all());
         all.addAll(AddressMutants.all());
         all.addAll(SessionMutants.all());
