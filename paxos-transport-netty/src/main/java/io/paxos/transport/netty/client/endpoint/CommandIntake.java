@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client.endpoint;
 import io.paxos.ClientGateway;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
+import io.paxos.transport.netty.guard.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,6 +30,11 @@ final class CommandIntake {
     void add(Command command) {
         batch.add(command);
         batchBytes += command.encodedLength();
+    }
+
+    /** Estimates the memory of the batch. The node has its own limit for the commands that it accepts. */
+    long heldBytes() {
+        return batchBytes + (long) MemoryAccount.REQUEST_BYTES * batch.size();
     }
 
     /** Returns whether the batch has reached {@link #BATCH_BYTES}. */

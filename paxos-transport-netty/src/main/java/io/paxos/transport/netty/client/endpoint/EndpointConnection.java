@@ -14,6 +14,7 @@ import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
 import io.paxos.transport.netty.client.wire.ClientMessageKind;
 import io.paxos.transport.netty.client.wire.OutgoingFrames;
 import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.guard.MemoryAccount;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.util.List;
 import java.util.Queue;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * task of the event loop sends them all.
  *
  * <p>The connection stops reading if the node is overloaded. It also stops if the client has too much in flight or does
- * not read its answers. TCP then slows the client down.
+ * not read its answers, or if it must wait for {@linkplain MemoryAccount memory}. TCP then slows the client down.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 public final class EndpointConnection extends ByteToMessageDecoder {
@@ -55,11 +56,16 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private final EndpointHandshake handshake;
     private final CommandIntake intake;
     private final EndpointSessions sessions;
-    private final EndpointReads reads;
     private final OutgoingFrames frames = new OutgoingFrames();
     private final StallDetector stalls = new StallDetector();
     private final Queue<Object> updates = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean sendScheduled = new AtomicBoolean();
+
+    @SuppressWarnings("NullAway.Init") // handlerAdded sets it
+    private MemoryAccount memory;
+
+    @SuppressWarnings("NullAway.Init") // handlerAdded sets it
+    private EndpointReads reads;
 
     private State state = State.AWAITING_HELLO;
     private @Nullable ChannelHandlerContext context;
@@ -75,7 +81,9 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     private int frameLength;
 
-    private boolean reading = true;
+    /** Whether the input may contain complete frames, which had to wait. */
+    private boolean decodingPaused;
+
     private boolean busyPongScheduled;
 
     public EndpointConnection(EndpointContext endpoint) {
@@ -83,10 +91,16 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         this.handshake = new EndpointHandshake(endpoint, this::onHandshakeFailed);
         this.intake = new CommandIntake(endpoint.gateway());
         this.sessions = new EndpointSessions(endpoint, this, intake);
-        this.reads = new EndpointReads(endpoint.gateway(), this::enqueue);
     }
 
     // ---- opening and closing ----------------------------------------------------------------------------------------
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        memory = endpoint.memory()
+                .open(ctx.channel(), new MemoryUse(ctx), endpoint.limits().frameBytesMax());
+        reads = new EndpointReads(endpoint.gateway(), memory, this::enqueue);
+    }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) throws Exception {
@@ -182,7 +196,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         if (state == State.CLOSED) {
             in.skipBytes(in.readableBytes());
-        } else if (state == State.SERVING && !mayRead()) {
+        } else if (state == State.SERVING && !(isWithinLimits() && memory.mayProcess())) {
+            decodingPaused = true;
             return; // the bytes stay in the buffer until reading resumes
         } else if (state == State.AWAITING_HELLO && !handshake.checkMagic(in)) {
             return;
@@ -209,6 +224,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         ClientMessage message = ClientCodec.decode(in.internalNioBuffer(in.readerIndex(), length));
         in.skipBytes(length);
         frameLength = 0;
+        memory.onRequestComplete();
         if (state == State.SERVING) {
             serve(ctx, message);
         } else if (message instanceof ClientMessage.Hello hello) {
@@ -236,7 +252,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         } else {
             state = State.SERVING;
             if (version >= ClientCodec.VERSION_WITH_WATCHES) {
-                watches = new EndpointWatches(endpoint, ctx.channel(), this::enqueue);
+                watches = new EndpointWatches(endpoint, ctx.channel(), memory, this::enqueue);
             }
             clientFrameBytesMax = Math.max(hello.frameBytesMax(), ClientCodec.HELLO_BYTES_MAX);
             LOG.debug("{}: client '{}' is connected from {}", endpoint.name(), clientName, remote);
@@ -304,15 +320,15 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+        finishDecoding(ctx);
+        updateAutoRead();
+        super.channelReadComplete(ctx);
+    }
+
+    private void finishDecoding(ChannelHandlerContext ctx) {
         submitBatch();
         resumeWatches();
         frames.flush(ctx.channel());
-        updateAutoRead();
-        if (reading) {
-            super.channelReadComplete(ctx);
-        } else {
-            ctx.fireChannelReadComplete(); // the superclass would request another read, because it emitted no message
-        }
     }
 
     // ---- flow control -----------------------------------------------------------------------------------------------
@@ -349,14 +365,13 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         intake.endPause();
         submitBatch();
         updateAutoRead();
-        frames.flush(ctx.channel());
     }
 
     /**
      * Returns whether to continue reading from the socket. Reading stops only above the limits, because a client that
      * is exactly at them must still be able to resend commands and to ping.
      */
-    private boolean mayRead() {
+    private boolean isWithinLimits() {
         Channel current = channel;
         return !intake.isRefused()
                 && sessions.load().commands() <= endpoint.limits().commandsMax()
@@ -366,27 +381,35 @@ public final class EndpointConnection extends ByteToMessageDecoder {
                 && current.isWritable();
     }
 
-    /** Pauses or resumes reading. On resuming, it decodes the buffered bytes first. */
+    /** Pauses or resumes reading, and reports the connection's memory. It decodes the buffered bytes first. */
     private void updateAutoRead() {
         ChannelHandlerContext ctx = context;
-        if (ctx == null || state != State.SERVING || mayRead() == reading) {
+        if (ctx == null) {
             return;
         }
-        reading = !reading;
-        ctx.channel().config().setAutoRead(reading);
-        if (reading) {
+        while (state == State.SERVING && decodingPaused && isWithinLimits() && memory.mayProcess()) {
+            decodingPaused = false;
             try {
                 channelRead(ctx, Unpooled.EMPTY_BUFFER);
-                channelReadComplete(ctx);
+                discardSomeReadBytes();
+                finishDecoding(ctx);
             } catch (Exception failed) {
                 exceptionCaught(ctx, failed);
             }
         }
+        if (state == State.SERVING) {
+            boolean mayRead = !decodingPaused && isWithinLimits() && memory.mayRead();
+            ctx.channel().config().setAutoRead(mayRead);
+            if (memory.isPaused()) {
+                scheduleBusyPong(ctx);
+            }
+        }
+        memory.update();
     }
 
     /**
-     * Sends unsolicited pongs while the node is overloaded. The endpoint reads no pings during that time, so the client
-     * would otherwise consider the node dead.
+     * Sends unsolicited pongs while the node is overloaded or short of memory. The endpoint reads no pings during that
+     * time, so the client would otherwise consider the node dead.
      */
     private void scheduleBusyPong(ChannelHandlerContext ctx) {
         if (!busyPongScheduled) {
@@ -398,7 +421,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     private void sendBusyPong(ChannelHandlerContext ctx) {
         busyPongScheduled = false;
-        if (state != State.SERVING || !intake.isRefused()) {
+        if (state != State.SERVING || !(intake.isRefused() || memory.isPaused())) {
             return;
         }
         if (ctx.channel().isWritable()) { // otherwise the unread answers show that the node is alive
@@ -446,7 +469,9 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         sendScheduled.set(false);
         ResponsePacker answers = new ResponsePacker(
                 frames, clientFrameBytesMax, endpoint.gateway().agreedTimeMillis());
+        boolean hasResults = false;
         for (Object update = updates.poll(); update != null; update = updates.poll()) {
+            hasResults |= update instanceof EndpointSession.Update;
             if (state == State.SERVING) {
                 pack(update, answers);
             }
@@ -462,6 +487,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         frames.flush(ctx.channel());
         if (frames.unsentBytes() > endpoint.limits().answerBytesMax()) {
             closeForUnreadAnswers(ctx);
+        } else if (hasResults) {
+            memory.closeIfExhausted(); // the client gets the results when it attaches its sessions again
         }
         resumeDeferredReads(ctx);
         updateAutoRead();
@@ -509,6 +536,40 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             answers.message(message);
         } else if (update instanceof EndpointSession.Update sessionUpdate) {
             sessions.report(sessionUpdate, answers);
+        }
+    }
+
+    private final class MemoryUse implements MemoryAccount.Connection {
+        private final ChannelHandlerContext ctx;
+
+        MemoryUse(ChannelHandlerContext ctx) {
+            this.ctx = ctx;
+        }
+
+        @Override
+        public ByteBuf input() {
+            return internalBuffer();
+        }
+
+        @Override
+        public long heldBytes() {
+            return intake.heldBytes() + reads.heldBytes() + keptBytes();
+        }
+
+        @Override
+        public long keptBytes() {
+            return watches == null ? 0 : watches.heldBytes();
+        }
+
+        @Override
+        public boolean isBusy() {
+            return intake.isRefused() || reads.isBusy() || (watches != null && watches.isBusy());
+        }
+
+        @Override
+        public void resume() {
+            resumeDeferredReads(ctx);
+            updateAutoRead();
         }
     }
 }

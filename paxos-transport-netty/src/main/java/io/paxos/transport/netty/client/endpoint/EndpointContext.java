@@ -8,6 +8,7 @@ import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.wire.ClientMessage.Welcome;
 import io.paxos.transport.netty.client.wire.FramePacker;
 import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.guard.MemoryBudget;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.UnidentifiedConnections;
 import java.util.Map;
@@ -22,6 +23,7 @@ public final class EndpointContext {
     private final EndpointLimits limits;
     private final Map<NodeId, Address> addresses;
     private final RateLimitedLog warnings;
+    private final MemoryBudget memory;
     private final UnidentifiedConnections unidentified;
     private final Set<EndpointConnection> admittedConnections = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -37,6 +39,7 @@ public final class EndpointContext {
         this.limits = limits;
         this.addresses = addresses;
         this.warnings = warnings;
+        this.memory = new MemoryBudget(limits.bufferBytesMax());
         this.unidentified = new UnidentifiedConnections(limits.unidentifiedMax());
     }
 
@@ -46,6 +49,10 @@ public final class EndpointContext {
 
     public EndpointLimits limits() {
         return limits;
+    }
+
+    public MemoryBudget memory() {
+        return memory;
     }
 
     RateLimitedLog warnings() {

@@ -14,10 +14,11 @@ public record EndpointLimits(
         int frameBytesMax,
         int answerBytesMax,
         int helloTimeoutMillis,
-        int ioThreads) {
+        int ioThreads,
+        long bufferBytesMax) {
 
     public static final EndpointLimits DEFAULT =
-            new EndpointLimits(1_024, 16, 4_096, 16 << 20, 1_024, 4 << 20, 64 << 20, 3_000, 1);
+            new EndpointLimits(1_024, 16, 4_096, 16 << 20, 1_024, 4 << 20, 64 << 20, 3_000, 1, 0);
 
     /** The endpoint closes a connection whose client has unread answers, and reads nothing for this long. */
     static final int STALL_SECONDS_MAX = 60;
@@ -46,6 +47,34 @@ public record EndpointLimits(
         SettingRange.require("answerBytesMax", answerBytesMax, frameBytesMax, 1 << 30);
         SettingRange.require("helloTimeoutMillis", helloTimeoutMillis, 10, 3_600_000);
         SettingRange.require("ioThreads", ioThreads, 1, 64);
+        if (bufferBytesMax != 0 && (bufferBytesMax < 1 << 20 || bufferBytesMax > 1L << 40)) {
+            throw new IllegalArgumentException("bufferBytesMax: " + bufferBytesMax
+                    + " is neither 0 nor within the allowed range " + (1 << 20) + ".." + (1L << 40));
+        }
+    }
+
+    /** Creates limits with the default memory budget. */
+    public EndpointLimits(
+            int connectionsMax,
+            int sessionsMax,
+            int commandsMax,
+            int commandBytesMax,
+            int readsMax,
+            int frameBytesMax,
+            int answerBytesMax,
+            int helloTimeoutMillis,
+            int ioThreads) {
+        this(
+                connectionsMax,
+                sessionsMax,
+                commandsMax,
+                commandBytesMax,
+                readsMax,
+                frameBytesMax,
+                answerBytesMax,
+                helloTimeoutMillis,
+                ioThreads,
+                0);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.paxos.ReadRefusal;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.guard.MemoryAccount;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,7 +19,8 @@ import java.util.function.Consumer;
  * the node as a group. A group costs the node about as much as one read.
  *
  * <p>If the answers of a group grow too large, the node skips the group's remaining reads. This class <em>defers</em>
- * them: it forwards them again when the client can receive more answers. Runs on the event loop.
+ * them: it forwards them again when the client can receive more answers. It also defers the reads whose answers do not
+ * fit into the memory for all clients. Runs on the event loop.
  */
 final class EndpointReads {
 
@@ -35,22 +37,29 @@ final class EndpointReads {
      * The result of a group.
      *
      * @param answers the answers and refusals
-     * @param skipped the reads that the node skipped
+     * @param skipped the reads that the node skipped, or whose answers did not fit
+     * @param answeredBytes the estimated memory of the other reads, without their answers
      */
-    record GroupResult(List<ReadAnswer> answers, List<ReadRequest> skipped) {}
+    record GroupResult(List<ReadAnswer> answers, List<ReadRequest> skipped, long answeredBytes) {}
 
     private final ClientGateway gateway;
+    private final MemoryAccount memory;
     private final Consumer<GroupResult> listener;
     private final ArrayDeque<ReadRequest> deferred = new ArrayDeque<>();
     private int unansweredCount;
+    private long unansweredBytes;
+
+    /** The maximum size of the next group of deferred reads. It follows the number of answers that fit. */
+    private int deferredGroupMax = GROUP_MAX;
 
     /**
      * Creates an instance without reads.
      *
      * @param listener receives the result of each group, on a thread of the node
      */
-    EndpointReads(ClientGateway gateway, Consumer<GroupResult> listener) {
+    EndpointReads(ClientGateway gateway, MemoryAccount memory, Consumer<GroupResult> listener) {
         this.gateway = gateway;
+        this.memory = memory;
         this.listener = listener;
     }
 
@@ -59,15 +68,43 @@ final class EndpointReads {
         return unansweredCount;
     }
 
+    /** Estimates the memory of the reads without an answer. */
+    long heldBytes() {
+        return unansweredBytes;
+    }
+
+    /** Returns whether the node has reads of this connection. */
+    boolean isBusy() {
+        return unansweredCount > deferred.size();
+    }
+
+    private static long bytesOf(List<ReadRequest> reads) {
+        long bytes = 0;
+        for (ReadRequest read : reads) {
+            bytes += MemoryAccount.REQUEST_BYTES + read.query().length;
+        }
+        return bytes;
+    }
+
     /** Records the result of a group, and defers its skipped reads. */
     void onGroupResult(GroupResult group) {
         unansweredCount -= group.answers().size();
+        unansweredBytes -= group.answeredBytes();
+        for (ReadAnswer answer : group.answers()) {
+            if (answer.status() == ReadStatus.ANSWERED) {
+                memory.release(answer.bytes().length);
+            }
+        }
         deferred.addAll(group.skipped());
+        deferredGroupMax = group.skipped().isEmpty()
+                ? Math.min(GROUP_MAX, 2 * deferredGroupMax)
+                : Math.min(GROUP_MAX, Math.max(1, 2 * group.answers().size()));
     }
 
     /** Forwards reads to the node, or queues them after the deferred ones. */
     void submit(List<ReadRequest> reads) {
         unansweredCount += reads.size();
+        unansweredBytes += bytesOf(reads);
         if (deferred.isEmpty()) {
             forward(reads);
         } else {
@@ -78,16 +115,18 @@ final class EndpointReads {
     /** Queues reads that {@link #resume} forwards, one group per call. */
     void defer(List<ReadRequest> reads) {
         unansweredCount += reads.size();
+        unansweredBytes += bytesOf(reads);
         deferred.addAll(reads);
     }
 
     /** Forwards some deferred reads. Call it when the client can receive more answers. */
     void resume() {
-        if (deferred.isEmpty()) {
+        if (deferred.isEmpty() || !memory.mayProcess()) {
             return;
         }
+        memory.onRepeat();
         List<ReadRequest> reads = new ArrayList<>();
-        int groupMax = Math.min(GROUP_MAX, gateway.readsMax());
+        int groupMax = Math.min(deferredGroupMax, gateway.readsMax());
         while (!deferred.isEmpty() && reads.size() < groupMax) {
             reads.add(deferred.remove());
         }
@@ -140,7 +179,7 @@ final class EndpointReads {
     private void refuse(List<ReadRequest> group, ReadRefusal reason, String detail) {
         List<ReadAnswer> answers =
                 group.stream().map(read -> refusal(read.id(), reason, detail)).toList();
-        listener.accept(new GroupResult(answers, List.of()));
+        listener.accept(new GroupResult(answers, List.of(), bytesOf(group)));
     }
 
     static ReadAnswer refusal(long id, ReadRefusal refusal, String detail) {
@@ -167,17 +206,25 @@ final class EndpointReads {
         @Override
         public void answered(int queryIndex, byte[] result, long slot, long ageMillis) {
             hasAnswer = true;
-            add(new ReadAnswer(group.get(queryIndex).id(), ReadStatus.ANSWERED, slot, ageMillis, result));
+            if (memory.tryAdd(result.length)) {
+                add(new ReadAnswer(group.get(queryIndex).id(), ReadStatus.ANSWERED, slot, ageMillis, result));
+            } else {
+                skip(queryIndex);
+            }
         }
 
         @Override
         public void refused(int queryIndex, ReadRefusal reason, String detail) {
             if (reason == ReadRefusal.OVERLOADED && hasAnswer) {
-                skipped.add(group.get(queryIndex));
-                reportIfComplete();
+                skip(queryIndex);
             } else {
                 add(refusal(group.get(queryIndex).id(), reason, detail));
             }
+        }
+
+        private void skip(int queryIndex) {
+            skipped.add(group.get(queryIndex));
+            reportIfComplete();
         }
 
         private void add(ReadAnswer answer) {
@@ -187,7 +234,7 @@ final class EndpointReads {
 
         private void reportIfComplete() {
             if (answers.size() + skipped.size() == group.size()) {
-                listener.accept(new GroupResult(answers, skipped));
+                listener.accept(new GroupResult(answers, skipped, bytesOf(group) - bytesOf(skipped)));
             }
         }
     }

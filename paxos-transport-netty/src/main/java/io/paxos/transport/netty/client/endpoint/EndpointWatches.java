@@ -9,6 +9,7 @@ import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
 import io.paxos.transport.netty.connect.EventLoops;
+import io.paxos.transport.netty.guard.MemoryAccount;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -42,6 +43,7 @@ final class EndpointWatches {
 
     private final EndpointContext endpoint;
     private final Channel channel;
+    private final MemoryAccount memory;
     private final EndpointReads reads;
     private final Consumer<Object> updates;
     private final Map<Long, WatchedQuery> watches = new LinkedHashMap<>();
@@ -55,16 +57,16 @@ final class EndpointWatches {
     private @Nullable Runnable stopObserving;
     private long queryBytes;
     private boolean hasNewWatch;
-    private boolean groupInFlight;
     private boolean paused;
     private long roundStartNanos;
 
     /** @param updates queues an {@link Evaluated} or a {@link ReadAnswer} for the connection, on any thread */
-    EndpointWatches(EndpointContext endpoint, Channel channel, Consumer<Object> updates) {
+    EndpointWatches(EndpointContext endpoint, Channel channel, MemoryAccount memory, Consumer<Object> updates) {
         this.endpoint = endpoint;
         this.channel = channel;
+        this.memory = memory;
         this.updates = updates;
-        this.reads = new EndpointReads(endpoint.gateway(), group -> updates.accept(new Evaluated(group)));
+        this.reads = new EndpointReads(endpoint.gateway(), memory, group -> updates.accept(new Evaluated(group)));
     }
 
     /** Adds a watch for the next {@link #resume}, or refuses it. Replaces a watch with the same id. */
@@ -77,12 +79,26 @@ final class EndpointWatches {
             updates.accept(EndpointReads.refusal(id, ReadRefusal.TOO_LARGE, limit));
             return;
         }
+        if (!memory.mayKeep(heldBytes() + query.length)) {
+            updates.accept(EndpointReads.refusal(id, ReadRefusal.OVERLOADED, "the memory for all clients is used up"));
+            return;
+        }
         watches.put(id, new WatchedQuery(query));
         queryBytes += query.length;
         hasNewWatch = true;
         if (stopObserving == null) {
             stopObserving = endpoint.gateway().watchApplied(slot -> onApplied()).orElseGet(this::startPolling);
         }
+    }
+
+    /** Estimates the memory of the watches. */
+    long heldBytes() {
+        return queryBytes + (long) MemoryAccount.REQUEST_BYTES * watches.size();
+    }
+
+    /** Returns whether the node is running a group of queries. */
+    boolean isBusy() {
+        return reads.isBusy();
     }
 
     private Runnable startPolling() {
@@ -117,14 +133,16 @@ final class EndpointWatches {
 
     /** Runs the next group of queries, if one is due and the client can receive its answers. */
     void resume() {
-        if (groupInFlight || paused || !channel.isWritable()) {
+        if (reads.isBusy() || paused || !channel.isWritable()) {
             return;
         }
         if (reads.unansweredCount() == 0 && (hasNewWatch || stateChanged.get())) {
             beginRound();
         }
-        groupInFlight = reads.unansweredCount() > 0;
         reads.resume();
+        if (reads.unansweredCount() > 0 && !reads.isBusy()) {
+            memory.update(); // the round waits for memory
+        }
     }
 
     private void beginRound() {
@@ -143,7 +161,6 @@ final class EndpointWatches {
     }
 
     void onEvaluated(Evaluated result, ResponsePacker out) {
-        groupInFlight = false;
         reads.onGroupResult(result.group());
         for (ReadAnswer answer : result.group().answers()) {
             WatchedQuery watch = round.remove(answer.id());

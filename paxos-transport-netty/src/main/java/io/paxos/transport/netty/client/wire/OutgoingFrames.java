@@ -19,6 +19,7 @@ public final class OutgoingFrames {
     private final List<ClientMessage> messages = new ArrayList<>();
     private long bytesWritten;
     private long bytesSent;
+    private boolean writing;
 
     public void add(ClientMessage message) {
         messages.add(message);
@@ -39,11 +40,21 @@ public final class OutgoingFrames {
         return bytesSent;
     }
 
-    /** Writes and flushes the collected messages. */
+    /** Writes and flushes the collected messages. A write can call handlers, which may add messages and flush again. */
     public void flush(Channel channel) {
-        if (messages.isEmpty()) {
+        if (messages.isEmpty() || writing) {
             return;
         }
+        writing = true;
+        try {
+            writeAll(channel);
+        } finally {
+            writing = false;
+        }
+        channel.flush();
+    }
+
+    private void writeAll(Channel channel) {
         int from = 0;
         while (from < messages.size()) {
             int to = from;
@@ -58,7 +69,6 @@ public final class OutgoingFrames {
             from = to;
         }
         messages.clear();
-        channel.flush();
     }
 
     private void write(Channel channel, int from, int to, int bytes) {

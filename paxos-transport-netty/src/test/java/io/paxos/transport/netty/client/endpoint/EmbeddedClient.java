@@ -32,15 +32,36 @@ final class EmbeddedClient implements AutoCloseable {
     }
 
     EmbeddedClient(ClientGateway node, EndpointLimits limits, int versionMax) {
-        RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(EmbeddedClient.class), System::nanoTime);
+        this(newEndpoint(node, limits), versionMax, 1 << 16);
+    }
+
+    EmbeddedClient(EndpointContext endpoint, int versionMax, int frameBytesMax) {
         channel.freezeTime();
-        context = new EndpointContext(node, limits, Map.of(), warnings);
+        context = endpoint;
         channel.pipeline().addLast(new EndpointConnection(context));
         channel.pipeline().fireChannelActive();
-        send(new ClientMessage.Hello(1, versionMax, 1 << 16, "", "test"));
+        send(new ClientMessage.Hello(1, versionMax, frameBytesMax, "", "test"));
         List<ClientMessage> said = received();
         assertEquals(1, said.size(), said::toString);
         welcome = assertInstanceOf(ClientMessage.Welcome.class, said.get(0));
+    }
+
+    static EndpointContext newEndpoint(ClientGateway node, EndpointLimits limits) {
+        RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(EmbeddedClient.class), System::nanoTime);
+        return new EndpointContext(node, limits, Map.of(), warnings);
+    }
+
+    boolean isOpen() {
+        return channel.isOpen();
+    }
+
+    /** Sends a packet from the bytes, unless the endpoint has stopped reading. */
+    void offer(ByteBuffer bytes) {
+        if (bytes.hasRemaining() && channel.isOpen() && channel.config().isAutoRead()) {
+            int length = Math.min(bytes.remaining(), 8 << 10);
+            channel.writeInbound(Unpooled.buffer(length).writeBytes(bytes.slice(bytes.position(), length)));
+            bytes.position(bytes.position() + length);
+        }
     }
 
     ClientMessage.Welcome welcome() {

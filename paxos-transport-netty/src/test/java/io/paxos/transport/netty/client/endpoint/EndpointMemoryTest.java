@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.ReadLevel;
+import io.paxos.ReadReceiver;
+import io.paxos.ReadRefusal;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
+import io.paxos.transport.netty.guard.MemoryBudget;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Many clients share a small memory budget. The test moves their bytes, and runs the periodic checks. */
+class EndpointMemoryTest {
+    private static final int LIMIT = 1 << 20;
+    private static final int FRAME_BYTES = 256 << 10;
+    private static final int CLIENTS = 40;
+    private static final byte[] LARGE = new byte[100_000];
+    private static final byte[] SMALL = new byte[1];
+
+    private final EndpointContext endpoint = EmbeddedClient.newEndpoint(
+            new Node(), new EndpointLimits(99, 2, 64, 4_096, 64, FRAME_BYTES, 8 << 20, 3_000, 1, LIMIT));
+    private final MemoryBudget memory = endpoint.memory();
+    private final List<Client> clients = new ArrayList<>();
+    private long peakBytes;
+
+    /** Answers an empty query with a large result, and any other query with a small one. */
+    private static final class Node extends SilentGateway {
+        @Override
+        public void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver) {
+            for (int i = 0; i < queries.size(); i++) {
+                receiver.answered(i, queries.get(i).length == 0 ? LARGE : SMALL, 1, 0);
+            }
+        }
+
+        @Override
+        public void attach(SessionId session, long boot, SessionReceiver receiver) {
+            receiver.attached(
+                    2, List.of(new SessionResult(1, SessionResult.Status.APPLIED, new Position(1, 0), LARGE)));
+        }
+    }
+
+    private record Client(EmbeddedClient connection, ByteBuffer unsent, List<ReadAnswer> answers) {}
+
+    @AfterEach
+    void closedClientsHoldNothing() {
+        clients.forEach(client -> client.connection.close());
+        assertEquals(0, memory.bytes());
+    }
+
+    @Test
+    void unreadAnswersStayWithinTheBudget() {
+        for (int i = 0; i < CLIENTS; i++) {
+            connect(reads(20, new byte[0])).connection.stopReading();
+        }
+
+        assertOthersAreServedWhileStalledClientsAreClosed();
+    }
+
+    @Test
+    void unfinishedFramesStayWithinTheBudget() {
+        for (int i = 0; i < CLIENTS; i++) {
+            connect(reads(2, LARGE)).unsent.limit(2 * LARGE.length);
+        }
+
+        assertOthersAreServedWhileStalledClientsAreClosed();
+    }
+
+    private void assertOthersAreServedWhileStalledClientsAreClosed() {
+        run();
+        assertTrue(memory.bytes() > LIMIT, "the clients hold only " + memory.bytes());
+        Client small = connect(reads(1, SMALL));
+        run();
+        assertEquals(1, small.answers.size(), "a small read waits for no check");
+
+        Client large = connect(reads(2, new byte[0]));
+        checkUntil(() -> large.answers.size() == 2 && memory.bytes() <= LIMIT);
+
+        assertTrue(peakBytes <= 2 * LIMIT, "peak: " + peakBytes);
+        assertTrue(memory.closedClients() > 0 && small.connection.isOpen() && large.connection.isOpen());
+    }
+
+    @Test
+    void clientsThatReadGetEveryAnswerOnce() {
+        for (int i = 0; i < CLIENTS; i++) {
+            connect(reads(2, i % 2 == 0 ? LARGE : new byte[0]));
+        }
+
+        checkUntil(() -> clients.stream().allMatch(client -> client.answers.size() >= 2));
+
+        for (Client client : clients) {
+            assertEquals(
+                    List.of("1 ANSWERED", "2 ANSWERED"),
+                    client.answers.stream()
+                            .map(answer -> answer.id() + " " + answer.status())
+                            .toList());
+        }
+        assertTrue(peakBytes > LIMIT && peakBytes <= 2 * LIMIT, "peak: " + peakBytes);
+        assertEquals(0, memory.closedClients());
+    }
+
+    @Test
+    void largeWatchesAreRefusedBeforeTheyFillTheBudget() {
+        List<ReadRefusal> refusals = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            Client client = connect(new ClientMessage.Subscribe(1, LARGE));
+            checkUntil(() -> !client.answers.isEmpty());
+            refusals.add(client.answers.get(0).status().refusal());
+        }
+
+        assertEquals(null, refusals.get(0));
+        assertEquals(ReadRefusal.OVERLOADED, refusals.get(9));
+        assertTrue(memory.bytes() < LIMIT);
+    }
+
+    @Test
+    void unreadResultsOfSessionsCloseTheirClientsOnceTheBudgetIsExhausted() {
+        for (int i = 1; i <= CLIENTS; i++) {
+            connect(new ClientMessage.Attach(new SessionId(0, i), 1)).connection.stopReading();
+        }
+
+        run();
+
+        assertTrue(peakBytes <= 2 * LIMIT + 2 * LARGE.length, "peak: " + peakBytes);
+        assertTrue(memory.closedClients() > 0);
+    }
+
+    private static ClientMessage reads(int count, byte[] query) {
+        return new ClientMessage.Reads(LongStream.rangeClosed(1, count)
+                .mapToObj(id -> new ReadRequest(id, ReadLevel.LOCAL, 1_000, query))
+                .toList());
+    }
+
+    private Client connect(ClientMessage message) {
+        Client client = new Client(
+                new EmbeddedClient(endpoint, ClientCodec.VERSION_MAX, FRAME_BYTES),
+                ByteBuffer.wrap(ClientCodec.encode(message)),
+                new ArrayList<>());
+        clients.add(client);
+        return client;
+    }
+
+    private void checkUntil(BooleanSupplier condition) {
+        for (int checks = 0; !condition.getAsBoolean(); checks++) {
+            assertTrue(checks < 200, "the clients hold " + memory.bytes());
+            run();
+            memory.check();
+        }
+    }
+
+    /** Gives each client enough steps to send a whole frame. */
+    private void run() {
+        for (int step = 0; step < 32; step++) {
+            for (Client client : clients) {
+                client.connection.offer(client.unsent);
+                for (ClientMessage message : client.connection.received()) {
+                    if (message instanceof ClientMessage.Answers answers) {
+                        client.answers.addAll(answers.answers());
+                    }
+                }
+                peakBytes = Math.max(peakBytes, memory.bytes());
+            }
+        }
+    }
+}
