@@ -35,8 +35,17 @@ groups:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} has no vote, and adds no fault tolerance"
           description: Run paxos-kv member replace, or member add for a new node.
 
+      - alert: PaxosStateDiverged
+        expr: paxos_diverged == 1 or increase(paxos_divergences_total[1h]) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The state of {{ $labels.node }} of {{ $labels.cluster }} differs, so its answers may be wrong"
+          description: Unless you are upgrading the state machine, stop the node and replace its state.
+
       - alert: PaxosFrequentElections
-        expr: increase(paxos_elections_total[15m]) > 3
+        # increase() extrapolates, so three elections give slightly more than 3.
+        expr: increase(paxos_elections_total[15m]) > 3.5
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} saw more than three elections in 15 minutes"
@@ -97,9 +106,40 @@ groups:
           description: Replace the certificate files. The node reloads them without a restart.
 
       - alert: PaxosManySessions
-        expr: paxos_sessions > 52000
+        expr: paxos_sessions > 40000
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.cluster }} uses {{ $value }} of 65,536 sessions"
+          summary: "{{ $labels.cluster }} uses {{ $value }} sessions, and ONCE refuses new names at 49,152"
           description: Reuse and close clients, or shorten the session timeout.
+
+      - alert: PaxosStoreAlmostFull
+        expr: paxos_store_bytes / paxos_store_limit_bytes > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The store on {{ $labels.node }} of {{ $labels.cluster }} is more than 90% full"
+          description: Delete keys, or raise --store-bytes-max.
+
+      - alert: PaxosStoreFull
+        expr: paxos_store_bytes >= paxos_store_limit_bytes
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The store on {{ $labels.node }} of {{ $labels.cluster }} is full, and refuses new data"
+          description: Delete keys, or raise --store-bytes-max.
+
+      - alert: PaxosRequestsRefused
+        expr: increase(paxos_refusals_total[5m]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} refuses requests at the limit {{ $labels.limit }}"
+          description: The node's log names the remedy.
+
+      - alert: PaxosClientsClosed
+        expr: increase(paxos_clients_closed_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} closed clients for lack of memory"
+          description: Fix the clients that the log names, or raise --client-buffer-bytes.

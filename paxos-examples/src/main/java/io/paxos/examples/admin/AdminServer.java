@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -14,12 +15,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -99,16 +103,20 @@ public final class AdminServer implements AutoCloseable {
                 TimeUnit.SECONDS);
     }
 
-    /** Publishes two gauges for a client port: the number of connections, and the bytes buffered for them. */
-    public void watchClients(int port, Supplier<Number> connections, Supplier<Number> bytes) {
-        Tags tags = nodeTags.and("port", Integer.toString(port));
-        Gauge.builder("paxos.clients", connections)
-                .description("Connected clients")
-                .tags(tags)
+    /** Publishes a gauge of the server. The tags alternate between names and values. */
+    public void gauge(String name, String description, Supplier<Number> value, String... tags) {
+        Gauge.builder(name, value)
+                .description(description)
+                .tags(nodeTags.and(tags))
                 .register(registry);
-        Gauge.builder("paxos.clients.bytes", bytes)
-                .description("Bytes that the server holds for its clients")
-                .tags(tags)
+    }
+
+    /** Publishes a counter of the server. The tags alternate between names and values. */
+    public void counter(String name, String description, LongSupplier value, String... tags) {
+        // Micrometer refers to the counter's object only weakly, but keeps the function.
+        FunctionCounter.builder(name, this, server -> (double) value.getAsLong())
+                .description(description)
+                .tags(nodeTags.and(tags))
                 .register(registry);
     }
 
@@ -116,10 +124,11 @@ public final class AdminServer implements AutoCloseable {
         return switch (path) {
             case "/live" -> probe("live", ServerHealth::live);
             case "/ready" -> probe("ready", ServerHealth::ready);
+            case "/restartable" -> onRenderer(this::checkRestartable);
             case "/metrics" -> render("text/plain; version=0.0.4", registry::scrape);
             case "/status" -> render("application/json", () -> info.get().json() + "\n");
             case "/" -> render("text/html", () -> new StatusPage(fields(), history).html(Instant.now()));
-            default -> reply("404 Not Found", "the paths are /, /live, /ready, /metrics and /status");
+            default -> reply("404 Not Found", "the paths are /, /live, /ready, /restartable, /metrics and /status");
         };
     }
 
@@ -131,12 +140,28 @@ public final class AdminServer implements AutoCloseable {
         return reply(passed ? "200 OK" : UNAVAILABLE, lines.toString());
     }
 
+    /** Answers whether the cluster has its full fault tolerance, as far as this node can see. */
+    private HttpReply checkRestartable() {
+        InfoFields fields = fields();
+        List<String> obstacles = new ArrayList<>();
+        if (!fields.isYes("ready")) {
+            obstacles.add("not ready: " + fields.reasons());
+        }
+        obstacles.addAll(new Voters(fields).restartObstacles(voter -> true));
+        return obstacles.isEmpty()
+                ? HttpReply.text("200 OK", "restartable")
+                : HttpReply.text(UNAVAILABLE, String.join("\n", obstacles));
+    }
+
     private CompletableFuture<HttpReply> render(String type, Supplier<String> body) {
+        return onRenderer(() -> HttpReply.ok(type, body.get()));
+    }
+
+    private CompletableFuture<HttpReply> onRenderer(Supplier<HttpReply> work) {
         if (!queueCapacity.tryAcquire()) {
             return reply(UNAVAILABLE, "too many requests are waiting; try again");
         }
-        return CompletableFuture.supplyAsync(() -> HttpReply.ok(type, body.get()), renderer)
-                .whenComplete((reply, failure) -> queueCapacity.release());
+        return CompletableFuture.supplyAsync(work, renderer).whenComplete((reply, failure) -> queueCapacity.release());
     }
 
     private static CompletableFuture<HttpReply> reply(String status, String text) {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 final class ClusterTable {
     private static final int EXIT_CODE_SOME_NOT_READY = 3;
     private static final int EXIT_CODE_NO_LEADER = 4;
+    private static final int EXIT_CODE_NOT_RESTARTABLE = 5;
     private static final List<String> HEADINGS = List.of("node", "role", "ready", "applied", "lag", "tls", "reasons");
     private static final Set<String> RIGHT_ALIGNED = Set.of("applied", "lag");
 
@@ -39,7 +40,19 @@ final class ClusterTable {
         if (nodes.stream().noneMatch(node -> node.has("leader"))) {
             return EXIT_CODE_NO_LEADER;
         }
-        return answers.stream().allMatch(answer -> answer.info().isYes("ready")) ? 0 : EXIT_CODE_SOME_NOT_READY;
+        if (!answers.stream().allMatch(answer -> answer.info().isYes("ready"))) {
+            return EXIT_CODE_SOME_NOT_READY;
+        }
+        return restartObstacles().isEmpty() ? 0 : EXIT_CODE_NOT_RESTARTABLE;
+    }
+
+    /** Like the other exit codes, this concerns only the listed nodes. */
+    private List<String> restartObstacles() {
+        Set<String> listed = nodes.stream().map(node -> node.text("node")).collect(Collectors.toSet());
+        return nodes.stream()
+                .flatMap(node -> new Voters(node).restartObstacles(listed::contains).stream())
+                .distinct()
+                .toList();
     }
 
     /**
@@ -71,6 +84,9 @@ final class ClusterTable {
                     + missing.stream()
                             .map(id -> id + (newest.reaches(id) ? " reachable" : " unreachable"))
                             .collect(Collectors.joining(", ")));
+        }
+        if (exitCode() == EXIT_CODE_NOT_RESTARTABLE) {
+            lines.add("restart no node now: " + String.join("; ", restartObstacles()));
         }
         return lines.stream().map(line -> line.replaceAll("\\p{Cc}", "?")).toList();
     }

@@ -9,6 +9,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.ByteProcessor;
+import java.time.Instant;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -16,13 +19,17 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads one HTTP request, answers it, and ends the connection. It ignores the headers and any body. */
+/**
+ * Reads one HTTP request, answers it, and ends the connection. It ignores the headers and any body. It also serves a
+ * request without {@code Host}, because the health checks of some load balancers omit that header.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // HttpListener closes a connection that fails or stalls
 final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
     private static final int HEAD_BYTES_MAX = 32 << 10;
     private static final Pattern REQUEST_LINE =
             Pattern.compile("(?<method>[A-Z]++) (?:http://[^/ ]++)?(?<path>/[^? ]*+)[^ ]*+ HTTP/1\\.[01]\r?\n");
+    private static final Set<String> METHODS = Set.of("GET", "HEAD");
     private static final Pattern END_OF_HEAD = Pattern.compile("\n\r?\n");
 
     private final SocketChannel channel;
@@ -41,6 +48,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         if (isReplyStarted) {
             return;
         }
+        if (head.isEmpty()) {
+            skipEmptyLines(bytes);
+        }
         int searchFrom = Math.max(0, head.length() - 2);
         head.append(bytes.toString(ISO_8859_1));
         boolean beginsWithMethod = head.isEmpty() || Character.isUpperCase(head.charAt(0));
@@ -49,22 +59,25 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
             answer(REQUEST_LINE.matcher(head));
         } else if (head.length() > HEAD_BYTES_MAX) {
             isReplyStarted = true;
-            send(HttpReply.text("431 Request Header Fields Too Large", "the request exceeds 32 KiB"), true);
+            send(HttpReply.text("431 Request Header Fields Too Large", "the request exceeds 32 KiB"));
         }
+    }
+
+    private static void skipEmptyLines(ByteBuf bytes) {
+        int start = bytes.forEachByte(ByteProcessor.FIND_NON_CRLF);
+        bytes.readerIndex(start < 0 ? bytes.writerIndex() : start);
     }
 
     private void answer(Matcher request) {
         if (!request.lookingAt()) {
-            send(HttpReply.text("400 Bad Request", "this port speaks HTTP/1.1 without TLS"), true);
-        } else if (!request.group("method").equals("GET")) {
-            send(
-                    HttpReply.text("405 Method Not Allowed", "only GET is supported"),
-                    !request.group("method").equals("HEAD"));
+            send(HttpReply.text("400 Bad Request", "this port speaks HTTP/1.1 without TLS"));
+        } else if (!METHODS.contains(request.group("method"))) {
+            send(HttpReply.text("405 Method Not Allowed", "only GET and HEAD are supported"));
         } else {
             CompletableFuture.completedFuture(request.group("path"))
                     .thenCompose(routes)
                     .exceptionally(HttpConnection::onRouteFailure)
-                    .thenAccept(reply -> send(reply, true));
+                    .thenAccept(this::send);
         }
     }
 
@@ -74,15 +87,17 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     /** Closes only the output after the reply. Closing a socket with unread input could discard the reply. */
-    private void send(HttpReply reply, boolean withBody) {
-        channel.writeAndFlush(Unpooled.wrappedBuffer(reply.encode(withBody))).addListener(written -> {
-            isReplySent = true;
-            if (channel.isInputShutdown()) {
-                channel.close();
-            } else {
-                channel.shutdownOutput();
-            }
-        });
+    private void send(HttpReply reply) {
+        boolean withBody = head.lastIndexOf("HEAD ", 0) < 0;
+        channel.writeAndFlush(Unpooled.wrappedBuffer(reply.encode(withBody, Instant.now())))
+                .addListener(written -> {
+                    isReplySent = true;
+                    if (channel.isInputShutdown()) {
+                        channel.close();
+                    } else {
+                        channel.shutdownOutput();
+                    }
+                });
     }
 
     @Override

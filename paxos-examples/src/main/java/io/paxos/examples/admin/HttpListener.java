@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -12,7 +11,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -81,9 +79,7 @@ final class HttpListener implements AutoCloseable {
 
     /** Uses only a small share of the file descriptors, because the log needs them too. */
     private static long connectionLimit() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-                ? Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, system.getMaxFileDescriptorCount() / 64))
-                : CONNECTIONS_MAX;
+        return Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, OpenFiles.limit() / 64));
     }
 
     @Override

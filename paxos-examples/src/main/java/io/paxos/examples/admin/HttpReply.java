@@ -3,6 +3,11 @@ package io.paxos.examples.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+
 /**
  * An HTTP response.
  *
@@ -10,6 +15,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * @param type the media type, without the character set
  */
 record HttpReply(String status, String type, String body) {
+    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
+                    "EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US)
+            .withZone(ZoneOffset.UTC);
+
     static HttpReply ok(String type, String body) {
         return new HttpReply("200 OK", type, body);
     }
@@ -19,13 +28,14 @@ record HttpReply(String status, String type, String body) {
     }
 
     /** Encodes the response. The answer to a {@code HEAD} request must not have a body. */
-    byte[] encode(boolean withBody) {
+    byte[] encode(boolean withBody, Instant now) {
         return String.join(
                         "\r\n",
                         "HTTP/1.1 " + status,
+                        "Date: " + DATE.format(now),
                         "Content-Type: " + type + "; charset=utf-8",
                         "Content-Length: " + body.getBytes(UTF_8).length,
-                        "Allow: GET",
+                        "Allow: GET, HEAD",
                         "Cache-Control: no-store",
                         "Content-Security-Policy: default-src 'none'; style-src 'unsafe-inline'; img-src data:",
                         "X-Content-Type-Options: nosniff",

@@ -29,7 +29,9 @@ import picocli.CommandLine.Spec;
             "1:The nodes belong to different clusters.",
             "2:The arguments are invalid.",
             "3:Some nodes are not ready or do not answer.",
-            "4:No node reports a leader."
+            "4:No node reports a leader.",
+            "5:All are ready, but restart none: a node has no vote, a membership change is incomplete, or a listed"
+                    + " node cannot reach a listed voter."
         },
         footer = {"", "Example:", "  paxos-kv status 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001"})
 public final class StatusCommand implements Callable<Integer> {
@@ -75,19 +77,16 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private List<Address> addresses() {
-        List<String> texts = List.of(String.join(",", nodes).split(",", -1));
-        if (texts.size() > NODES_MAX) {
-            throw usageError(texts.size() + " addresses are more than the allowed " + NODES_MAX);
-        }
+        List<Address> addresses;
         try {
-            return texts.stream()
-                    .map(String::strip)
-                    .map(Address::parse)
-                    .distinct()
-                    .toList();
+            addresses = Address.parseList("addresses", String.join(",", nodes));
         } catch (IllegalArgumentException e) {
             throw usageError(String.valueOf(e.getMessage()));
         }
+        if (addresses.size() > NODES_MAX) {
+            throw usageError(addresses.size() + " addresses are more than the allowed " + NODES_MAX);
+        }
+        return addresses;
     }
 
     private List<InfoAnswer> askAll(List<Address> addresses) {

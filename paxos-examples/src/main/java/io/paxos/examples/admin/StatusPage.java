@@ -86,18 +86,28 @@ final class StatusPage {
     }
 
     private String tiles() {
-        long reachableCount = info.members().stream().filter(info::reaches).count();
         long elections = info.number("elections").orElse(0);
         return tile(
                         "Leader",
                         info.has("leader") ? text("leader") : "none",
                         elections + (elections == 1 ? " election seen" : " elections seen"))
-                + tile("Members", reachableCount + " of " + info.members().size(), "reachable from here")
+                + votersTile()
                 + tile(
                         "Throughput",
                         String.format(Locale.ROOT, "%,.0f", history.commandsPerSecond()),
                         "writes per second")
                 + tile("Lag", formatCount(info, "lag_slots"), "slots missing here");
+    }
+
+    /** Learners do not count, because they are part of no quorum. */
+    private String votersTile() {
+        Voters voters = new Voters(info);
+        return voters.all().isEmpty()
+                ? tile("Voters", InfoFields.ABSENT, "not known yet")
+                : tile(
+                        "Voters",
+                        voters.available().size() + " of " + voters.all().size(),
+                        "reachable and able to vote");
     }
 
     private String members() {
@@ -120,6 +130,9 @@ final class StatusPage {
     private String member(String id) {
         InfoFields member = info.parts("member_" + id);
         String connection = id.equals(info.text("node")) ? "this node" : info.reaches(id) ? "reachable" : "unreachable";
+        if (member.text("vote").equals("lost")) {
+            connection += ", has lost its vote";
+        }
         if (member.has("snapshot_percent")) {
             connection += ", snapshot " + formatCount(member, "snapshot_percent") + "%";
         }
@@ -162,6 +175,7 @@ final class StatusPage {
                 + row("Applied slot", formatCount(info, "applied_slot"))
                 + row("Snapshot slot", formatCount(info, "snapshot_slot"))
                 + row("Keys and values", formatScaled("store_bytes", 1.0 / (1 << 20), "%,.1f MiB"))
+                + row("Limit for keys and values", formatScaled("store_bytes_max", 1.0 / (1 << 20), "%,.1f MiB"))
                 + row("Free disk space", formatScaled("disk_free_bytes", 1.0 / (1 << 30), "%,.1f GiB")) + "</dl>";
     }
 

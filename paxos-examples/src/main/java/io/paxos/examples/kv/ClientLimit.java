@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.kv.resp.Decimal;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
+import io.paxos.examples.admin.OpenFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,38 +13,19 @@ final class ClientLimit {
     /** Descriptors reserved for the JVM, the log, snapshots, member connections, and clients that are being refused. */
     private static final int RESERVED_MIN = 112;
 
-    private static final String LABEL = "Max open files";
-
     private ClientLimit() {}
 
-    /**
-     * Returns the maximum number of clients for this process. If the system does not report its limit of open files,
-     * the result is {@link KvListener#CLIENTS_MAX}.
-     */
+    /** Returns the maximum number of clients for this process. */
     static int ofThisProcess() {
-        try {
-            int clients = of(Files.readAllLines(Path.of("/proc/self/limits")));
-            if (clients < KvListener.CLIENTS_MAX) {
-                LOG.warn("the limit of open files allows only {} Redis clients; raise it with ulimit -n", clients);
-            }
-            return clients;
-        } catch (IOException e) {
-            LOG.debug("cannot read the limit of open files: {}", e.toString());
-            return KvListener.CLIENTS_MAX;
+        int clients = of(OpenFiles.limit());
+        if (clients < KvListener.CLIENTS_MAX) {
+            LOG.warn("the limit of open files allows only {} Redis clients; raise it with ulimit -n", clients);
         }
+        return clients;
     }
 
-    /**
-     * Computes the maximum number of clients from the lines of {@code /proc/self/limits}. At least an eighth of the
-     * file descriptors stays reserved for other uses.
-     */
-    static int of(List<String> limits) {
-        long files = limits.stream()
-                .filter(line -> line.startsWith(LABEL))
-                .map(line -> line.substring(LABEL.length()).strip().split(" ", 2)[0])
-                .flatMapToLong(soft -> Decimal.parse(soft).stream())
-                .findFirst()
-                .orElse(Long.MAX_VALUE);
+    /** Returns the maximum number of clients. At least an eighth of the open files stays reserved for other uses. */
+    static int of(long files) {
         long clients = Math.max(files / 8, files - Math.max(RESERVED_MIN, files / 8));
         return (int) Math.min(KvListener.CLIENTS_MAX, clients);
     }

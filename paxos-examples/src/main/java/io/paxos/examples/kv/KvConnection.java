@@ -9,19 +9,19 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.CommandTable.Action;
-import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.kv.resp.RespDecoder;
+import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.kv.resp.RespRequest;
+import io.paxos.transport.netty.guard.MemoryAccount;
+import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +36,10 @@ import org.slf4j.LoggerFactory;
  * <p>Requests pass through the {@link Transaction}, and then start in {@linkplain RequestLanes lanes} that keep a
  * pipeline in order. Replies wait in a queue, which is flushed once per burst of requests or completions. If the client
  * does not read its replies, the server stops reading its requests. If a reply exceeds the {@linkplain ReplyBudget
- * budget}, later reads are deferred.
+ * budget}, later reads are deferred. If all clients together hold too much, the {@link MemoryAccount} pauses the
+ * connection and defers requests too.
  *
- * <p>All code runs on the connection's event loop, except {@link PendingReply#read} and {@link PendingReply#complete}.
+ * <p>All code runs on the connection's event loop, except {@link #onEnded}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
 final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
@@ -51,20 +52,20 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     /** Maximum total size of waiting requests and replies, in bytes. The last one added may cross this limit. */
     static final long WAITING_BYTES_MAX = 4L << 20;
 
-    /** Marks a read that did not run because the reply budget was used up. The connection repeats the read later. */
-    private static final byte[] DEFERRED = {};
-
     /** Replies are added to one write buffer until it holds at least this many bytes. */
     private static final int WRITE_BATCH_BYTES = 256 << 10;
 
     private static final byte[] OK = RespReply.status("OK");
-    private static final String WRITE_LANE = "writes";
-    private static final String READ_LANE = "reads";
 
-    private record OnceLane(String client) {}
+    /** The memory for a large request. */
+    private static final int GRANT_BYTES = 1 << 20;
 
+    private final Channel channel;
     private final CommandTable table;
-    private final KvLog log;
+    private final NodeRequests node;
+    private final Refusals refusals;
+    private final RespDecoder decoder;
+    private final MemoryAccount memory;
     private final ClientOptions client = new ClientOptions();
     private final Transaction transaction = new Transaction(client);
     private final RequestLanes lanes = new RequestLanes();
@@ -74,16 +75,29 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private final ArrayDeque<PendingReply> replyQueue = new ArrayDeque<>();
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private long requestBytes;
+    private long requestMemoryBytes;
     private boolean readingPaused;
     private boolean closing;
 
     /** {@code READONLY} lowers this level, and {@code READWRITE} restores it. */
     private ReadLevel readLevel = ReadLevel.LINEARIZABLE;
 
-    /** Creates the handler of one connection. */
-    KvConnection(CommandTable table, KvLog log) {
-        this.table = table;
-        this.log = log;
+    /** The parts that all connections of a port share. */
+    record Port(RespLimits limits, CommandTable table, KvLog log, MemoryBudget memory, Refusals refusals) {}
+
+    private KvConnection(Channel channel, Port port) {
+        this.channel = channel;
+        this.table = port.table();
+        this.node = new NodeRequests(port.log(), channel);
+        this.refusals = port.refusals();
+        this.memory = port.memory().open(channel, new MemoryUse(), GRANT_BYTES);
+        this.decoder = new RespDecoder(port.limits(), this::mayDecode);
+    }
+
+    /** Serves the client of a new channel. */
+    static void serve(Channel channel, Port port) {
+        KvConnection connection = new KvConnection(channel, port);
+        channel.pipeline().addLast(connection.decoder, connection);
     }
 
     @Override
@@ -91,28 +105,46 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         if (closing) {
             return; // requests after QUIT get no reply
         }
-        PendingReply reply = new PendingReply(ctx.channel());
+        PendingReply reply = new PendingReply(replyBudget, memory);
         replyQueue.add(reply);
+        int transactionBytes = transaction.heldBytes();
         if (request instanceof RespRequest.Call call) {
             List<byte[]> words = call.arguments();
-            execute(transaction.intercept(words.get(0), table.interpret(words)), reply);
+            Action action = transaction.intercept(words.get(0), table.interpret(words));
+            // EXEC moves the queued commands to its request.
+            execute(action, reply, call.bytes() + Math.max(0, transactionBytes - transaction.heldBytes()));
         } else if (request instanceof RespRequest.Refused refused) {
             byte[] name = refused.command().getBytes(StandardCharsets.ISO_8859_1);
-            execute(transaction.intercept(name, new Action.Reject(refused.error())), reply);
+            execute(transaction.intercept(name, new Action.Reject(refused.error())), reply, 0);
         } else if (request instanceof RespRequest.Broken broken) {
             reply.answer(RespReply.error(broken.error()));
             closing = true;
         }
         reply.resp3 = client.isResp3();
         reply.wanted = client.endRequest();
+        requestMemoryBytes += reply.memoryBytes;
+        if (!hasLargeSession()) {
+            memory.onRequestComplete();
+        }
         if (!readingPaused && isFull()) {
             readingPaused = true;
-            ctx.channel().config().setAutoRead(false);
-            scheduleDrain(ctx.channel());
+            channel.config().setAutoRead(false);
+            scheduleDrain();
         }
     }
 
-    private void execute(Action action, PendingReply reply) {
+    /** Estimates the memory that the client keeps between its requests. */
+    private int sessionBytes() {
+        return transaction.heldBytes() + Character.BYTES * client.name().length();
+    }
+
+    /** A large transaction counts as one request. Otherwise many clients could each keep a growing transaction. */
+    private boolean hasLargeSession() {
+        return sessionBytes() > MemoryAccount.SMALL_BYTES / 2;
+    }
+
+    /** @param argumentBytes the memory that the action keeps if it has to wait for the node */
+    private void execute(Action action, PendingReply reply, int argumentBytes) {
         if (action instanceof Action.Answer answer) {
             reply.answer(answer.reply());
             closing = answer.close();
@@ -126,92 +158,50 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             readLevel = setLevel.level();
             reply.answer(OK);
         } else {
-            reply.requestBytes = bytesOf(action);
+            reply.requestBytes = NodeRequests.bytesOf(action);
+            reply.memoryBytes += argumentBytes;
             requestBytes += reply.requestBytes;
             ReadLevel level = readLevel;
             reply.request = () -> startRequest(action, level, reply);
-            lanes.add(laneOf(action), reply.request);
+            lanes.add(node.laneOf(action), reply.request);
             startReady();
         }
     }
 
-    private static @Nullable KvCommand commandOf(Action action) {
-        if (action instanceof Action.Submit submit) {
-            return submit.command();
-        } else if (action instanceof Action.Read read) {
-            return read.command();
-        } else if (action instanceof Action.Once once) {
-            return once.command().command();
-        }
-        return action instanceof Action.Watch watch ? watch.command() : null;
-    }
-
-    /** Returns the size of the request, plus the memory that {@link ReplyReservation} reserves for its reply. */
-    private static int bytesOf(Action action) {
-        if (action instanceof Action.Commit commit) {
-            return commit.bytes();
-        }
-        KvCommand command = commandOf(action);
-        return command == null ? 0 : command.encodedLength() + ReplyReservation.bytesFor(command);
-    }
-
-    /**
-     * Returns an object that identifies the request's lane. Only requests of the same lane are in flight together.
-     *
-     * <p>Some requests get a lane of their own, and thus run alone. {@code WATCH} and membership changes do, because
-     * later requests depend on their results. So does a write that {@linkplain KvLog#mayDelay may be delayed}, because
-     * a later write could overtake it.
-     */
-    private Object laneOf(Action action) {
-        if (action instanceof Action.Read) {
-            return READ_LANE;
-        }
-        KvCommand command = commandOf(action);
-        Operation operation = command == null ? Operation.TRANSACTION : command.operation();
-        if (operation == Operation.WATCH || action instanceof Action.ChangeMembers || log.mayDelay(operation)) {
-            return new Object();
-        }
-        return action instanceof Action.Once once ? new OnceLane(once.command().client()) : WRITE_LANE;
-    }
-
     private void startRequest(Action action, ReadLevel level, PendingReply reply) {
+        // Twice the reservation is a quarter of the largest reply. Such replies then fit into a quarter of the heap.
+        int reservedBytes = 2 * NodeRequests.reservationOf(action);
+        if (reservedBytes > 0 && !reply.tryReserve(reservedBytes)) {
+            reply.defer();
+            onEnded();
+            return;
+        }
         try {
-            sendToNode(action, level, reply).whenComplete(reply::complete);
+            node.send(action, level, reply).whenComplete((bytes, failure) -> {
+                reply.complete(bytes, failure);
+                onEnded();
+            });
         } catch (Throwable thrown) { // includes errors, because a missing reply would block all later ones
             reply.complete(null, thrown);
+            onEnded();
         }
     }
 
-    private CompletableFuture<byte[]> sendToNode(Action action, ReadLevel level, PendingReply reply) {
-        if (action instanceof Action.Read read) {
-            return log.read(read.command(), level, reply);
-        } else if (action instanceof Action.Submit submit) {
-            return log.submit(submit.command());
-        } else if (action instanceof Action.Once once) {
-            return log.submitOnce(once.command());
-        } else if (action instanceof Action.Watch watch) {
-            return log.submit(watch.command()).thenApply(result -> Transaction.onWatched(watch, result));
-        } else if (action instanceof Action.Commit commit) {
-            return log.submit(commit.command().get());
-        } else if (action instanceof Action.TransferLeadership transfer) {
-            return log.transferLeadership(transfer.target());
-        } else if (action instanceof Action.ListMembers) {
-            return log.withMembers(MemberService::list);
-        } else if (action instanceof Action.ChangeMembers change) {
-            return log.withMembers(members -> members.change(change.request(), reply.channel));
-        }
-        throw new IllegalStateException("not an action for the node: " + action);
+    /** Records that a request is answered or deferred. Any thread may call it. */
+    private void onEnded() {
+        lanes.onEnded();
+        scheduleDrain();
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        drain(ctx.channel());
+        drain();
         ctx.fireChannelReadComplete();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        drain(ctx.channel());
+        drain();
         ctx.fireChannelWritabilityChanged();
     }
 
@@ -228,7 +218,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         if (event instanceof ChannelInputShutdownEvent) {
             // As with "printf … | nc", the client has closed its output and still waits for replies.
             closing = true;
-            drain(ctx.channel());
+            drain();
         }
         ctx.fireUserEventTriggered(event);
     }
@@ -243,11 +233,11 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         ctx.close();
     }
 
-    private void scheduleDrain(Channel channel) {
+    private void scheduleDrain() {
         if (drainScheduled.compareAndSet(false, true)) {
             channel.eventLoop().execute(() -> {
                 drainScheduled.set(false);
-                drain(channel);
+                drain();
             });
         }
     }
@@ -255,7 +245,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     /** Starts all requests that are ready. Deferred reads run first, as soon as enough replies have been sent. */
     private void startReady() {
         boolean mustSendFirst = headIsReady() && replyBudget.bytes() > WAITING_BYTES_MAX / 2;
-        if (replyBudget.isClosed() && lanes.isIdle() && !mustSendFirst) {
+        if (replyBudget.isClosed() && lanes.isIdle() && !mustSendFirst && memory.mayProcess()) {
+            memory.onRepeat();
             replyBudget.open();
             lanes.requeue(takeDeferred());
         }
@@ -270,9 +261,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         List<Runnable> requests = new ArrayList<>();
         boolean isHead = true;
         for (PendingReply each : replyQueue) {
-            if (each.deferred) {
-                each.deferred = false;
-                each.ignoresBudget = isHead;
+            if (each.undefer(isHead)) {
                 requests.add(each.request);
             }
             isHead = false;
@@ -281,13 +270,15 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     }
 
     /** Starts requests and writes replies. Any failure closes the connection. */
-    private void drain(Channel channel) {
+    private void drain() {
         try {
             startReady();
-            write(channel);
+            write();
             if (replyBudget.isClosed()) {
                 startReady();
             }
+            adjustReading();
+            memory.update();
         } catch (Throwable thrown) {
             // Close the connection: if a reply was lost, the client would match later replies to the wrong requests.
             replyQueue.clear();
@@ -298,10 +289,10 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     }
 
     /** Writes the ready replies at the head of the queue while the channel is writable, and flushes once. */
-    private void write(Channel channel) {
+    private void write() {
         boolean wrote = false;
         while (channel.isActive() && channel.isWritable() && headIsReady()) {
-            channel.write(nextReplies(channel), channel.voidPromise());
+            channel.write(nextReplies(), channel.voidPromise());
             wrote = true;
         }
         if (wrote) {
@@ -310,23 +301,39 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         if (closing && replyQueue.isEmpty() && channel.isActive()) {
             // The empty buffer leaves after all replies, so the connection closes after the last one.
             channel.writeAndFlush(channel.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
-        } else if (readingPaused && replyQueue.size() <= WAITING_MAX / 2 && waitingBytes() <= WAITING_BYTES_MAX / 2) {
-            readingPaused = false;
-            channel.config().setAutoRead(true);
         }
     }
 
-    private ByteBuf nextReplies(Channel channel) {
+    /** Pauses or resumes reading. The requests that the decoder has held back come first. */
+    private void adjustReading() {
+        if (replyQueue.size() <= WAITING_MAX / 2 && waitingBytes() <= WAITING_BYTES_MAX / 2) {
+            readingPaused = false;
+        }
+        if (decoder.isPaused() && mayDecode()) {
+            decoder.resume(channel.pipeline());
+            scheduleDrain();
+        }
+        channel.config().setAutoRead(!readingPaused && !decoder.isPaused() && memory.mayRead());
+    }
+
+    private boolean mayDecode() {
+        return !readingPaused && memory.mayProcess();
+    }
+
+    private ByteBuf nextReplies() {
         ByteBuf out = channel.alloc().buffer();
         try {
             while (headIsReady() && out.readableBytes() < WRITE_BATCH_BYTES) {
                 PendingReply head = replyQueue.remove();
-                byte[] reply = head.requireReply();
+                byte[] reply = head.take();
+                if (reply[0] == '-') {
+                    refusals.onError(reply);
+                }
                 if (head.wanted) {
                     out.writeBytes(head.resp3 ? RespReply.toResp3(reply) : reply);
                 }
                 requestBytes -= head.requestBytes;
-                replyBudget.release(reply.length);
+                requestMemoryBytes -= head.memoryBytes;
             }
             return out;
         } catch (Throwable thrown) {
@@ -337,11 +344,11 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
 
     private boolean headIsReady() {
         PendingReply head = replyQueue.peek();
-        return head != null && head.reply != null;
+        return head != null && head.isReady();
     }
 
-    /** Returns the size of the unanswered requests and unsent replies. Other threads get an estimate. */
-    long waitingBytes() {
+    /** Returns the size of the unanswered requests and unsent replies. */
+    private long waitingBytes() {
         return requestBytes + replyBudget.bytes();
     }
 
@@ -349,80 +356,31 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         return replyQueue.size() >= WAITING_MAX || waitingBytes() >= WAITING_BYTES_MAX;
     }
 
-    /** An entry of the reply queue: one request, and its reply once that is known. */
-    private final class PendingReply implements KvLog.ReadGate {
-        private final Channel channel;
-        private int requestBytes;
-        private boolean resp3;
-
-        /** False if the client suppressed this reply with {@code CLIENT REPLY}. */
-        private boolean wanted;
-
-        private Runnable request = () -> {};
-
-        /** Whether the read ignores the budget. It is set before the read starts. */
-        private boolean ignoresBudget;
-
-        /** The bytes that this reply takes from the budget. Guarded by this. */
-        private int chargedBytes;
-
-        private volatile boolean deferred;
-        private volatile byte @Nullable [] reply;
-
-        PendingReply(Channel channel) {
-            this.channel = channel;
-        }
-
-        /** Runs on the apply thread. The node may call it again, or after the read has timed out. */
+    /** Describes this connection to its {@link MemoryAccount}. */
+    private final class MemoryUse implements MemoryAccount.Connection {
         @Override
-        public byte[] read(Supplier<byte[]> storeRead) {
-            synchronized (this) { // a read that already timed out must not close the budget
-                if (reply != null || !(ignoresBudget || replyBudget.admitOrClose())) {
-                    return DEFERRED;
-                }
-            }
-            byte[] result = storeRead.get();
-            synchronized (this) {
-                if (reply == null) {
-                    setChargedBytes(result.length);
-                }
-            }
-            return result;
+        public ByteBuf input() {
+            return decoder.input();
         }
 
-        /** Sets the reply. The next drain writes it. */
-        synchronized void answer(byte[] bytes) {
-            setChargedBytes(bytes.length);
-            reply = bytes;
+        @Override
+        public long heldBytes() {
+            return requestMemoryBytes + decoder.argumentBytes() + sessionBytes();
         }
 
-        private synchronized void defer() {
-            setChargedBytes(0);
-            deferred = true;
+        @Override
+        public boolean hasUnfinishedRequest() {
+            return decoder.isInRequest() || hasLargeSession();
         }
 
-        private void setChargedBytes(int bytes) {
-            replyBudget.charge(bytes - chargedBytes);
-            chargedBytes = bytes;
+        @Override
+        public boolean isBusy() {
+            return !lanes.isIdle() || drainScheduled.get();
         }
 
-        /** Ends the request. Any thread may call it. */
-        void complete(byte @Nullable [] bytes, @Nullable Throwable failure) {
-            if (bytes == DEFERRED) {
-                defer();
-            } else {
-                answer(bytes != null ? bytes : LogErrors.replyToWrite(failure));
-            }
-            lanes.onEnded();
-            scheduleDrain(channel);
-        }
-
-        byte[] requireReply() {
-            byte[] bytes = reply;
-            if (bytes == null) {
-                throw new IllegalStateException("the reply is not ready");
-            }
-            return bytes;
+        @Override
+        public void resume() {
+            drain();
         }
     }
 }

@@ -18,13 +18,12 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import io.paxos.examples.kv.resp.RespDecoder;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -37,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
 /** Listens for Redis clients. Closing the listener closes their connections. */
 final class KvListener implements AutoCloseable {
@@ -62,20 +60,25 @@ final class KvListener implements AutoCloseable {
     private final EventLoopGroup eventLoops =
             new MultiThreadIoEventLoopGroup(THREADS, new DefaultThreadFactory("kv-clients"), NioIoHandler.newFactory());
     private final ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    private final RespLimits limits;
-    private final CommandTable table;
-    private final KvLog log;
+    private final KvConnection.Port port;
     private final int clientsMax;
     private final AtomicInteger admittedCount = new AtomicInteger();
     private final ChannelGroup serverChannels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
     private InetSocketAddress address = new InetSocketAddress(0);
 
-    private KvListener(RespLimits limits, CommandTable table, KvLog log, int clientsMax) {
+    private KvListener(KvConnection.Port port, int clientsMax) {
         this.clientsMax = clientsMax;
-        this.limits = limits;
-        this.table = table;
-        this.log = log;
+        this.port = port;
+        var unused = port.memory().startChecks(eventLoops);
+    }
+
+    /** Binds the port, with the default memory budget. */
+    static KvListener open(InetSocketAddress address, RespLimits limits, CommandTable table, KvLog log)
+            throws IOException {
+        return open(
+                address,
+                new KvConnection.Port(limits, table, log, new MemoryBudget(0), new Refusals(System::nanoTime)));
     }
 
     /**
@@ -84,27 +87,25 @@ final class KvListener implements AutoCloseable {
      * @param address the host and the port; port 0 selects a free one
      * @throws IOException if binding fails; the message names the address and the reason
      */
-    static KvListener open(InetSocketAddress address, RespLimits limits, CommandTable table, KvLog log)
-            throws IOException {
+    static KvListener open(InetSocketAddress address, KvConnection.Port parts) throws IOException {
         List<InetAddress> hosts;
         try {
             hosts = List.of(InetAddress.getAllByName(address.getHostString()));
         } catch (UnknownHostException e) {
             throw new IOException("cannot listen for clients on " + address.getHostString() + ": unknown host", e);
         }
-        return open(hosts, address.getPort(), ClientLimit.ofThisProcess(), limits, table, log);
+        return open(hosts, address.getPort(), ClientLimit.ofThisProcess(), parts);
     }
 
     /**
      * Listens on each of the given addresses that belongs to this machine. A host name can have several addresses, and
      * a client may connect to any of them.
      */
-    static KvListener open(
-            List<InetAddress> hosts, int port, int clientsMax, RespLimits limits, CommandTable table, KvLog log)
+    static KvListener open(List<InetAddress> hosts, int port, int clientsMax, KvConnection.Port parts)
             throws IOException {
         List<InetAddress> local =
                 hosts.stream().distinct().filter(KvListener::isLocal).toList();
-        KvListener listener = new KvListener(limits, table, log, clientsMax);
+        KvListener listener = new KvListener(parts, clientsMax);
         try {
             listener.address = listener.bind(new InetSocketAddress((local.isEmpty() ? hosts : local).get(0), port));
             for (int i = 1; i < local.size(); i++) {
@@ -192,6 +193,7 @@ final class KvListener implements AutoCloseable {
             client.attr(REFUSED).set(full);
             ctx.fireChannelRead(client);
             if (full) {
+                port.refusals().onRefused(Refusals.Limit.CONNECTIONS);
                 countRefused(ctx, 1);
                 client.closeFuture().addListener(closed -> ctx.executor().execute(() -> countRefused(ctx, -1)));
             } else {
@@ -216,8 +218,7 @@ final class KvListener implements AutoCloseable {
                     return;
                 }
                 clients.add(channel);
-                channel.pipeline()
-                        .addLast(new RespDecoder(limits), new FlowControlHandler(), new KvConnection(table, log));
+                KvConnection.serve(channel, port);
             }
         };
     }
@@ -226,12 +227,16 @@ final class KvListener implements AutoCloseable {
         return admittedCount.get();
     }
 
-    /** Estimates the size of the unanswered requests and unsent replies of all clients. */
-    long waitingBytes() {
-        return clients.stream()
-                .flatMap(client -> Stream.ofNullable(client.pipeline().get(KvConnection.class)))
-                .mapToLong(KvConnection::waitingBytes)
-                .sum();
+    int connectionsMax() {
+        return clientsMax;
+    }
+
+    Refusals refusals() {
+        return port.refusals();
+    }
+
+    MemoryBudget memory() {
+        return port.memory();
     }
 
     /** Returns the first bound address. */

@@ -13,13 +13,13 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
+import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -107,10 +107,9 @@ final class KvServer implements AutoCloseable {
      *
      * @throws IOException if a port for clients cannot be bound
      * @throws io.paxos.NodeStartException if the node cannot start
-     * @throws OperatorException if the directory or a TLS file cannot be used
+     * @throws OperatorException if a TLS file cannot be used
      */
     static KvServer start(Settings settings, TlsOptions tls, AdminOptions admin) throws IOException, OperatorException {
-        boolean needsFormatting = isEmptyOrAbsent(settings.dataDirectory());
         NettyTransport transport = tls.build(transportOf(settings));
         KvServer server = new KvServer(settings, transport);
         try {
@@ -122,10 +121,6 @@ final class KvServer implements AutoCloseable {
             throw thrown;
         }
         tls.adviseIfUnprotected(transport);
-        if (needsFormatting) {
-            LOG.info(
-                    "{}: formatted {} for cluster {}", settings.id(), settings.dataDirectory(), settings.clusterName());
-        }
         LOG.info(
                 "{}: clients connect to {}:{}",
                 settings.id(),
@@ -159,7 +154,9 @@ final class KvServer implements AutoCloseable {
         RespLimits limits =
                 RespLimits.DEFAULT.withArgumentBytesMax(Math.max(settings.valueBytesMax(), KvCommand.KEY_BYTES_MAX));
         InetSocketAddress address = new InetSocketAddress(settings.host(), settings.port());
-        listener = KvListener.open(address, limits, table, log);
+        MemoryBudget memory = new MemoryBudget(settings.clientBufferBytes());
+        listener = KvListener.open(
+                address, new KvConnection.Port(limits, table, log, memory, new Refusals(System::nanoTime)));
     }
 
     private PaxosNode startNode() {
@@ -212,11 +209,14 @@ final class KvServer implements AutoCloseable {
 
     private void monitor(PaxosNode startedNode) {
         startedNode.metrics(); // starts the measurements for the figures in INFO
-        if (admin != null && listener != null) {
+        ServerLimits limits = new ServerLimits(
+                stateMachine, settings.storeBound(), startedNode.clients(), Objects.requireNonNull(listener));
+        page.reportLimits(limits::reasons);
+        if (admin != null) {
             admin.watch(startedNode);
-            admin.watchClients(address().getPort(), listener::connections, listener::waitingBytes);
+            limits.publishTo(admin);
             if (endpoint != null) {
-                admin.watchClients(settings.clientPort(), endpoint::connections, () -> Double.NaN);
+                ServerLimits.publishTo(admin, endpoint);
             }
         }
     }
@@ -271,20 +271,6 @@ final class KvServer implements AutoCloseable {
         if (admin != null) {
             admin.close();
             admin = null;
-        }
-    }
-
-    static boolean isEmptyOrAbsent(Path directory) throws OperatorException {
-        if (!Files.exists(directory)) {
-            return true;
-        }
-        if (!Files.isDirectory(directory)) {
-            throw new OperatorException("--data: " + directory + " is not a directory");
-        }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            return !files.iterator().hasNext();
-        } catch (IOException e) {
-            throw new OperatorException("--data: " + directory + " cannot be read: " + e);
         }
     }
 

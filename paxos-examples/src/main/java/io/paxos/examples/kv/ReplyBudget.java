@@ -31,14 +31,14 @@ final class ReplyBudget {
         return !closed;
     }
 
+    /** Closes the budget, because a request was deferred for lack of memory for all clients. */
+    void close() {
+        closed = true;
+    }
+
     /** Charges bytes to the budget. A negative number releases bytes. */
     void charge(long delta) {
         bytes.addAndGet(delta);
-    }
-
-    /** Releases the bytes of a sent reply. */
-    void release(long sentBytes) {
-        bytes.addAndGet(-sentBytes);
     }
 
     long bytes() {

@@ -18,9 +18,13 @@ record StoreBound(long bytesMax) {
         return new StoreBound(Runtime.getRuntime().maxMemory() / 2);
     }
 
+    boolean isReachedBy(long storeBytes) {
+        return storeBytes >= bytesMax;
+    }
+
     /** Returns the error reply for an encoded command, or null to accept it. */
     byte @Nullable [] refusal(byte[] command, long storeBytes) {
-        return storeBytes < bytesMax || !KvCommand.mayGrow(command)
+        return !isReachedBy(storeBytes) || !KvCommand.mayGrow(command)
                 ? null
                 : RespReply.error("OOM command not allowed: the store uses " + storeBytes
                         + " bytes, --store-bytes-max is " + bytesMax + ", delete keys or raise it");

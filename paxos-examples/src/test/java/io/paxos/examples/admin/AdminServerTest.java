@@ -162,11 +162,33 @@ class AdminServerTest {
 
     @Test
     void invalidRequestsGetAnExplanation() throws IOException {
-        assertReply(send("POST /live HTTP/1.1\r\n\r\n" + "x".repeat(100_000)), 405, "only GET is supported\n");
-        assertReply(send("HEAD /live HTTP/1.1\r\n\r\n"), 405, "\r\n\r\n");
+        assertReply(
+                send("POST /live HTTP/1.1\r\n\r\n" + "x".repeat(100_000)), 405, "only GET and HEAD are supported\n");
         assertReply(send("GET /lively HTTP/1.0\n\n"), 404, "/metrics and /status\n");
         assertReply(send("*1\r\n$4\r\nPING\r\n"), 400, "HTTP/1.1 without TLS\n");
         assertReply(send("GET /" + "x".repeat(40_000)), 431, "32 KiB\n");
+    }
+
+    @Test
+    void headGetsTheStatusAndTheHeadersOfGet() throws IOException {
+        String date = "Date: \\w{3}, \\d\\d \\w{3} \\d{4} \\d\\d:\\d\\d:\\d\\d GMT\r\n";
+        for (String path : List.of(
+                "/", "/live", "/ready", "/restartable", "/metrics", "/status", "/x", "x", "/" + "x".repeat(200_000))) {
+            String get = exchange("GET " + path + " HTTP/1.1\r\nHost: a\r\n\r\n");
+            String head = exchange("HEAD " + path + " HTTP/1.1\r\nHost: a\r\n\r\n");
+
+            assertTrue(head.matches("(?s).*\r\n" + date + ".*"), head);
+            assertEquals(get.substring(0, get.indexOf("\r\n\r\n") + 4).replaceAll(date, ""), head.replaceAll(date, ""));
+        }
+    }
+
+    private String exchange(String request) throws IOException {
+        return new String(send(request).getInputStream().readAllBytes(), UTF_8);
+    }
+
+    @Test
+    void emptyLinesBeforeARequestAreIgnored() throws IOException {
+        assertReply(send("\r\n\n\r\nGET /live HTTP/1.1\r\nHost: a\r\n\r\n"), 200, "log\n");
     }
 
     @Test

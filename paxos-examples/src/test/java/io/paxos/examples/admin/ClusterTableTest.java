@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.ClusterOption.Address;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterTableTest {
     private static final Address ADDRESS = new Address("localhost", 7003);
@@ -43,6 +46,39 @@ class ClusterTableTest {
                 "other members, as n2 sees them: n1 reachable, n3 unreachable",
                 table.lines().get(2));
         assertEquals(0, table.exitCode());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "role:follower_without_vote | n2 has no vote: run `member replace n2`",
+                "member_n1:role=voter,vote=lost | n1 has no vote: run `member replace n1`",
+                "membership_complete:no | a membership change is not complete",
+                "member_n1:role=voter peer_n1:unreachable | n2 cannot reach the voter n1"
+            })
+    void readyNodesWithLessFaultToleranceHaveTheirOwnExitCode(String fields, String obstacle) {
+        ClusterTable table = new ClusterTable(List.of(answer("node:n1"), answer("node:n2 " + fields)));
+
+        assertEquals(5, table.exitCode());
+        assertEquals("restart no node now: " + obstacle, table.lines().get(4));
+    }
+
+    @Test
+    void unreachableLearnersAndUnlistedVotersPreventNoRestart() {
+        InfoAnswer second = answer("node:n2 member_n1:role=learner peer_n1:unreachable member_n3:role=voter");
+
+        assertEquals(0, new ClusterTable(List.of(answer("node:n1"), second)).exitCode());
+    }
+
+    @Test
+    void theStatusPageCountsOnlyVotersThatCanVote() {
+        String fields = "node:n1 member_n1:role=voter member_n2:role=voter,vote=lost member_n3:role=voter"
+                + " peer_n4:reachable member_n4:role=learner";
+
+        String page = new StatusPage(answer(fields).info(), new ActivityHistory()).html(Instant.EPOCH);
+
+        assertTrue(page.contains("<h2>Voters</h2><b>1 of 3</b>"), page);
     }
 
     @Test

@@ -253,7 +253,7 @@ class KvConnectionTest {
     void writeBehindAReadThatWasPutOffWaitsForIt() throws Exception {
         byHand = true;
         store.execute(KvCommand.of(KvCommand.Operation.SET, bytes("k"), new byte[500_000]));
-        EmbeddedChannel channel = new EmbeddedChannel(new KvConnection(table(), log));
+        EmbeddedChannel channel = EmbeddedKv.connect(log);
         for (int i = 0; i < 10; i++) {
             channel.writeInbound(new RespRequest.Call(List.of(bytes("GET"), bytes("k"))));
         }
@@ -283,7 +283,7 @@ class KvConnectionTest {
     void readThatAllOthersWaitForNeedsNoRoom() throws Exception {
         byHand = true;
         store.execute(KvCommand.of(KvCommand.Operation.SET, bytes("k"), bytes("v")));
-        EmbeddedChannel channel = new EmbeddedChannel(new KvConnection(table(), log));
+        EmbeddedChannel channel = EmbeddedKv.connect(log);
         channel.writeInbound(new RespRequest.Call(List.of(bytes("GET"), bytes("k"))));
         long ready = 0;
         while (ready < KvConnection.WAITING_BYTES_MAX) {
@@ -317,7 +317,7 @@ class KvConnectionTest {
     })
     void connectionAcceptsFewerWritesIfTheirRepliesMayBeLarge(String requests, int expected) {
         byHand = true;
-        EmbeddedChannel channel = new EmbeddedChannel(new KvConnection(table(), log));
+        EmbeddedChannel channel = EmbeddedKv.connect(log);
         int accepted = 0;
         for (; channel.config().isAutoRead(); accepted++) {
             for (String request : requests.split(";", -1)) {
@@ -336,7 +336,7 @@ class KvConnectionTest {
     void readThatIsDoneTooLateTakesNoRoom() throws Exception {
         byHand = true;
         store.execute(KvCommand.of(KvCommand.Operation.SET, bytes("k"), new byte[500_000]));
-        EmbeddedChannel channel = new EmbeddedChannel(new KvConnection(table(), log));
+        EmbeddedChannel channel = EmbeddedKv.connect(log);
         for (int i = 0; i < 100; i++) {
             channel.writeInbound(new RespRequest.Call(List.of(bytes("GET"), bytes("k"))));
             Submission late = next();
@@ -471,7 +471,7 @@ class KvConnectionTest {
     void connectionWhoseRepliesFindNoBufferIsClosedAndNoReplyTakesThePlaceOfAnother() throws Exception {
         byHand = true;
         AtomicInteger small = new AtomicInteger(1);
-        EmbeddedChannel channel = new EmbeddedChannel(new KvConnection(table(), log));
+        EmbeddedChannel channel = EmbeddedKv.connect(log);
         channel.config().setAllocator(new AbstractByteBufAllocator(false) {
             @Override
             protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {

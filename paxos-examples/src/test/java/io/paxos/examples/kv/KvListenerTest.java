@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.kv.resp.RespLimits;
+import io.paxos.examples.admin.OpenFiles;
+import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ class KvListenerTest {
 
     private static KvListener open(int port, int clientsMax, InetAddress... hosts) throws IOException {
         KvLog log = new NodeLog(new KvStateMachine(), new StoreBound(1));
-        return KvListener.open(List.of(hosts), port, clientsMax, RespLimits.DEFAULT, InProcessKvNode.table(), log);
+        return KvListener.open(List.of(hosts), port, clientsMax, EmbeddedKv.port(log, new MemoryBudget(0)));
     }
 
     @ParameterizedTest
@@ -28,7 +29,8 @@ class KvListenerTest {
     void clientsLeaveDescriptorsForTheLog(String files, int clients) {
         assertEquals(
                 clients,
-                ClientLimit.of(List.of("Max processes  7  7", "Max open files   " + files + "   unlimited  files")));
+                ClientLimit.of(OpenFiles.limitIn(
+                        List.of("Max processes  7  7", "Max open files   " + files + "   unlimited  files"))));
     }
 
     @Test

@@ -61,9 +61,11 @@ class MonitoringTest {
         startAll();
         cluster.makeLeader(2);
         assertStatus(0, "n3 +leader +yes +\\d+ +0 +no");
+        await(0, "/restartable", 200, "restartable");
 
         cluster.stop(2);
         await(0, "/ready", 200, "");
+        await(0, "/restartable", 503, "n1 cannot reach the voter n3");
         await(0, "/", 200, "n3 is unreachable");
         await(0, "/status", 200, "\"member_n3\":{\"role\":\"voter\",\"reachable\":false");
         assertStatus(3, "n3 +- +no +- +- +- +no answer");
@@ -72,6 +74,30 @@ class MonitoringTest {
         await(0, "/ready", 503, "no leader is known");
         await(0, "/live", 200, "");
         assertStatus(4, "n1 .* no leader is known");
+    }
+
+    @Test
+    void aLostVoteAndAFullStoreAreReportedWhileTheNodesStayReady() throws IOException {
+        startAll();
+        cluster.makeLeader(0);
+        cluster.stop(2);
+        cluster.wipe(2);
+        cluster.embed(2, List.of("--admin-port=" + adminPorts[2], "--rejoin", "--store-bytes-max=50"));
+        await(2, "/ready", 200, "");
+
+        await(2, "/restartable", 503, "n3 has no vote");
+        await(0, "/restartable", 503, "n3 has no vote");
+        assertStatus(5, "restart no node now: n3 has no vote");
+
+        assertEquals("+OK\r\n", RespProbe.ask(cluster.port(2), "SET first " + "x".repeat(50)));
+        assertTrue(RespProbe.ask(cluster.port(2), "SET second 2").startsWith("-OOM"));
+        await(2, "/ready", 200, "the store is full");
+        await(2, "/", 200, "the store is full");
+        await(2, "/metrics", 200, "limit=\"store\",node=\"n3\"} 1.0");
+        assertStatus(5, "n3 .* the store is full");
+
+        assertEquals(":1\r\n", RespProbe.ask(cluster.port(2), "DEL first"));
+        assertFalse(cluster.info(2, "reasons").contains("store"));
     }
 
     @Test
@@ -100,10 +126,17 @@ class MonitoringTest {
     }
 
     @Test
+    void alertsFireAtTheirStatedLevels() {
+        Tools.Run test = Tools.run(program("promtool"), "test", "rules", "src/test/resources/alerts-test.yml");
+
+        assertTrue(test.isFine(), test.output());
+    }
+
+    @Test
     void promtoolAcceptsTheAlertRules() {
         Tools.Run check = Tools.run(program("promtool"), "check", "rules", ALERTS.toString());
 
-        assertTrue(check.isFine() && check.output().contains("13 rules found"), check.output());
+        assertTrue(check.isFine() && check.output().contains("18 rules found"), check.output());
     }
 
     @Test

@@ -3,14 +3,11 @@ package io.paxos.examples.kv;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.ReadLevel;
-import io.paxos.examples.kv.resp.RespDecoder;
-import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +32,7 @@ final class SetBurst {
     }
 
     static EmbeddedChannel server() {
-        CommandTable table = new CommandTable(
-                new HandshakeCommands("test", () -> "info"), new Saves(() -> null, Path.of("absent")), 512 << 10);
-        return new EmbeddedChannel(new RespDecoder(RespLimits.DEFAULT), new KvConnection(table, new NoLog()));
+        return EmbeddedKv.connect(new NoLog());
     }
 
     /** Applies each command at once, on the caller's thread. */

@@ -2,12 +2,15 @@
 package io.paxos.examples.kv.resp;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decodes arrays of bulk strings and inline commands into {@link RespRequest}s.
@@ -43,6 +46,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
     private static final byte[] NO_NAME = {};
 
     private final RespLimits limits;
+    private final BooleanSupplier mayDecode;
 
     private State state = State.START;
 
@@ -59,14 +63,71 @@ public final class RespDecoder extends ByteToMessageDecoder {
     /** The error for the current request, or an empty string. */
     private String refusal = "";
 
+    /** Whether the input may contain complete requests, which had to wait. */
+    private boolean paused;
+
+    /** Creates a decoder that never pauses. */
     public RespDecoder(RespLimits limits) {
+        this(limits, () -> true);
+    }
+
+    /** @param mayDecode is asked before each request; if it returns false, the decoder pauses until {@link #resume} */
+    public RespDecoder(RespLimits limits, BooleanSupplier mayDecode) {
         this.limits = limits;
+        this.mayDecode = mayDecode;
+    }
+
+    /** Returns whether received bytes wait for {@link #resume}. */
+    public boolean isPaused() {
+        return paused;
+    }
+
+    /** Decodes the bytes that had to wait, and may pause again. */
+    public void resume(ChannelPipeline pipeline) {
+        paused = false;
+        pipeline.fireChannelRead(Unpooled.EMPTY_BUFFER);
+        discardSomeReadBytes();
+    }
+
+    /** Returns the received bytes that are not decoded yet. */
+    public ByteBuf input() {
+        return internalBuffer();
+    }
+
+    /** Returns whether a request has begun, and is not complete. */
+    public boolean isInRequest() {
+        return state != State.START && state != State.BROKEN;
+    }
+
+    /** Estimates the memory of the complete arguments of the current request. */
+    public long argumentBytes() {
+        return arguments.isEmpty() ? 0 : requestBytes + (long) RespRequest.ARGUMENT_OVERHEAD_BYTES * arguments.size();
     }
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        paused = !mayDecode.getAsBoolean();
+        if (!paused) {
+            decodeRequest(in, out);
+        }
+    }
+
+    /** At the end of the input, the superclass releases the buffer. So the requests in it cannot wait. */
+    @Override
+    protected void decodeLast(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        paused = false;
+        int count = -1;
+        while (ctx.channel().isActive() && out.size() > count) {
+            count = out.size();
+            decodeRequest(in, out);
+        }
+    }
+
+    /** Decodes until one request is complete, or the input ends. */
+    private void decodeRequest(ByteBuf in, List<Object> out) {
+        int count = out.size();
         boolean progressed = true;
-        while (progressed && in.isReadable()) {
+        while (progressed && in.isReadable() && (out.size() == count || state == State.BROKEN)) {
             progressed = switch (state) {
                 case START -> in.getByte(in.readerIndex()) == '*' ? readArrayLength(in, out) : readInline(in, out);
                 case BULK_LENGTH -> readBulkLength(in, out);
@@ -235,11 +296,6 @@ public final class RespDecoder extends ByteToMessageDecoder {
         arguments = new ArrayList<>();
         out.add(new RespRequest.Broken("ERR Protocol error: " + problem));
         return true;
-    }
-
-    /** Returns the number of buffered bytes, without the complete arguments. Tests use it. */
-    int bufferedBytes() {
-        return actualReadableBytes();
     }
 
     private static String printable(byte b) {

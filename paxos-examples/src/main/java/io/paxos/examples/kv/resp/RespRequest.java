@@ -6,6 +6,9 @@ import java.util.List;
 /** One decoded request. */
 public sealed interface RespRequest {
 
+    /** The estimated memory of an argument, besides its bytes. */
+    int ARGUMENT_OVERHEAD_BYTES = 32;
+
     /**
      * A command's name and its arguments.
      *
@@ -14,6 +17,15 @@ public sealed interface RespRequest {
     record Call(List<byte[]> arguments) implements RespRequest {
         public Call {
             arguments = List.copyOf(arguments);
+        }
+
+        /** Estimates the memory of the arguments. */
+        public int bytes() {
+            int bytes = 0;
+            for (int i = 0; i < arguments.size(); i++) {
+                bytes += ARGUMENT_OVERHEAD_BYTES + arguments.get(i).length;
+            }
+            return bytes;
         }
     }
 

@@ -127,7 +127,7 @@ class RespDecoderTest {
         // The heap could hold these 64 MiB, so the test checks the decoder's buffer.
         for (int i = 0; i < 64; i++) {
             channel.writeInbound(Unpooled.wrappedBuffer(chunk));
-            assertEquals(0, channel.pipeline().get(RespDecoder.class).bufferedBytes());
+            assertEquals(0, channel.pipeline().get(RespDecoder.class).input().readableBytes());
         }
         assertFalse(channel.finish());
     }

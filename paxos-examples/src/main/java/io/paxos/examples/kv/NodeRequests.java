@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.netty.channel.Channel;
+import io.paxos.ReadLevel;
+import io.paxos.examples.kv.CommandTable.Action;
+import io.paxos.examples.kv.KvCommand.Operation;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Classifies the requests of one connection that need the node, and passes them to it. */
+final class NodeRequests {
+
+    private static final String WRITE_LANE = "writes";
+    private static final String READ_LANE = "reads";
+
+    private record OnceLane(String client) {}
+
+    private final KvLog log;
+    private final Channel channel;
+    private final UnixTimeWrites writes;
+
+    NodeRequests(KvLog log, Channel channel) {
+        this.log = log;
+        this.channel = channel;
+        this.writes = new UnixTimeWrites(log, System::currentTimeMillis);
+    }
+
+    private static @Nullable KvCommand commandOf(Action action) {
+        if (action instanceof Action.Submit submit) {
+            return submit.command();
+        } else if (action instanceof Action.Read read) {
+            return read.command();
+        } else if (action instanceof Action.Once once) {
+            return once.command().command();
+        }
+        return action instanceof Action.Watch watch ? watch.command() : null;
+    }
+
+    /** Returns the size of the request, plus the memory that {@link ReplyReservation} reserves for its reply. */
+    static int bytesOf(Action action) {
+        if (action instanceof Action.Commit commit) {
+            return commit.bytes();
+        }
+        KvCommand command = commandOf(action);
+        return command == null ? 0 : command.encodedLength() + ReplyReservation.bytesFor(command);
+    }
+
+    /** Returns the memory that {@link ReplyReservation} reserves for the request's reply. */
+    static int reservationOf(Action action) {
+        if (action instanceof Action.Commit commit) {
+            return commit.bytes(); // includes the commands, which are encoded again
+        }
+        KvCommand command = commandOf(action);
+        return command == null ? 0 : ReplyReservation.bytesFor(command);
+    }
+
+    /**
+     * Returns an object that identifies the request's lane. Only requests of the same lane are in flight together.
+     *
+     * <p>Some requests get a lane of their own, and thus run alone. {@code WATCH} and membership changes do, because
+     * later requests depend on their results. So does a write that {@linkplain KvLog#mayDelay may be delayed}, because
+     * a later write could overtake it.
+     */
+    Object laneOf(Action action) {
+        if (action instanceof Action.Read) {
+            return READ_LANE;
+        }
+        KvCommand command = commandOf(action);
+        Operation operation = command == null ? Operation.TRANSACTION : command.operation();
+        if (operation == Operation.WATCH || action instanceof Action.ChangeMembers || log.mayDelay(operation)) {
+            return new Object();
+        }
+        return action instanceof Action.Once once ? new OnceLane(once.command().client()) : WRITE_LANE;
+    }
+
+    CompletableFuture<byte[]> send(Action action, ReadLevel level, KvLog.ReadGate gate) {
+        if (action instanceof Action.Read read) {
+            return log.read(read.command(), level, gate);
+        } else if (action instanceof Action.Submit submit) {
+            return writes.submit(submit.command(), channel.eventLoop());
+        } else if (action instanceof Action.Once once) {
+            return writes.submitOnce(once.command(), channel.eventLoop());
+        } else if (action instanceof Action.Watch watch) {
+            return log.submit(watch.command()).thenApply(result -> Transaction.onWatched(watch, result));
+        } else if (action instanceof Action.Commit commit) {
+            return writes.submit(commit.command().get(), channel.eventLoop());
+        } else if (action instanceof Action.TransferLeadership transfer) {
+            return log.transferLeadership(transfer.target());
+        } else if (action instanceof Action.ListMembers) {
+            return log.withMembers(MemberService::list);
+        } else if (action instanceof Action.ChangeMembers change) {
+            return log.withMembers(members -> members.change(change.request(), channel));
+        }
+        throw new IllegalStateException("not an action for the node: " + action);
+    }
+}

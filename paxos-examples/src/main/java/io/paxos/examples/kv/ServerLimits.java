@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.ClientGateway;
+import io.paxos.examples.admin.AdminServer;
+import io.paxos.examples.kv.Refusals.Limit;
+import io.paxos.transport.netty.client.NettyClientEndpoint;
+import io.paxos.transport.netty.guard.MemoryBudget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+
+/**
+ * Reports the limits of a server to monitoring. The node's own health and metrics miss them, because the server refuses
+ * a request before the node sees it. A server at a limit stays ready, so that clients can still read and delete.
+ */
+record ServerLimits(KvStateMachine store, StoreBound storeBound, ClientGateway node, KvListener listener) {
+
+    /** Returns a health reason for each limit that is currently reached. */
+    List<String> reasons() {
+        List<String> reasons = new ArrayList<>();
+        if (storeBound.isReachedBy(store.storeBytes())) {
+            reasons.add(Limit.STORE.explanation);
+        }
+        if (node.sessionCount() >= OnceSessions.SESSIONS_MAX) {
+            reasons.add(Limit.ONCE_NAMES.explanation);
+        }
+        if (listener.connections() >= listener.connectionsMax()) {
+            reasons.add(Limit.CONNECTIONS.explanation);
+        }
+        return reasons;
+    }
+
+    /** Publishes the metrics of the store and of the Redis port. */
+    void publishTo(AdminServer admin) {
+        admin.gauge("paxos.store.bytes", "Size of the keys and values", store::storeBytes);
+        admin.gauge("paxos.store.limit.bytes", "The size at which the store is full", storeBound::bytesMax);
+        for (Limit limit : Limit.values()) {
+            admin.counter(
+                    "paxos.refusals",
+                    "Requests and connections that the Redis port refused at a limit",
+                    () -> listener.refusals().count(limit),
+                    "limit",
+                    limit.name().toLowerCase(Locale.ROOT));
+        }
+        MemoryBudget memory = listener.memory();
+        String port = Integer.toString(listener.address().getPort());
+        publishClients(admin, port, listener::connections, memory::bytes);
+        admin.gauge("paxos.clients.limit", "Maximum number of clients", listener::connectionsMax, "port", port);
+        admin.gauge("paxos.clients.limit.bytes", "Memory budget for the clients", memory::bytesMax, "port", port);
+        admin.counter("paxos.clients.closed", "Clients closed for lack of memory", memory::closedClients, "port", port);
+    }
+
+    /** Publishes the metrics of the port for {@code PaxosClient}. */
+    static void publishTo(AdminServer admin, NettyClientEndpoint endpoint) {
+        String port = Integer.toString(endpoint.localAddress().getPort());
+        publishClients(admin, port, endpoint::connections, () -> Double.NaN);
+    }
+
+    private static void publishClients(AdminServer admin, String port, Supplier<Number> count, Supplier<Number> bytes) {
+        admin.gauge("paxos.clients", "Connected clients", count, "port", port);
+        admin.gauge("paxos.clients.bytes", "Bytes that the server holds for its clients", bytes, "port", port);
+    }
+}
