@@ -371,12 +371,11 @@ public final class Driver {
 
     /** Submits a command through this node's session. */
     public void submit(SubmittedCommand submission) {
-        String refusal = rivals.refusal();
-        if (refusal == null) {
-            session.submit(submission, clock.iterationMillis());
-        } else {
+        if (rivals.isAnyKnown()) {
             limiter.release(submission.payload().length);
-            submission.completion().complete(new CommandOutcome.Refused(CommandOutcome.Reason.NO_LEADER, refusal));
+            submission.completion().complete(RivalClusters.REFUSED);
+        } else {
+            session.submit(submission, clock.iterationMillis());
         }
     }
 

@@ -6,6 +6,7 @@ import io.paxos.message.Message;
 import io.paxos.model.Founding;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Timing;
+import io.paxos.session.client.CommandOutcome;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Used only by the driver's thread.
  */
 final class RivalClusters {
+
+    /** The outcome of a command. The node's health adds the details. */
+    static final CommandOutcome REFUSED = new CommandOutcome.Refused(
+            CommandOutcome.Reason.NO_LEADER, "this node has met a rival cluster; the command never left it");
 
     /** Minimum wait for the first answers. It includes opening the connections. */
     private static final long FIRST_ANSWERS_MILLIS_MIN = 1_000;
@@ -106,6 +111,10 @@ final class RivalClusters {
         return rivals.isEmpty() && (waitEndMillis == Long.MAX_VALUE || awaited.isEmpty());
     }
 
+    boolean isAnyKnown() {
+        return !rivals.isEmpty();
+    }
+
     /** Returns why this node refuses commands, or null if it knows no rival. */
     @Nullable
     String refusal() {
@@ -115,7 +124,7 @@ final class RivalClusters {
     private String describe() {
         return "this node is its cluster's only voter, and " + rivals.keySet()
                 + " belong to another cluster of the same name, so it refuses commands. The nodes were restored"
-                + " separately, or began alone. Restore once: keep one node and restart it, start the others with empty"
-                + " directories and join(true) or --join, and run `member add`";
+                + " separately, or began alone. Restore once: start the others empty with --join or join(true), restart"
+                + " the node that you keep, and run `member add`";
     }
 }

@@ -32,6 +32,9 @@ final class TurnedCluster {
     /** The state machine release of the nodes that start next. */
     int release = 1;
 
+    /** The nodes in the configuration of the nodes that start next. */
+    Set<NodeId> configuredNodes = Set.of();
+
     /** Frames for which this holds are lost. */
     Predicate<TurnedNode.Sent> lost = sent -> false;
 
@@ -59,7 +62,16 @@ final class TurnedCluster {
             seed += 1_000_000;
         }
         return new TurnedNode(
-                number, boot, log, restored, plan, options, new SubmissionLimiter(100, 100_000), release, seed);
+                number,
+                boot,
+                log,
+                restored,
+                plan,
+                options,
+                new SubmissionLimiter(100, 100_000),
+                release,
+                seed,
+                configuredNodes);
     }
 
     TurnedNode node(int number) {

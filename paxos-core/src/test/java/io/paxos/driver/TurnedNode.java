@@ -58,6 +58,7 @@ final class TurnedNode implements DriverPorts {
     /** The queued slots and reads, in order. */
     private final ArrayDeque<ApplyTask> unapplied = new ArrayDeque<>();
 
+    private final PeerPorts peerPorts;
     private long nowMillis;
 
     final AskedOfSnapshots snapshots = new AskedOfSnapshots();
@@ -85,7 +86,14 @@ final class TurnedNode implements DriverPorts {
             DriverOptions options,
             SubmissionLimiter limiter,
             int release,
-            long seed) {
+            long seed,
+            Set<NodeId> configuredNodes) {
+        this.peerPorts = new PeerPorts() {
+            @Override
+            public Set<NodeId> configuredNodes() {
+                return configuredNodes;
+            }
+        };
         this.self = new MemberId(new NodeId(number), new Incarnation(1_000L * (log.generation + 1) + number));
         this.log = log;
         this.limiter = limiter;
@@ -282,6 +290,11 @@ final class TurnedNode implements DriverPorts {
     @Override
     public void onFounded(Membership membership) {
         apply.setFoundingMembership(membership);
+    }
+
+    @Override
+    public PeerPorts peers() {
+        return peerPorts;
     }
 
     @Override

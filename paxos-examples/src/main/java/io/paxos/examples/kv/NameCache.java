@@ -21,7 +21,7 @@ final class NameCache {
     }
 
     /** @param systemProperty the JDK reads this property if the security property is not set */
-    private static void shorten(String securityProperty, @Nullable String jdkDefault, String systemProperty) {
+    static void shorten(String securityProperty, @Nullable String jdkDefault, String systemProperty) {
         String current = Security.getProperty(securityProperty);
         if (current == null || current.equals(jdkDefault)) {
             Security.setProperty(securityProperty, System.getProperty(systemProperty, SECONDS));

@@ -49,6 +49,26 @@ class PeerAddressesTest {
     }
 
     @Test
+    void aHintIsTriedBeforeTheLogButNeverBypassesAProxy() {
+        Address hinted = new Address("hinted", 1);
+        directory.updateHints(Map.of(N2, hinted.toString()));
+        assertEquals(List.of(CONFIGURED, hinted, IN_LOG), round());
+        addresses.onConnected(CONFIGURED, hinted);
+        assertEquals(List.of(CONFIGURED, IN_LOG), round());
+    }
+
+    @Test
+    void theSourceStandsOnlyForAnAnnouncedName() {
+        InetSocketAddress source = new InetSocketAddress("192.0.2.7", 40_000);
+        addresses.onAnnounced(ANNOUNCED, source);
+        assertEquals(source.getAddress(), addresses.sourceOf(ANNOUNCED));
+        assertNull(addresses.sourceOf(CONFIGURED));
+        Address literal = new Address("192.0.2.8", 1);
+        addresses.onAnnounced(literal, source);
+        assertNull(addresses.sourceOf(literal));
+    }
+
+    @Test
     void wildcardMeansTheSourceAndRemoteLoopbackIsIgnored() {
         InetSocketAddress source = new InetSocketAddress("192.0.2.7", 40_000);
         assertEquals(

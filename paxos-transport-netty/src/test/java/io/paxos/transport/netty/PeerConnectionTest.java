@@ -19,6 +19,7 @@ import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
 import io.paxos.message.SampleMessages;
+import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
@@ -27,11 +28,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.Test;
@@ -95,6 +98,37 @@ class PeerConnectionTest {
 
     @Test
     void oneRoundTriesEveryAddressOfTheHost() throws Exception {
+        InetAddress[] addresses = {unusedAddress(), InetAddress.getLoopbackAddress()};
+        assertConnectsToLoopback(host -> addresses, (connector, address) -> connector.wake());
+    }
+
+    @Test
+    void theSourceOfAHelloIsTriedIfALookupIsOutdated() throws Exception {
+        assertConnectsToLoopback(host -> new InetAddress[] {unusedAddress()}, PeerConnectionTest::announceFromLoopback);
+    }
+
+    @Test
+    void theSourceOfAHelloIsTriedIfALookupFails() throws Exception {
+        assertConnectsToLoopback(
+                host -> {
+                    throw new UnknownHostException(host);
+                },
+                PeerConnectionTest::announceFromLoopback);
+    }
+
+    private static InetAddress unusedAddress() throws UnknownHostException {
+        return InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
+    }
+
+    private static void announceFromLoopback(PeerConnector connector, Address address) {
+        HandshakeInfo hello = new HandshakeInfo(new ClusterId("any"), member(2), 1, 1, Fixtures.N1, 0, 1, 1, 1_024)
+                .addressedTo(Fixtures.N1, new Announcement(Announcement.SenderStatus.LISTED, address));
+        connector.onPeerConnected(hello, new InetSocketAddress(InetAddress.getLoopbackAddress(), 40_000));
+    }
+
+    /** Configures the peer by name, and requires a connection to its port on the loopback address. */
+    private void assertConnectsToLoopback(PeerConnector.NameLookup lookup, BiConsumer<PeerConnector, Address> start)
+            throws Exception {
         CompletableFuture<Channel> connected = new CompletableFuture<>();
         PeerConnector.Listener listener = new PeerConnector.Listener() {
             @Override
@@ -108,18 +142,16 @@ class PeerConnectionTest {
             @Override
             public void onDisconnected() {}
         };
-        InetAddress[] addresses = {InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), InetAddress.getLoopbackAddress()
-        };
         var loops = EventLoops.newGroup(1, "connector", Sockets.NIO.ioHandlers());
         try (FakePeer peer = peer(() -> 1)) {
-            Address address = new Address("two-addresses", peer.port());
+            Address address = new Address("peer.test", peer.port());
             TransportContext local = Fixtures.local(
                     frame -> {},
                     new RateLimitedLog(LoggerFactory.getLogger(getClass()), () -> 0),
                     new PeerDirectory(Fixtures.N1, Map.of(N2, address), false));
-            new PeerConnector(local, N2, loops.next(), Runnable::run, host -> addresses, listener).wake();
+            start.accept(new PeerConnector(local, N2, loops.next(), Runnable::run, lookup, listener), address);
             assertEquals(
-                    new InetSocketAddress(addresses[1], peer.port()),
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), peer.port()),
                     connected.get().remoteAddress());
         } finally {
             EventLoops.shutDown(loops, 5);

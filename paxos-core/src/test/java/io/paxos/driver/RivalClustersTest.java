@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.message.Frame;
+import io.paxos.message.Message;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class RivalClustersTest {
+    private static final MemberId STRANGER = new MemberId(new NodeId(7), new Incarnation(7));
+    private static final FoundingId OTHER = new FoundingId(70, 70);
+
+    private final TurnedCluster cluster = new TurnedCluster(1);
+
+    private static void meet(TurnedNode node, FoundingId founding) {
+        node.inbox.add(new Frame(founding, 0, STRANGER, 1, new Message.FollowRequest(founding)));
+    }
+
+    private TurnedNode restartWithStrangerConfigured() {
+        cluster.settle();
+        cluster.configuredNodes = Set.of(STRANGER.node());
+        return cluster.restart(1, 2);
+    }
+
+    @Test
+    void theOnlyVoterAsksConfiguredNodesBeforeItLeads() {
+        TurnedNode node = restartWithStrangerConfigured();
+        node.turn(cluster.nowMillis);
+        assertEquals(List.of("FollowRequest>n7"), node.takeSent());
+        cluster.run(900);
+        assertFalse(node.driver.isLeading());
+        cluster.settle();
+    }
+
+    @Test
+    void aConfiguredRivalCountsUntilItReturnsEmpty() {
+        TurnedNode node = restartWithStrangerConfigured();
+        cluster.settle();
+        meet(node, OTHER);
+        cluster.tick();
+        assertEquals(List.of(RivalClusters.REFUSED), node.submit("lost", 1_000));
+        cluster.run(30_000);
+        assertFalse(node.driver.isLeading() || node.driver.isReady());
+        assertTrue(String.valueOf(node.driver.status().cluster().rivalReason()).contains("[n7] belong to another"));
+        assertEquals(0, node.limiter.commands());
+
+        meet(node, FoundingId.NONE);
+        cluster.settle();
+        assertEquals(List.of(), node.applied());
+        assertEquals(List.of(), node.stops);
+    }
+
+    @Test
+    void anUnconfiguredRivalCountsUntilItIsSilent() {
+        TurnedNode node = cluster.settle();
+        meet(node, OTHER);
+        cluster.run(9_000);
+        assertFalse(node.driver.isReady());
+        cluster.settle();
+    }
+
+    @Test
+    void aClusterWithSeveralVotersIgnoresRivals() {
+        TurnedCluster three = new TurnedCluster(3);
+        TurnedNode leader = three.settle();
+        meet(leader, OTHER);
+        three.run(1_000);
+        assertTrue(leader.driver.isLeading());
+        assertNull(leader.driver.status().cluster().rivalReason());
+    }
+}
