@@ -27,7 +27,7 @@ final class TlsOptions {
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
-            description = "The certificate's private key, in PEM format (unencrypted PKCS #8).")
+            description = "The certificate's unencrypted private key, in PEM format.")
     private @Nullable Path key;
 
     @Option(

@@ -4,6 +4,8 @@ package io.paxos.transport.netty;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.tls.CertificateEncoder;
+import io.paxos.transport.netty.tls.CertificateNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,9 +40,9 @@ public final class DevelopmentCa {
     private DevelopmentCa() throws GeneralSecurityException {
         KeyPair keys = newKeys();
         String name = "Development CA " + Long.toHexString(new SecureRandom().nextLong());
-        encoder = new CertificateEncoder(name, keys.getPrivate());
+        encoder = new CertificateEncoder(name, keys);
         Instant now = Instant.now();
-        certificate = encoder.encodeCa(keys.getPublic(), now.minus(CLOCK_SKEW), now.plus(CA_VALIDITY));
+        certificate = encoder.encodeCa(name, keys.getPublic(), now.minus(CLOCK_SKEW), now.plus(CA_VALIDITY));
     }
 
     /**

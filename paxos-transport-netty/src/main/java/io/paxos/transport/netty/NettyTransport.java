@@ -23,12 +23,14 @@ import io.paxos.transport.Transport;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.connect.NettyVersion;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.UnidentifiedConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -97,8 +99,13 @@ public final class NettyTransport implements Transport {
         this.tlsFailures = new TlsFailures(settings.limits(), System::nanoTime);
     }
 
-    /** Returns a builder with the default settings. */
+    /**
+     * Returns a builder with the default settings.
+     *
+     * @throws IllegalStateException if the class path lacks Netty 4.2
+     */
     public static NettyTransportBuilder builder() {
+        NettyVersion.requireWithTicker();
         return new NettyTransportBuilder();
     }
 
@@ -162,7 +169,14 @@ public final class NettyTransport implements Transport {
                 settings.sockets(),
                 tls == null
                         ? null
-                        : new MemberTls(tls, self, directory, settings.publicAddress(node), limits, tlsFailures));
+                        : new MemberTls(
+                                tls,
+                                self,
+                                directory,
+                                settings.publicAddress(node),
+                                limits,
+                                settings.sockets(),
+                                tlsFailures));
     }
 
     /** Forwards calls to the receiver until the transport closes. */
@@ -377,9 +391,12 @@ public final class NettyTransport implements Transport {
         if (current == null || closed) {
             return List.of();
         }
-        return tlsFailures.problems(current.local().directory().activePeers().stream()
+        MemberTls tls = current.local().tls();
+        List<String> problems = new ArrayList<>(tls == null ? List.of() : tls.problems());
+        problems.addAll(tlsFailures.problems(current.local().directory().activePeers().stream()
                 .filter(peer -> !isReachable(peer))
-                .toList());
+                .toList()));
+        return problems;
     }
 
     /** Returns whether the peer's address answers, but TLS fails. {@link #problems} has the reason. */

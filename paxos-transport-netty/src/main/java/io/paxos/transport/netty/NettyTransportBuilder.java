@@ -6,6 +6,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.tls.CertificateReloader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * range. Setters check addresses and durations, and {@link #build} checks numbers and files.
  */
 public final class NettyTransportBuilder {
-    private static final int TLS_RELOAD_MILLIS_DEFAULT = 60_000;
-
     private final Map<NodeId, Address> peers = new TreeMap<>();
     private @Nullable Address bind;
     private @Nullable Address advertise;
@@ -43,7 +42,7 @@ public final class NettyTransportBuilder {
     private @Nullable EventLoopGroup eventLoopGroup;
     private @Nullable TlsFiles tlsFiles;
     private @Nullable TlsMode tlsMode;
-    private int tlsReloadMillis = TLS_RELOAD_MILLIS_DEFAULT;
+    private int tlsReloadMillis = CertificateReloader.INTERVAL_MILLIS_DEFAULT;
     private InstantSource clock = InstantSource.system();
 
     NettyTransportBuilder() {}
@@ -95,8 +94,8 @@ public final class NettyTransportBuilder {
      * <p>The certificate must allow {@code serverAuth} and {@code clientAuth}. A subject alternative name must identify
      * the node: the URI {@code paxos://CLUSTER/NODE}, or else the node's host in the peer list.
      *
-     * @param certificate the node's certificate, followed by those of any intermediate CAs
-     * @param privateKey the node's private key, in unencrypted PKCS #8
+     * @param certificate the node's certificate and those of any intermediate CAs, in any order
+     * @param privateKey the node's unencrypted private key, in PKCS #8, PKCS #1 or SEC 1
      * @param trustedCas the certificates of the CAs that may sign members
      */
     public NettyTransportBuilder tls(Path certificate, Path privateKey, Path trustedCas) {
@@ -282,7 +281,7 @@ public final class NettyTransportBuilder {
             throw new IllegalArgumentException("tlsMode: " + mode + " needs a certificate, a key and CAs; set tls");
         }
         try {
-            return new TlsSettings(mode, tlsFiles, TlsCredentials.load(tlsFiles, clock), tlsReloadMillis, clock);
+            return new TlsSettings(mode, tlsFiles, tlsFiles.load(clock), tlsReloadMillis, clock);
         } catch (IOException unusable) {
             throw new IllegalArgumentException("tls: " + unusable.getMessage(), unusable);
         }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds TLS to an accepted connection if its first byte begins a TLS handshake. No TLS engine is created for a
- * connection that sends nothing. {@link InboundConnection} decides whether plain TCP is allowed.
+ * connection that sends nothing. {@link InboundConnection} decides whether plain TCP is allowed, and closes a TLS
+ * connection if TLS is off.
  */
 final class TlsDetector extends ChannelInboundHandlerAdapter {
     private static final byte HANDSHAKE_RECORD = 0x16;

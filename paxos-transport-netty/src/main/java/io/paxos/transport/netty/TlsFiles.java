@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
+import io.paxos.transport.netty.tls.CredentialFiles;
+import io.paxos.transport.netty.tls.TlsCredentials;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Objects;
 
 /**
  * The three PEM files that a member needs for TLS.
  *
- * @param certificate the node's certificate, followed by those of any intermediate CAs
- * @param privateKey the node's private key, in unencrypted PKCS #8
+ * @param certificate the node's certificate and those of any intermediate CAs, in any order
+ * @param privateKey the node's unencrypted private key, in PKCS #8, PKCS #1 or SEC 1
  * @param trustedCas the certificates of the CAs that may sign members
  */
 public record TlsFiles(Path certificate, Path privateKey, Path trustedCas) {
@@ -17,5 +21,9 @@ public record TlsFiles(Path certificate, Path privateKey, Path trustedCas) {
         Objects.requireNonNull(certificate, "certificate");
         Objects.requireNonNull(privateKey, "privateKey");
         Objects.requireNonNull(trustedCas, "trustedCas");
+    }
+
+    TlsCredentials load(InstantSource clock) throws IOException {
+        return TlsCredentials.load(new CredentialFiles(certificate, privateKey, trustedCas), clock);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
+import io.paxos.transport.netty.tls.TlsCredentials;
 import java.time.InstantSource;
 
 /**

@@ -17,6 +17,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.tls.CertificateNames;
+import io.paxos.transport.netty.tls.CertificateReloader;
+import io.paxos.transport.netty.tls.SampleCa;
+import io.paxos.transport.netty.tls.TlsCredentials;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,9 +50,8 @@ class CertificateReloaderTest {
     @BeforeEach
     void load() throws IOException {
         files = issue(N1, -1, 20);
-        initial = TlsCredentials.load(files, () -> now);
-        reloader = new CertificateReloader(
-                new TlsSettings(TlsMode.REQUIRED, files, initial, 1, () -> now), CLUSTER, N1, null);
+        initial = files.load(() -> now);
+        reloader = new CertificateReloader("n1", "TLS is on", initial, new MemberRules(CLUSTER, N1, null), () -> now);
     }
 
     @AfterEach
@@ -70,9 +73,7 @@ class CertificateReloaderTest {
                 files.certificate(), key.replace("PRIVATE KEY", "CERTIFICATE"), "node.crt: contains an unreadable");
         assertUnusable(files.privateKey(), cas, "node.key: contains no private key in PEM format");
         assertUnusable(
-                files.privateKey(),
-                key.replace("PRIVATE", "EC PRIVATE"),
-                "node.key: the key is encrypted or not in PKCS #8");
+                files.privateKey(), key.replace("PRIVATE", "ENCRYPTED PRIVATE"), "node.key: the key is encrypted;");
         assertUnusable(files.trustedCas(), cas + cas.substring(0, 99), "ca.crt: is incomplete");
         Files.delete(files.privateKey());
         assertUnusable("node.key: no such file");
@@ -169,13 +170,44 @@ class CertificateReloaderTest {
     }
 
     @Test
-    void expiryCoversTheChainButNoUnrelatedCa() throws IOException {
-        var longLived = TlsCredentials.load(issue(N1, -1, 30), () -> now).certificate();
-        var shortLived = initial.certificate();
-        assertEquals(shortLived, TlsCredentials.firstToExpire(List.of(longLived, shortLived), List.of()));
+    void expiredCaStaysTrustedAndIsAProblem() throws IOException {
+        SampleCa old = SampleCa.root("old", -1);
+        old.issue(20, CertificateNames.uriOf(CLUSTER, N1)).write(files.certificate(), files.privateKey());
+        Files.writeString(files.trustedCas(), old.pem());
+        reloader.reload();
         assertEquals(
-                longLived,
-                TlsCredentials.firstToExpire(
-                        List.of(longLived), List.of(shortLived, initial.cas().get(0))));
+                List.of("the certificate of the CA CN=old expired at " + old.expiry()
+                        + ", and programs other than Java refuse it; replace node.crt and ca.crt"),
+                problems());
+    }
+
+    @Test
+    void expiredIntermediateIsAProblemThatPeersRefuse() throws IOException {
+        SampleCa root = SampleCa.root("root", 90);
+        SampleCa middle = root.intermediate("middle", 3);
+        middle.issue(20, CertificateNames.uriOf(CLUSTER, N1)).write(files.certificate(), files.privateKey(), middle);
+        Files.writeString(files.trustedCas(), root.pem());
+        reloader.reload();
+        assertEquals(List.of(), problems());
+        now = now.plus(Duration.ofDays(4));
+        String expired = "the certificate of the CA CN=middle expired at " + middle.expiry();
+        assertEquals(
+                List.of("n1: " + expired + ", and peers refuse new connections; replace node.crt and node.key"),
+                warningsOfTwoReloads());
+        assertEquals(List.of("peers may refuse this node: node.crt: " + expired), problems());
+    }
+
+    @Test
+    void rejectedFilesAreAProblemUntilTheyAreCorrected() throws IOException {
+        issue(N3, -1, 30);
+        reloader.reload();
+        assertEquals(List.of("kept the old certificate: node.crt names n3, not paxos://fixtures/n1"), problems());
+        issue(N1, -1, 30);
+        reloader.reload();
+        assertEquals(List.of(), problems());
+    }
+
+    private List<String> problems() {
+        return reloader.problems().stream().map(this::withoutDirectory).toList();
     }
 }

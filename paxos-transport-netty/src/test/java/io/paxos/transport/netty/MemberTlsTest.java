@@ -29,6 +29,8 @@ import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.TlsHandshakeLimit;
+import io.paxos.transport.netty.tls.CertificateNames;
+import io.paxos.transport.netty.tls.PemFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -41,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -96,7 +99,8 @@ class MemberTlsTest {
 
     @Test
     void uriWorksForClusterNamesThatAreNotHostNames() throws Exception {
-        for (String name : List.of("my_cluster", "2024", "v1.2", "-A-", "10.0.0.1")) {
+        for (String name :
+                List.of("my_cluster", "2024", "v1.2", "-A-", "10.0.0.1", "orders.", "eu.orders.", ".", "a..b")) {
             ClusterId cluster = new ClusterId(name);
             Path file = ca.issue(directory, cluster, N2).certificate();
             assertTrue(
@@ -234,8 +238,9 @@ class MemberTlsTest {
         };
         TransportContext local =
                 Fixtures.local(frame -> {}, new RateLimitedLog(LoggerFactory.getLogger(getClass()), () -> 0));
-        SslHandler tls = new SslHandler(
-                TlsCredentials.load(issue(N2_URI, -1, 30), () -> now).newEngine(true));
+        SSLEngine engine = RawConnection.contextOf(issue(N2_URI, -1, 30)).createSSLEngine();
+        engine.setUseClientMode(true);
+        SslHandler tls = new SslHandler(engine);
         EmbeddedChannel channel = new EmbeddedChannel(tls);
         channel.freezeTime();
         channel.pipeline().addLast(new OutboundConnection(local, N2, owner)).fireChannelActive();

@@ -42,7 +42,7 @@ class NettyTransportBuilderTest {
         table.put("reconnectMillisMin: 0 is outside the allowed range 1..3600000", b -> b.reconnectMillis(0, 5));
         table.put("reconnectMillisMax: 5 is outside the allowed range 6..3600000", b -> b.reconnectMillis(6, 5));
         table.put("peers: 'n1=a' is not of the form n1=host:port or n1=[IPv6 address]:port", b -> b.peers("n1=a"));
-        table.put("peers: '' is not of the form n1=host:port or n1=[IPv6 address]:port", b -> b.peers("n1=a:1,"));
+        table.put("peers: ' ,' is not of the form n1=host:port; the list is empty", b -> b.peers(" ,"));
         table.put("peers: n1 appears twice", b -> b.peers("n1=a:1,n1=b:1"));
         table.put("peers: two nodes have the address a:1", b -> b.peers("n1=a:1,n2=a:1"));
         table.put("peers n1 port: 70000 is outside the allowed range 1..65535", b -> b.peers("n1=a:70000"));

@@ -34,7 +34,7 @@ final class RawConnection implements AutoCloseable {
     }
 
     static SSLContext contextOf(TlsFiles files) throws IOException {
-        return TlsCredentials.load(files, InstantSource.system()).context();
+        return files.load(InstantSource.system()).context();
     }
 
     /** Sends the bytes and returns the answer, or null if the other end closed the connection without one. */

@@ -20,6 +20,8 @@ import ch.qos.logback.core.read.ListAppender;
 import io.paxos.build.Effort;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.tls.CertificateNames;
+import io.paxos.transport.netty.tls.CertificateReloader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -115,6 +117,9 @@ class TlsOperationsTest {
         for (NodeId id : TlsCluster.NODES) {
             assertEquals(2, cluster.transport(id).counters().connectionsOpened());
         }
+        for (NodeId id : TlsCluster.NODES) {
+            until(id + " has no problem", () -> cluster.transport(id).problems().isEmpty());
+        }
         cluster.node(N3).close();
         cluster.start(N3, TlsMode.REQUIRED);
         cluster.awaitConnected();
@@ -157,8 +162,7 @@ class TlsOperationsTest {
     private void install(NodeId id, TlsFiles pair) throws IOException {
         link(cluster.files.get(id).certificate(), pair.certificate());
         link(cluster.files.get(id).privateKey(), pair.privateKey());
-        Optional<Instant> expiry =
-                Optional.of(TlsCredentials.load(pair, InstantSource.system()).expiry());
+        Optional<Instant> expiry = Optional.of(pair.load(InstantSource.system()).expiry());
         until(
                 id + " uses the new pair",
                 () -> cluster.transport(id).certificateExpiry().equals(expiry));

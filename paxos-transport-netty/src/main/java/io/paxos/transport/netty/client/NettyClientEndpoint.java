@@ -19,17 +19,21 @@ import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.endpoint.EndpointConnection;
 import io.paxos.transport.netty.client.endpoint.EndpointContext;
 import io.paxos.transport.netty.client.endpoint.EndpointLimits;
+import io.paxos.transport.netty.client.endpoint.EndpointTls;
 import io.paxos.transport.netty.client.wire.HandshakeExecutor;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.connect.KeepAlive;
+import io.paxos.transport.netty.connect.NettyVersion;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -67,6 +71,8 @@ public final class NettyClientEndpoint implements AutoCloseable {
     private final Channel server;
     private final Runnable stopWatchingLeader;
     private final Future<?> stallChecks;
+    private final @Nullable EndpointTls fileTls;
+    private final Runnable unregister;
 
     NettyClientEndpoint(
             Address address,
@@ -103,6 +109,11 @@ public final class NettyClientEndpoint implements AutoCloseable {
         int seconds = EndpointLimits.STALL_CHECK_SECONDS;
         stallChecks = server.eventLoop()
                 .scheduleWithFixedDelay(context::closeStalledConnections, seconds, seconds, TimeUnit.SECONDS);
+        fileTls = tls instanceof EndpointTls fromFiles ? fromFiles : null;
+        if (fileTls != null) {
+            fileTls.start();
+        }
+        unregister = fileTls == null ? () -> {} : gateway.register(fileTls);
     }
 
     /**
@@ -111,8 +122,10 @@ public final class NettyClientEndpoint implements AutoCloseable {
      * @param host the name or IP address to listen on
      * @param port the port, or 0 for any free one
      * @throws IllegalArgumentException if the host is blank, or the port is out of range
+     * @throws IllegalStateException if the class path lacks Netty 4.2
      */
     public static NettyClientEndpointBuilder on(String host, int port) {
+        NettyVersion.requireWithTicker();
         return new NettyClientEndpointBuilder(Address.checked("bind", host, port, 0));
     }
 
@@ -137,7 +150,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
                         }
                         KeepAlive.CLIENTS.applyTo(channel);
                         if (tls != null) {
-                            handshakes.addTls(channel, tls.newEngine(channel.alloc(), "", 0));
+                            handshakes.addTls(channel, tls.newEngine("", 0));
                         }
                         channel.pipeline().addLast(new EndpointConnection(context));
                     }
@@ -169,6 +182,14 @@ public final class NettyClientEndpoint implements AutoCloseable {
         return (InetSocketAddress) server.localAddress();
     }
 
+    /**
+     * Returns when the certificate for new connections, or a CA in its file, expires. Empty unless the endpoint was
+     * given {@linkplain NettyClientEndpointBuilder#tls(java.nio.file.Path, java.nio.file.Path) PEM files}.
+     */
+    public Optional<Instant> certificateExpiry() {
+        return fileTls == null ? Optional.empty() : fileTls.certificateExpiry();
+    }
+
     /** Returns the number of connected clients. */
     public int connections() {
         return context.connections();
@@ -185,6 +206,10 @@ public final class NettyClientEndpoint implements AutoCloseable {
             return;
         }
         stopWatchingLeader.run();
+        unregister.run();
+        if (fileTls != null) {
+            fileTls.close();
+        }
         stallChecks.cancel(false);
         server.close();
         acceptedChannels.forEach(NettyClientEndpoint::sendClosing);

@@ -6,12 +6,17 @@ import io.paxos.ClientGateway;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.endpoint.EndpointLimits;
+import io.paxos.transport.netty.client.endpoint.EndpointTls;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.SettingRange;
+import io.paxos.transport.netty.tls.CertificateReloader;
+import io.paxos.transport.netty.tls.CredentialFiles;
+import io.paxos.transport.netty.tls.TlsCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.net.ssl.SSLContext;
@@ -25,7 +30,9 @@ public final class NettyClientEndpointBuilder {
     private final Address bind;
     private final Map<NodeId, Address> addresses = new TreeMap<>();
     private @Nullable ClientGateway gateway;
-    private @Nullable TlsFactory tls;
+    private @Nullable TlsFactory contextTls;
+    private @Nullable TlsCredentials credentials;
+    private int tlsReloadMillis = CertificateReloader.INTERVAL_MILLIS_DEFAULT;
     private int connectionsMax = EndpointLimits.DEFAULT.connectionsMax();
     private int sessionsMax = EndpointLimits.DEFAULT.sessionsMax();
     private int commandsMax = EndpointLimits.DEFAULT.commandsMax();
@@ -67,12 +74,18 @@ public final class NettyClientEndpointBuilder {
     }
 
     /**
-     * Enables TLS with a certificate chain and a PKCS #8 private key. Reads both PEM files at once.
+     * Enables TLS with a certificate chain in any order, and an unencrypted private key. Reads both PEM files at once.
+     * The running endpoint reloads them, and adds their expiry and problems to the node's metrics and health.
      *
-     * @throws IllegalArgumentException if a file is missing or invalid
+     * @throws IllegalArgumentException if a file is missing or invalid, or the key belongs to no certificate
      */
     public NettyClientEndpointBuilder tls(Path certificateChain, Path privateKey) {
-        tls = TlsFactory.forServer(certificateChain, privateKey);
+        try {
+            credentials = TlsCredentials.load(
+                    new CredentialFiles(certificateChain, privateKey, null), InstantSource.system());
+        } catch (IOException unusable) {
+            throw new IllegalArgumentException("tls: " + unusable.getMessage(), unusable);
+        }
         return this;
     }
 
@@ -82,7 +95,15 @@ public final class NettyClientEndpointBuilder {
      * @param clientCertificates whether clients need a certificate that the context's trust managers accept
      */
     public NettyClientEndpointBuilder tls(SSLContext context, boolean clientCertificates) {
-        tls = TlsFactory.forServer(context, clientCertificates);
+        contextTls = TlsFactory.forServer(context, clientCertificates);
+        credentials = null;
+        return this;
+    }
+
+    /** Sets the time between two reads of the TLS files. Range: 10 ms to 1 hour. Default: 60 s. */
+    public NettyClientEndpointBuilder tlsReloadInterval(Duration interval) {
+        tlsReloadMillis =
+                SettingRange.requireMillis("tlsReloadInterval", interval, Duration.ofMillis(10), Duration.ofHours(1));
         return this;
     }
 
@@ -200,6 +221,9 @@ public final class NettyClientEndpointBuilder {
                 answerBytesMax,
                 helloTimeoutMillis,
                 ioThreads);
+        TlsFactory tls = credentials == null
+                ? contextTls
+                : new EndpointTls(node.node(), addresses.getOrDefault(node.node(), bind), credentials, tlsReloadMillis);
         return new NettyClientEndpoint(bind, node, limits, addresses, tls, sockets, eventLoopGroup);
     }
 }

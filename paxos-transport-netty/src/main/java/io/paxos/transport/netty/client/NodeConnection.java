@@ -257,6 +257,10 @@ final class NodeConnection {
 
     private void resolveAndConnect(long attemptId) {
         List<InetAddress> resolved = resolve();
+        TlsFactory tls = settings.tls();
+        if (tls != null) {
+            tls.refresh();
+        }
         try {
             loop.execute(() -> connect(resolved, attemptId));
         } catch (RejectedExecutionException closed) {
@@ -291,7 +295,7 @@ final class NodeConnection {
                     protected void initChannel(SocketChannel socket) {
                         KeepAlive.CLIENTS.applyTo(socket);
                         if (tls != null) {
-                            SSLEngine engine = tls.newEngine(socket.alloc(), address.host(), address.port());
+                            SSLEngine engine = tls.newEngine(address.host(), address.port());
                             handshakes.addTls(socket, engine);
                         }
                         socket.pipeline().addLast(new Connection());

@@ -6,7 +6,9 @@ import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.NettyVersion;
 import io.paxos.transport.netty.connect.SettingRange;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +32,7 @@ public final class PaxosClientBuilder {
     private String cluster = "";
     private String name = "paxos-client-" + CLIENT_COUNTER.incrementAndGet();
     private @Nullable TlsFactory tls;
-    private Sockets sockets = Sockets.NIO;
+    private Sockets sockets;
     private HostAddresses.Resolver resolver = InetAddress::getAllByName;
     private @Nullable Executor executor;
     private int inFlightCommandsMax = 4_096;
@@ -46,7 +48,10 @@ public final class PaxosClientBuilder {
     private int retryMillisMax = 1_000;
     private int retriesPerSecond = 100;
 
-    PaxosClientBuilder() {}
+    PaxosClientBuilder() {
+        NettyVersion.require();
+        sockets = Sockets.NIO;
+    }
 
     /**
      * Adds the address of a node's {@link NettyClientEndpoint}. Add all nodes, so that the client can start while one
@@ -76,13 +81,18 @@ public final class PaxosClientBuilder {
     }
 
     /**
-     * Enables TLS, and trusts the certificates in a PEM file, which it reads at once. A node's certificate must match
-     * the host of its {@link #address}.
+     * Enables TLS, and trusts the certificates in a PEM file, which it reads at once and before each connection. If
+     * the file becomes unusable, the old certificates stay. A node's certificate must match the host of its
+     * {@link #address}.
      *
      * @throws IllegalArgumentException if the file is missing or invalid
      */
     public PaxosClientBuilder tls(Path trustedCertificates) {
-        tls = TlsFactory.forClient(trustedCertificates);
+        try {
+            tls = new CaFileTls(trustedCertificates);
+        } catch (IOException unusable) {
+            throw new IllegalArgumentException("tls: " + unusable.getMessage(), unusable);
+        }
         return this;
     }
 

@@ -74,18 +74,6 @@ public final class FailureText {
         return shortened.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
     }
 
-    /**
-     * Checks that a file exists and can be read.
-     *
-     * @throws IllegalArgumentException with a message such as "tls: node.crt: no such file"
-     */
-    public static void requireReadable(String setting, Path file) {
-        String reason = whyUnreadable(file);
-        if (reason != null) {
-            throw new IllegalArgumentException(setting + ": " + file + ": " + reason);
-        }
-    }
-
     /** Returns why the file cannot be read, or null if it can. */
     public static @Nullable String whyUnreadable(Path file) {
         if (Files.notExists(file)) {

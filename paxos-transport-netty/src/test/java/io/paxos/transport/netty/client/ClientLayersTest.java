@@ -35,8 +35,15 @@ class ClientLayersTest {
 
     @Test
     void transportBetweenMembersUsesNoClientPackage() throws IOException {
-        for (String directory : List.of(".", "connect", "guard")) {
+        for (String directory : List.of(".", "connect", "guard", "tls")) {
             assertEquals(List.of(), filesThatMention(directory, "import .*netty[.]client[.]"));
+        }
+    }
+
+    @Test
+    void onlyThePackageTlsReadsCertificatesAndKeys() throws IOException {
+        for (String directory : List.of(".", "connect", "guard", "client", "client/wire", "client/endpoint")) {
+            assertEquals(List.of(), filesThatMention(directory, "SslContextBuilder|CertificateFactory|KeyFactory"));
         }
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty;
+package io.paxos.transport.netty.tls;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -12,15 +12,26 @@ import java.util.List;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** Checks that a certificate is currently valid and signed by a trusted CA. {@link CertificateNames} checks names. */
-final class MemberTrust implements X509TrustManager {
+/**
+ * Checks that a certificate is currently valid and signed by a trusted CA. {@link CertificateNames} checks names.
+ *
+ * <p>An expired CA in the CA file stays trusted, as in the JDK. Refusing it would split a cluster that works.
+ */
+public final class CaTrust implements X509TrustManager {
     /** The authentication type that the JDK passes for TLS 1.3. */
-    static final String AUTH_TYPE = "UNKNOWN";
+    public static final String AUTH_TYPE = "UNKNOWN";
 
     private final X509TrustManager pkix;
     private final InstantSource clock;
 
-    MemberTrust(List<X509Certificate> cas, InstantSource clock) throws GeneralSecurityException, IOException {
+    CaTrust(List<X509Certificate> cas, InstantSource clock) throws GeneralSecurityException, IOException {
+        this.pkix = newPkixTrust(cas);
+        this.clock = clock;
+    }
+
+    /** Returns the JDK's own checks for the given CAs. They include the host name if an engine asks for that. */
+    public static X509TrustManager newPkixTrust(List<X509Certificate> cas)
+            throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         for (int i = 0; i < cas.size(); i++) {
@@ -28,8 +39,7 @@ final class MemberTrust implements X509TrustManager {
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(store);
-        this.pkix = (X509TrustManager) factory.getTrustManagers()[0];
-        this.clock = clock;
+        return (X509TrustManager) factory.getTrustManagers()[0];
     }
 
     @Override

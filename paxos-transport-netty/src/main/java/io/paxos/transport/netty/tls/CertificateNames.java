@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty;
+package io.paxos.transport.netty.tls;
 
 import io.netty.util.NetUtil;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.FailureText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,30 +23,52 @@ import org.jspecify.annotations.Nullable;
  * or an IP address must equal the member's host. That host comes from the configured peer list or from the replicated
  * log. Common names, wildcards and DNS lookups play no part.
  */
-record CertificateNames(List<String> paxosUris, List<String> dnsNames, List<String> ipAddresses) {
+public record CertificateNames(List<String> paxosUris, List<String> dnsNames, List<String> ipAddresses) {
     // Tags of GeneralName in RFC 5280.
     static final int DNS_NAME = 2;
     static final int URI = 6;
     static final int IP_ADDRESS = 7;
 
     private static final String SCHEME = "paxos:";
+    private static final String EXTENSION = "2.5.29.17";
+    private static final int IPV4_BYTES = 4;
+    private static final int IPV6_BYTES = 16;
 
-    static CertificateNames of(X509Certificate certificate) throws CertificateParsingException {
-        Collection<List<?>> all = Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
-        List<String> uris = withTag(URI, all).stream()
-                .filter(uri -> uri.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
-                .toList();
-        return new CertificateNames(uris, withTag(DNS_NAME, all), withTag(IP_ADDRESS, all));
+    /** Decodes the names itself. The JDK drops all names if it dislikes one, such as {@code paxos://orders./n1}. */
+    public static CertificateNames of(X509Certificate certificate) throws CertificateParsingException {
+        byte[] extension = certificate.getExtensionValue(EXTENSION);
+        try {
+            return decode(
+                    extension == null
+                            ? List.of()
+                            : Der.first(Der.first(extension).content()).children());
+        } catch (IOException malformed) {
+            throw new CertificateParsingException("the subject alternative names are damaged", malformed);
+        }
     }
 
-    private static List<String> withTag(int tag, Collection<List<?>> names) {
-        return names.stream()
-                .filter(name -> name.get(0).equals(tag))
-                .map(name -> String.valueOf(name.get(1)))
-                .toList();
+    private static CertificateNames decode(List<Der> names) {
+        return new CertificateNames(
+                withTag(URI, names)
+                        .map(CertificateNames::ascii)
+                        .filter(uri -> uri.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
+                        .toList(),
+                withTag(DNS_NAME, names).map(CertificateNames::ascii).toList(),
+                withTag(IP_ADDRESS, names)
+                        .filter(address -> address.length == IPV4_BYTES || address.length == IPV6_BYTES)
+                        .map(NetUtil::bytesToIpAddress)
+                        .toList());
     }
 
-    static String uriOf(ClusterId cluster, NodeId node) {
+    private static Stream<byte[]> withTag(int tag, List<Der> names) {
+        return names.stream().filter(name -> name.tag() == (Der.IMPLICIT | tag)).map(Der::content);
+    }
+
+    private static String ascii(byte[] bytes) {
+        return new String(bytes, StandardCharsets.US_ASCII);
+    }
+
+    public static String uriOf(ClusterId cluster, NodeId node) {
         return prefixOf(cluster) + node;
     }
 
@@ -59,14 +81,15 @@ record CertificateNames(List<String> paxosUris, List<String> dnsNames, List<Stri
      *
      * @param address the node's entry in the peer list, or null if it has none
      */
-    boolean matches(ClusterId cluster, NodeId node, @Nullable Address address) {
+    public boolean matches(ClusterId cluster, NodeId node, @Nullable Address address) {
         if (!paxosUris.isEmpty()) {
             return paxosUris.contains(uriOf(cluster, node));
         }
-        if (address == null) {
-            return false;
-        }
-        String host = address.host();
+        return address != null && namesHost(address.host());
+    }
+
+    /** Returns whether a DNS name or an IP address equals the host. */
+    public boolean namesHost(String host) {
         byte[] literal = NetUtil.createByteArrayFromIpAddressString(host);
         if (literal != null) {
             return ipAddresses.stream()
@@ -79,7 +102,7 @@ record CertificateNames(List<String> paxosUris, List<String> dnsNames, List<Stri
     /**
      * Lists the names that {@link #matches} uses, for log lines. A member of the given cluster appears as its node id.
      */
-    String describe(ClusterId cluster) {
+    public String describe(ClusterId cluster) {
         String prefix = prefixOf(cluster);
         Stream<String> names = paxosUris.isEmpty()
                 ? Stream.concat(dnsNames.stream(), ipAddresses.stream())

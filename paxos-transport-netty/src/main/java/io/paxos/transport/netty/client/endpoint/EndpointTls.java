@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import io.paxos.EndpointStatus;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.client.wire.TlsFactory;
+import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.EventLoops;
+import io.paxos.transport.netty.tls.CertificateReloader;
+import io.paxos.transport.netty.tls.TlsCredentials;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The TLS of an endpoint that was given PEM files. It reloads them on a thread of its own. Thread-safe. */
+public final class EndpointTls implements TlsFactory, EndpointStatus {
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
+
+    private final String owner;
+    private final EndpointRules rules;
+    private final CertificateReloader reloader;
+    private final int reloadMillis;
+    private final ScheduledThreadPoolExecutor reloads;
+
+    /** Creates no thread yet. The address is the one that the endpoint advertises to clients. */
+    public EndpointTls(NodeId node, Address address, TlsCredentials initial, int reloadMillis) {
+        this.owner = node + ", client port";
+        this.rules = new EndpointRules(address.isWildcard() ? null : address.host());
+        this.reloader = new CertificateReloader(owner, "TLS is on", initial, rules, InstantSource.system());
+        this.reloadMillis = reloadMillis;
+        this.reloads = new ScheduledThreadPoolExecutor(
+                1, EventLoops.daemonThreadFactory("paxos-" + node + "-clients-tls-reload"));
+    }
+
+    /** Logs the state of the files, and begins to reload them. */
+    @SuppressWarnings("FutureReturnValueIgnored") // reload logs its failures, and close cancels it
+    public void start() {
+        reloader.report();
+        TlsCredentials current = reloader.current();
+        if (rules.missesOwnHost(current.certificate())) {
+            LOG.warn(
+                    "{}: the certificate in {} does not name {}, so clients must connect by another name",
+                    owner,
+                    current.files().certificate(),
+                    rules.ownHost());
+        }
+        reloads.scheduleWithFixedDelay(reloader::reload, reloadMillis, reloadMillis, TimeUnit.MILLISECONDS);
+    }
+
+    public void close() {
+        reloads.shutdown();
+    }
+
+    @Override
+    public SSLEngine newEngine(String host, int port) {
+        return TlsFactory.withFixedProtocols(
+                TlsFactory.forServer(reloader.current().context(), false).newEngine(host, port));
+    }
+
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return Optional.of(reloader.current().expiry());
+    }
+
+    @Override
+    public List<String> problems() {
+        return reloader.problems().stream()
+                .map(problem -> "TLS of the client port: " + problem)
+                .toList();
+    }
+}
