@@ -32,29 +32,30 @@ final class OptionParser {
             this.absolute = absolute;
         }
 
-        /**
-         * Converts a time argument into a remaining lifetime. For an absolute Unix time, it subtracts this node's wall
-         * clock. Keys expire by the log's replicated clock, which cannot be compared with a Unix time.
-         */
-        private long lifetimeMillis(long time, String command) throws InvalidArgumentException {
-            long now = System.currentTimeMillis();
-            long millisMax = absolute ? Long.MAX_VALUE : Long.MAX_VALUE - now;
+        /** Returns the options that describe a time of this format. */
+        private long bits() {
+            return absolute ? WriteOption.UNIX_TIME.bit() : 0;
+        }
+
+        /** Converts a time argument into milliseconds. As in Redis, the deadline must fit into 64 bits. */
+        private long millis(long time, String command) throws InvalidArgumentException {
+            long millisMax = absolute ? Long.MAX_VALUE : Long.MAX_VALUE - System.currentTimeMillis();
             if (time > millisMax / unitMillis || time < Long.MIN_VALUE / unitMillis) {
                 throw invalidTime(command);
             }
-            return absolute ? Math.max(0, time * unitMillis) - now : time * unitMillis;
+            return time * unitMillis;
         }
 
-        private long positiveLifetimeMillis(byte[] argument, String command) throws InvalidArgumentException {
+        private long positiveMillis(byte[] argument, String command) throws InvalidArgumentException {
             long time = parseInteger(argument);
             if (time <= 0) {
                 throw invalidTime(command);
             }
-            return lifetimeMillis(time, command);
+            return millis(time, command);
         }
     }
 
-    private record Parsed(long bits, long lifetimeMillis) {}
+    private record Parsed(long bits, long millis) {}
 
     private OptionParser() {}
 
@@ -75,7 +76,7 @@ final class OptionParser {
     /** Parses {@code SETEX} and {@code PSETEX}. */
     static KvCommand setExpiring(String command, TimeFormat format, List<byte[]> arguments)
             throws InvalidArgumentException {
-        long lifetime = format.positiveLifetimeMillis(arguments.get(1), command);
+        long lifetime = format.positiveMillis(arguments.get(1), command);
         return setWithOptions(arguments.get(0), arguments.get(2), new Parsed(WriteOption.EXPIRES.bit(), lifetime));
     }
 
@@ -84,8 +85,7 @@ final class OptionParser {
     }
 
     private static KvCommand setWithOptions(byte[] key, byte[] value, Parsed options) {
-        return KvCommand.of(
-                Operation.SET_WITH_OPTIONS, key, value, bytesOf(options.bits), bytesOf(options.lifetimeMillis));
+        return KvCommand.of(Operation.SET_WITH_OPTIONS, key, value, bytesOf(options.bits), bytesOf(options.millis));
     }
 
     static KvCommand getAndExpire(List<byte[]> arguments) throws InvalidArgumentException {
@@ -93,7 +93,7 @@ final class OptionParser {
             return new KvCommand(Operation.GET, arguments);
         }
         Parsed options = parseOptions("getex", arguments.subList(1, arguments.size()), Set.of("PERSIST"));
-        return KvCommand.of(Operation.GETEX, arguments.get(0), bytesOf(options.bits), bytesOf(options.lifetimeMillis));
+        return KvCommand.of(Operation.GETEX, arguments.get(0), bytesOf(options.bits), bytesOf(options.millis));
     }
 
     /** Parses a time option and the allowed flags. An option may repeat, but it may not contradict another one. */
@@ -124,8 +124,11 @@ final class OptionParser {
         if (WriteOption.NX.isIn(bits) && WriteOption.XX.isIn(bits)) {
             throw InvalidArgumentException.syntax();
         }
-        return new Parsed(
-                bits, time == null ? 0 : TimeFormat.valueOf(deadlineOption).positiveLifetimeMillis(time, command));
+        if (time == null) {
+            return new Parsed(bits, 0);
+        }
+        TimeFormat format = TimeFormat.valueOf(deadlineOption);
+        return new Parsed(bits | format.bits(), format.positiveMillis(time, command));
     }
 
     /** Parses {@code EXPIRE}, {@code PEXPIRE}, {@code EXPIREAT} and {@code PEXPIREAT}. */
@@ -144,8 +147,8 @@ final class OptionParser {
         if (WriteOption.GT.isIn(bits) && WriteOption.LT.isIn(bits)) {
             throw new InvalidArgumentException("ERR GT and LT options at the same time are not compatible");
         }
-        long lifetime = format.lifetimeMillis(parseInteger(arguments.get(1)), command);
-        return KvCommand.of(Operation.EXPIRE, arguments.get(0), bytesOf(bits), bytesOf(lifetime));
+        long millis = format.millis(parseInteger(arguments.get(1)), command);
+        return KvCommand.of(Operation.EXPIRE, arguments.get(0), bytesOf(bits | format.bits()), bytesOf(millis));
     }
 
     static KvCommand decrementBy(List<byte[]> arguments) throws InvalidArgumentException {

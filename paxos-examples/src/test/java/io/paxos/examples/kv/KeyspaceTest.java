@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.kv.ParsedCommands.parse;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
@@ -16,7 +16,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -26,7 +25,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,8 +33,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class KeyspaceTest {
 
     private static final byte[] KEY = {'k'};
+    private static final long UNIX_MILLIS = 1_800_000_000_000L;
 
-    private final CommandTable table = InProcessKvNode.table();
     private KvStateMachine machine = new KvStateMachine();
     private long nowMillis = 1_000;
 
@@ -80,8 +78,8 @@ class KeyspaceTest {
 
     @Test
     void unixTimeBecomesALifetime() {
-        run("SET k v EXAT " + (System.currentTimeMillis() / 1_000 + 3_600));
-        assertEquals(3_600, Double.parseDouble(run("TTL k").substring(1)), 60.0);
+        run("SET k v EXAT " + (UNIX_MILLIS / 1_000 + 3_600));
+        assertEquals(":3600", run("TTL k"));
     }
 
     @Test
@@ -241,15 +239,8 @@ class KeyspaceTest {
         return apply(KvCommand.of(Operation.TRANSACTION, condition));
     }
 
-    private KvCommand parse(String line) {
-        Action action = table.interpret(Stream.of(line.split(" "))
-                .map(word -> word.getBytes(StandardCharsets.UTF_8))
-                .toList());
-        return action instanceof Action.Read read ? read.command() : ((Action.Submit) action).command();
-    }
-
     private String run(String line) {
-        return apply(parse(line));
+        return apply(UnixTimes.toLifetimes(parse(line), UNIX_MILLIS));
     }
 
     private String apply(KvCommand command) {
