@@ -56,12 +56,18 @@ final class InProcessKvNode implements AutoCloseable {
                 timeout);
         log.startServing(node, once, transport, cluster);
         listener = KvListener.open(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), RespLimits.DEFAULT, table(), log);
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                RespLimits.DEFAULT,
+                table(new Saves(() -> node, home.resolve("n" + id))),
+                log);
     }
 
     static CommandTable table() {
-        return new CommandTable(
-                new HandshakeCommands("test", () -> "info"), new Saves(() -> null, Path.of("absent")), 512 << 10);
+        return table(new Saves(() -> null, Path.of("absent")));
+    }
+
+    private static CommandTable table(Saves saves) {
+        return new CommandTable(new HandshakeCommands("test", () -> "info"), saves, 512 << 10);
     }
 
     RespSocket connect() throws IOException {

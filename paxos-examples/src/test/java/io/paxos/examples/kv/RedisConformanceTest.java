@@ -2,26 +2,40 @@
 package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.kv.RandomRedisCommands.Request;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares replies with those of Redis: always with a transcript, and with a running Redis if one is installed. */
+/** Compares replies with those of Redis: always with a transcript, and with each version of Redis that is installed. */
 class RedisConformanceTest {
 
-    private static final List<String> TEMPLATES = List.of("""
-            GET @,SET @ #,SET @ # NX,SET @ # XX GET,SET @ # EX 90000,SET @ # KEEPTTL,SET @ # NX GET PX 90000000,SETNX @ #,\
-            GETSET @ #,GETDEL @,GETEX @ PERSIST,GETEX @ EX 90000,MSET @ # @ #,MSETNX @ # @ #,MGET @ @,APPEND @ #,STRLEN @,\
-            INCR @,DECRBY @ #,DEL @ @,EXISTS @ @,TYPE @,DBSIZE,EXPIRE @ 90000 NX,EXPIRE @ 90000 XX,EXPIRE @ 0,PERSIST @,\
-            KEYS @*,MULTI,MULTI,EXEC,EXEC,EXEC,DISCARD,WATCH @,UNWATCH,PING,GET""".split(",", -1));
+    /** For rows of the manual's table of differences: a quotation, and commands whose last replies differ. */
+    private static final List<List<String>> DIFFERENCES = List.of(
+            List.of("`CLIENT`, `HELLO`", "MULTI", "CLIENT ID"),
+            List.of("A refused `WATCH`", "WATCH", "MULTI", "EXEC"),
+            List.of("`AUTH`", "AUTH default x"),
+            List.of("`INFO section`", "INFO nosuch"),
+            List.of("`COMMAND`", "COMMAND INFO get"),
+            List.of("`READONLY`", "READONLY"),
+            List.of("`GETEX`", "GETEX absent EX 0"),
+            List.of("`KEYS **`", "SET \"\" v", "KEYS **"),
+            List.of("`SCAN`", "SCAN -0 MATCH absent COUNT 1000"));
 
     @TempDir
     Path home;
@@ -36,48 +50,119 @@ class RedisConformanceTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void redisAgreesOnRandomCommandsAndOnTheTranscript(int protocol) throws IOException {
-        String program = RedisPrograms.require("redis-server", "redis-server", "--version");
-        int port = KvCluster.freePorts(1)[0];
-        Process process = new ProcessBuilder(program, "--bind", "127.0.0.1", "--port", "" + port, "--save", "")
-                .directory(home.toFile())
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try (InProcessKvNode server = InProcessKvNode.single(home)) {
-            KvCluster.await(
-                    "reply from Redis", () -> RespProbe.ask(port, "PING").startsWith("+PONG"));
-            try (RespSocket redis = new RespSocket(port);
-                    RespSocket client = server.connect()) {
-                redis.ask("HELLO " + protocol);
-                client.ask("HELLO " + protocol);
-                assertTranscript(redis, protocol);
-                redis.ask("FLUSHALL");
-                List<String> commands = randomCommands(new SplittableRandom(protocol));
-                assertReplies(commands, redis.pipeline(commands), client.pipeline(commands));
+    @Test
+    void everyCommandHasAGenerator() {
+        assertEquals(
+                new TreeSet<>(InProcessKvNode.table().names()),
+                new RandomRedisCommands(new SplittableRandom(1), () -> 1L, true).names());
+    }
+
+    @Test
+    void redisAgreesOnTheTranscriptAndOnRandomCommands() throws IOException {
+        compareWithEachRedis(Long.getLong("redis.seed", 1), Integer.getInteger("redis.pipelines", 300));
+    }
+
+    @Test
+    @Tag("thorough")
+    void redisAgreesOnManyRandomCommands() throws IOException {
+        compareWithEachRedis(2, 10_000);
+    }
+
+    private void compareWithEachRedis(long seed, int pipelines) throws IOException {
+        for (String program : RedisPrograms.servers()) {
+            Path directory = Files.createTempDirectory(home, "run");
+            int port = KvCluster.freePorts(1)[0];
+            Process process = startRedis(program, port, directory);
+            try (InProcessKvNode server = InProcessKvNode.single(directory)) {
+                KvCluster.await(
+                        "reply from Redis", () -> RespProbe.ask(port, "PING").startsWith("+PONG"));
+                for (int protocol : List.of(2, 3)) {
+                    try (RespSocket redis = new RespSocket(port)) {
+                        redis.ask("HELLO " + protocol);
+                        assertTranscript(redis, protocol);
+                        redis.ask("FLUSHALL");
+                    }
+                }
+                compareRandomCommands(port, server, seed, pipelines, program);
+                assertDifferences(port, server);
+            } finally {
+                KvCluster.kill(process);
             }
-        } finally {
-            KvCluster.kill(process);
         }
     }
 
-    private static List<String> randomCommands(SplittableRandom random) {
-        List<String> commands = new ArrayList<>();
-        while (commands.size() < 1_500) {
-            StringBuilder command = new StringBuilder();
-            TEMPLATES
-                    .get(random.nextInt(TEMPLATES.size()))
-                    .chars()
-                    .forEach(c -> command.append(
-                            switch (c) {
-                                case '@' -> "k" + random.nextInt(4);
-                                case '#' -> List.of("1", "-7", "x", "\"\"").get(random.nextInt(4));
-                                default -> Character.toString(c);
-                            }));
-            commands.add(command.toString());
+    /** Starts Redis with the settings that this server reports in {@code CONFIG GET}. */
+    private static Process startRedis(String program, int port, Path directory) throws IOException {
+        List<String> command = new ArrayList<>(List.of(program, "--save", "", "--port", "" + port));
+        command.addAll(List.of("--bind 127.0.0.1 --databases 1 --appendonly yes --appendfsync always".split(" ", -1)));
+        return new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+    }
+
+    /** Uses two connections, so that one can change the keys that the other watches. */
+    private static void compareRandomCommands(
+            int port, InProcessKvNode server, long seed, int pipelines, String program) throws IOException {
+        String replay = "with " + program + "; replay with -Dredis.seed=" + seed + " -Dredis.pipelines=" + pipelines;
+        SplittableRandom random = new SplittableRandom(seed);
+        AtomicLong lifetimes = new AtomicLong();
+        Supplier<Long> newLifetime = () -> lifetimes.incrementAndGet() * 386_117 % 1_000_003; // a permutation
+        boolean hasSetInfo = RespProbe.ask(port, "CLIENT SETINFO lib-name test").startsWith("+OK");
+        List<RandomRedisCommands> generators = List.of(
+                new RandomRedisCommands(random.split(), newLifetime, hasSetInfo),
+                new RandomRedisCommands(random.split(), newLifetime, hasSetInfo));
+        try (RedisComparison first = new RedisComparison(port, server, replay);
+                RedisComparison second = new RedisComparison(port, server, replay);
+                RedisComparison observer = new RedisComparison(port, server, replay)) {
+            for (int i = 0; i < pipelines; i++) {
+                int connection = random.nextInt(2);
+                (connection == 0 ? first : second).compare(pipeline(generators.get(connection), random.nextInt(1, 16)));
+                observer.compare(readsOfAllKeys());
+            }
+            Set<String> missing = new TreeSet<>(InProcessKvNode.table().names());
+            missing.addAll(Set.of("ran", "conflict", "aborted"));
+            missing.removeAll(first.covered());
+            missing.removeAll(second.covered());
+            assertEquals(Set.of(), missing, "not compared " + replay);
         }
-        return commands;
+    }
+
+    private static List<Request> pipeline(RandomRedisCommands generator, int length) {
+        List<Request> requests = new ArrayList<>(generator.next());
+        while (requests.size() < length
+                && !requests.get(requests.size() - 1).name().equals("QUIT")) {
+            requests.addAll(generator.next());
+        }
+        return requests;
+    }
+
+    /** Returns a transaction that reads all values and lifetimes. */
+    private static List<Request> readsOfAllKeys() {
+        List<Request> requests = new ArrayList<>(List.of(Request.of(List.of("MULTI"))));
+        for (String key : RandomRedisCommands.KEYS) {
+            requests.add(Request.of(List.of("GET", key)));
+            requests.add(Request.of(List.of("PTTL", key)));
+        }
+        requests.add(Request.of(List.of("EXEC")));
+        return requests;
+    }
+
+    private static void assertDifferences(int port, InProcessKvNode server) throws IOException {
+        String manual = Files.readString(Path.of("..", "docs", "examples.md"));
+        String table = manual.split("### Differences from Redis", -1)[1].split("\n#", -1)[0];
+        for (List<String> difference : DIFFERENCES) {
+            assertTrue(table.contains(difference.get(0)), "the manual lacks " + difference.get(0));
+            List<String> commands = difference.subList(1, difference.size());
+            try (RespSocket redis = new RespSocket(port);
+                    RespSocket client = server.connect()) {
+                int last = commands.size() - 1;
+                assertNotEquals(
+                        redis.pipeline(commands).get(last).split(" ", -1)[0],
+                        client.pipeline(commands).get(last).split(" ", -1)[0],
+                        "no longer a difference: " + commands);
+            }
+        }
     }
 
     private static void assertTranscript(RespSocket client, int protocol) throws IOException {

@@ -2,13 +2,13 @@
 package io.paxos.examples.kv;
 
 import java.io.BufferedInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -47,35 +47,31 @@ final class RespSocket implements AutoCloseable {
         }
     }
 
+    /** Sends commands in one packet, as arrays of strings. A word may contain any byte. */
+    void sendWords(List<List<String>> commands) {
+        List<String> lines = new ArrayList<>();
+        for (List<String> words : commands) {
+            lines.add("*" + words.size());
+            words.forEach(word -> lines.add("$" + word.length() + "\r\n" + word));
+        }
+        send(String.join("\r\n", lines));
+    }
+
     String reply() {
+        return value().toString().replace("\r\n", " ").strip();
+    }
+
+    RespValue value() {
         try {
-            return read().replace("\r\n", " ").strip();
+            return RespValue.read(in);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private String read() throws IOException {
-        StringBuilder reply = new StringBuilder();
-        int next;
-        do {
-            next = in.read();
-            if (next < 0) {
-                throw new EOFException("the server closed the connection");
-            }
-            reply.append((char) next);
-        } while (next != '\n');
-        char type = reply.charAt(0);
-        int length = "$=*%".indexOf(type) < 0
-                ? -1
-                : Integer.parseInt(reply.substring(1).strip());
-        if (length >= 0 && (type == '$' || type == '=')) {
-            return reply + OptionParser.text(in.readNBytes(length + 2));
-        }
-        for (int i = 0; i < (type == '%' ? 2 * length : length); i++) {
-            reply.append(read());
-        }
-        return reply.toString();
+    /** Waits for the next byte. Returns whether the server closed the connection instead. */
+    boolean awaitEnd() throws IOException {
+        return in.read() < 0;
     }
 
     @Override
