@@ -7,6 +7,7 @@ import redis
 for options in [{}, {"protocol": 3}] if redis.VERSION >= (5,) else [{}]:
     client = redis.Redis("127.0.0.1", int(sys.argv[1]), **options)
     assert client.info()["loading"] == 0
+    assert sorted(client.info()["peer_n1"]) == ["address", "state"]
     assert client.get("py:a") is None
     assert client.set("py:a", 10, ex=900)
     assert client.decr("py:a") == 9
