@@ -192,6 +192,7 @@ final class SimulatedReads<I, O> {
                 highestSlotByReader[reader] = Math.max(highestSlotByReader[reader], slot);
                 if (linearizable) {
                     onAcknowledged(slot);
+                    history.markQueried(historyIndex, slot);
                     O output = workload.decode(input, result);
                     if (output == null) {
                         history.acknowledge(historyIndex, scheduler.nowMicros());
