@@ -9,6 +9,7 @@ import io.paxos.driver.DriverPorts;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.JournalRead;
+import io.paxos.driver.PeerPorts;
 import io.paxos.driver.SnapshotPorts;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
@@ -46,6 +47,7 @@ final class CoreLoop implements DriverPorts {
     private final SnapshotWorker snapshotWorker;
     private final ClientSessions clients;
     private final Transport transport;
+    private final PeerPorts peers;
     private final StopSignal stop;
     private final EventReporter reporter;
     private final CallbackExecutor callbacks;
@@ -69,6 +71,7 @@ final class CoreLoop implements DriverPorts {
             SnapshotWorker snapshotWorker,
             ClientSessions clients,
             Transport transport,
+            PeerPorts peers,
             StopSignal stop,
             EventReporter reporter,
             CallbackExecutor callbacks,
@@ -81,6 +84,7 @@ final class CoreLoop implements DriverPorts {
         this.snapshotWorker = snapshotWorker;
         this.clients = clients;
         this.transport = transport;
+        this.peers = peers;
         this.stop = stop;
         this.reporter = reporter;
         this.callbacks = callbacks;
@@ -234,8 +238,13 @@ final class CoreLoop implements DriverPorts {
     }
 
     @Override
-    public void setPeers(List<Peer> peers) {
-        transport.members(peers);
+    public PeerPorts peers() {
+        return peers;
+    }
+
+    @Override
+    public void setPeers(List<Peer> members) {
+        transport.members(members);
     }
 
     @Override

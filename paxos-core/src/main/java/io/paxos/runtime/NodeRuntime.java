@@ -123,6 +123,8 @@ public final class NodeRuntime {
         this.reporter = new EventReporter(node, callbacks, transfers, membershipReporter, leaderReporter);
         this.clients = new ClientSessions(
                 node, applyWorker, inbox, stop, components.submittedBytesMax(), instruments.commands());
+        var peers = new TransportPeers(
+                components.plan(), components.transport(), components.journal(), task -> diskReader.enqueue(task::run));
         CoreLoop loop = new CoreLoop(
                 inbox,
                 writer,
@@ -131,6 +133,7 @@ public final class NodeRuntime {
                 snapshotWorker,
                 clients,
                 components.transport(),
+                peers,
                 stop,
                 reporter,
                 callbacks,
