@@ -3,6 +3,7 @@ package io.paxos;
 
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
@@ -29,6 +30,11 @@ public interface ClientGateway {
 
     /** Returns the node's cluster. A client can compare it to detect a wrong address. */
     ClusterId cluster();
+
+    /** Returns the id that distinguishes clusters of one name, or {@link FoundingId#NONE} while it is unknown. */
+    default FoundingId founding() {
+        return FoundingId.NONE;
+    }
 
     /** Returns the node's id. */
     NodeId node();

@@ -4,6 +4,7 @@ package io.paxos;
 import io.paxos.apply.NodeAddress;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.runtime.ClientSessions;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Implements {@link PaxosNode#clients()}. Checks the requests of remote clients and passes them to the runtime. */
@@ -26,6 +28,7 @@ final class NodeClientGateway implements ClientGateway {
     private static final long CLIENT_BOOT = 1;
 
     private final NodeConfiguration configuration;
+    private final Supplier<FoundingId> founding;
     private final ClientSessions sessions;
     private final Reader reader;
     private final CommandValidator validator;
@@ -37,8 +40,10 @@ final class NodeClientGateway implements ClientGateway {
         void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver);
     }
 
-    NodeClientGateway(NodeConfiguration configuration, ClientSessions sessions, Reader reader) {
+    NodeClientGateway(
+            NodeConfiguration configuration, Supplier<FoundingId> founding, ClientSessions sessions, Reader reader) {
         this.configuration = configuration;
+        this.founding = founding;
         this.sessions = sessions;
         this.reader = reader;
         this.validator = new CommandValidator(configuration.stateMachine());
@@ -47,6 +52,11 @@ final class NodeClientGateway implements ClientGateway {
     @Override
     public ClusterId cluster() {
         return configuration.cluster();
+    }
+
+    @Override
+    public FoundingId founding() {
+        return founding.get();
     }
 
     @Override

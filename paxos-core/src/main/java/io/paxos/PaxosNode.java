@@ -66,6 +66,7 @@ public final class PaxosNode implements AutoCloseable {
         StateMachine machine = configuration.stateMachine();
         this.gateway = new NodeClientGateway(
                 configuration,
+                () -> runtime.status().replica().founding(),
                 runtime.clients(),
                 (level, queries, timeoutMillis, receiver) -> runtime.read(
                         LocalRead.kindOf(level),

@@ -59,6 +59,7 @@ MESSAGES = {
     17: ("rejected", SESSION + u64(44) + u8(1) + text("no such account")),
     18: ("subscribe", u64(-7) + data(b"sum")),
     19: ("unsubscribe", u64(-7)),
+    20: ("founded", u64(0x0102030405060708) + u64(-2)),
 }
 
 for kind, (name, body) in MESSAGES.items():

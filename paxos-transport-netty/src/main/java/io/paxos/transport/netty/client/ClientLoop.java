@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.ReadLevel;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.ClientSession;
@@ -327,25 +328,35 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     // ---- events of the connections ----------------------------------------------------------------------------------
 
     @Override
-    public @Nullable String admit(int link, ClientMessage.Welcome welcome) {
+    public @Nullable String admit(int link, ClientMessage.Welcome welcome, FoundingId founding) {
         String name = welcome.cluster();
         if (cluster.current().isEmpty()) {
             cluster.changeTo(name);
         }
-        if (name.equals(cluster.current())) {
-            return null;
+        boolean canReplace =
+                link < settings.addresses().size() && !welcome.leader().node().isNone();
+        if (!name.equals(cluster.current())) {
+            if (!canReplace || !cluster.mayChangeTo(name, settings.nowMillis())) {
+                return "it belongs to cluster " + name + ", but this client uses cluster " + cluster.current();
+            }
+            changeCluster(name, "cluster " + name + " has replaced cluster " + cluster.current());
+        } else if (cluster.isOtherFounding(founding)) {
+            if (!cluster.onOtherFounding(
+                    founding, canReplace && settings.cluster().isEmpty(), settings.nowMillis())) {
+                return "it belongs to another cluster named " + name + ", which was restored or founded separately";
+            }
+            changeCluster(name, "another cluster named " + name + " has replaced the previous one");
         }
-        boolean configured = link < settings.addresses().size();
-        if (!configured || welcome.leader().node().isNone() || !cluster.mayChangeTo(name, settings.nowMillis())) {
-            return "it belongs to cluster " + name + ", but this client uses cluster " + cluster.current();
-        }
-        String change = "cluster " + name + " has replaced cluster " + cluster.current();
+        cluster.onAdmitted(link, founding);
+        return null;
+    }
+
+    private void changeCluster(String name, String change) {
         LOG.warn("{}: starting a new session, because {}", settings.name(), change);
         cluster.changeTo(name);
         links.forEach(other -> other.disconnect(change));
         session.onClusterReplaced(change + " before the result arrived; the command may have taken effect");
         watches.onClusterReplaced();
-        return null;
     }
 
     @Override
@@ -363,6 +374,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     @Override
     public void onClosed(int link) {
+        cluster.onClosed(link);
         selector.onClosed(link);
         reads.closed(link, settings.nowMillis());
         unsentReads.get(link).clear();

@@ -12,6 +12,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.paxos.message.MalformedFrameException;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.NodeLimits;
 import io.paxos.transport.netty.client.wire.ClientCodec;
@@ -58,9 +59,9 @@ final class NodeConnection {
 
     /** Receives the events of a connection. */
     interface Owner {
-        /** Returns null if the client may use the node, or else the reason. */
+        /** Returns null if the client may use the node, or else the reason. The founding is none if it is unknown. */
         @Nullable
-        String admit(int link, ClientMessage.Welcome welcome);
+        String admit(int link, ClientMessage.Welcome welcome, FoundingId founding);
 
         /** Called when a node that was removed from the cluster names the leader instead of welcoming the client. */
         void onRedirected(LeaderHint leader);
@@ -357,6 +358,7 @@ final class NodeConnection {
 
     private final class Connection extends ByteToMessageDecoder {
         private int frameLength;
+        private FoundingId founding = FoundingId.NONE;
 
         private boolean isCurrent(ChannelHandlerContext ctx) {
             return channel == ctx.channel();
@@ -413,8 +415,10 @@ final class NodeConnection {
                 owner.onMessage(index, message);
             } else if (message instanceof ClientMessage.Leader redirect) {
                 owner.onRedirected(redirect.leader());
+            } else if (message instanceof ClientMessage.Founded founded) {
+                founding = founded.founding();
             } else if (message instanceof ClientMessage.Welcome welcome) {
-                String objection = owner.admit(index, welcome);
+                String objection = owner.admit(index, welcome, founding);
                 if (objection != null) {
                     onLost(objection, settings.nowMillis());
                     return;

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.ClientGateway;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
+import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -109,6 +110,41 @@ class ChangingClusterTest {
                 .join()
                 .toString()
                 .contains("it belongs to cluster fake"));
+    }
+
+    @Test
+    void aRivalOfTheSameNameGetsNoCommands() throws Exception {
+        foundBothUnderOneName();
+        NettyClientEndpoint first = serve(cluster.node(1), port);
+        execute("a").get();
+        serve(restored.node(1), otherPort);
+        cluster.node(1).silentAboutReads = true;
+        until("the rival is refused", () -> client.query(ReadLevel.LOCAL, new byte[0], Duration.ofMillis(20))
+                .handle((result, failure) -> String.valueOf(failure))
+                .join()
+                .contains("it belongs to another cluster named fake"));
+        execute("b").get();
+        first.close();
+        assertFalse(client.execute(new byte[1], Duration.ofMillis(100)).get() instanceof Outcome.Done);
+        assertEquals(List.of("a", "b"), cluster.effects());
+        assertEquals(List.of(), restored.effects());
+    }
+
+    @Test
+    void aClusterThatWasFoundedAgainIsFollowed() throws Exception {
+        foundBothUnderOneName();
+        NettyClientEndpoint first = serve(cluster.node(1), port);
+        execute("a").get();
+        first.close();
+        serve(restored.node(1), port);
+        until("a command is applied", () -> execute("b").join() instanceof Outcome.Done);
+        assertEquals(List.of("b"), restored.effects());
+    }
+
+    private void foundBothUnderOneName() {
+        restored.name = cluster.name;
+        cluster.founding = new FoundingId(1, 1);
+        restored.founding = new FoundingId(2, 2);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.paxos.ReadReceiver;
 import io.paxos.ReadRefusal;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.protocol.Replica;
@@ -40,6 +41,7 @@ final class FakeCluster implements AutoCloseable {
 
     volatile boolean sharesAddresses;
     volatile String name = "fake";
+    volatile FoundingId founding = FoundingId.NONE;
     private final Map<NodeId, String> clientAddresses = new ConcurrentHashMap<>();
 
     FakeCluster(int size) {
@@ -114,6 +116,11 @@ final class FakeCluster implements AutoCloseable {
         @Override
         public ClusterId cluster() {
             return new ClusterId(name);
+        }
+
+        @Override
+        public FoundingId founding() {
+            return founding;
         }
 
         @Override

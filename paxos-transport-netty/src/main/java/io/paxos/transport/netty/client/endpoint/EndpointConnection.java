@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.paxos.message.MalformedFrameException;
+import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
@@ -256,6 +257,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             }
             clientFrameBytesMax = Math.max(hello.frameBytesMax(), ClientCodec.HELLO_BYTES_MAX);
             LOG.debug("{}: client '{}' is connected from {}", endpoint.name(), clientName, remote);
+            FoundingId founding = endpoint.gateway().founding();
+            if (version >= ClientCodec.VERSION_WITH_FOUNDING && !founding.isNone()) {
+                frames.add(new ClientMessage.Founded(founding));
+            }
             frames.add(endpoint.newWelcome(version));
             frames.flush(ctx.channel());
         }

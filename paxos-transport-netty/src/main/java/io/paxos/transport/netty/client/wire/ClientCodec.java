@@ -38,8 +38,11 @@ public final class ClientCodec {
      */
     public static final int VERSION_WITH_WATCHES = 3;
 
+    /** The first protocol version with {@link ClientMessage.Founded}. */
+    public static final int VERSION_WITH_FOUNDING = 4;
+
     /** The newest protocol version. */
-    public static final int VERSION_MAX = 3;
+    public static final int VERSION_MAX = 4;
 
     public static final int HEADER_BYTES = 20;
 

@@ -5,6 +5,7 @@ import io.paxos.ReadLevel;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -117,6 +118,9 @@ public final class ClientFields {
         if (message instanceof ClientMessage.Subscribe subscribe) {
             return 8L + 4 + subscribe.query().length;
         }
+        if (message instanceof ClientMessage.Founded) {
+            return 8 + 8;
+        }
         return 8; // Ping or Unsubscribe
     }
 
@@ -187,6 +191,8 @@ public final class ClientFields {
             out.putLong(subscribe.id()).putInt(subscribe.query().length).put(subscribe.query());
         } else if (message instanceof ClientMessage.Unsubscribe unsubscribe) {
             out.putLong(unsubscribe.id());
+        } else if (message instanceof ClientMessage.Founded founded) {
+            out.putLong(founded.founding().high()).putLong(founded.founding().low());
         } else if (message instanceof ClientMessage.Ping ping) {
             out.putLong(ping.nonce());
         } else if (message instanceof ClientMessage.Pong pong) {
@@ -281,6 +287,7 @@ public final class ClientFields {
             case LEADER -> new ClientMessage.Leader(readHint(in));
             case SUBSCRIBE -> new ClientMessage.Subscribe(in.getLong(), readBytes(in));
             case UNSUBSCRIBE -> new ClientMessage.Unsubscribe(in.getLong());
+            case FOUNDED -> new ClientMessage.Founded(new FoundingId(in.getLong(), in.getLong()));
             case PING -> new ClientMessage.Ping(in.getLong());
             case PONG -> new ClientMessage.Pong(in.getLong(), requireNotNegative("agreed time", in.getLong()));
         };

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client.wire;
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
@@ -131,6 +132,13 @@ public sealed interface ClientMessage {
 
     /** Ends a watch. There is no answer. Requires protocol version 3. */
     record Unsubscribe(long id) implements ClientMessage {}
+
+    /**
+     * Precedes the {@link Welcome} of a node that belongs to a cluster. Requires protocol version 4.
+     *
+     * @param founding distinguishes clusters of the same name
+     */
+    record Founded(FoundingId founding) implements ClientMessage {}
 
     /** Answers to reads and watches. */
     record Answers(List<ReadAnswer> answers) implements ClientMessage {}

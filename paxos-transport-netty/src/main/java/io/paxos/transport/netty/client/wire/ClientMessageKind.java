@@ -23,7 +23,8 @@ public enum ClientMessageKind {
     PONG(16, ClientMessage.Pong.class),
     REJECTED(17, ClientMessage.Rejected.class),
     SUBSCRIBE(18, ClientMessage.Subscribe.class),
-    UNSUBSCRIBE(19, ClientMessage.Unsubscribe.class);
+    UNSUBSCRIBE(19, ClientMessage.Unsubscribe.class),
+    FOUNDED(20, ClientMessage.Founded.class);
 
     private static final ClientMessageKind[] ALL = values();
 

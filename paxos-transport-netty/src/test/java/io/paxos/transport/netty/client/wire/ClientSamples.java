@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client.wire;
 
 import io.paxos.ReadLevel;
 import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -76,6 +77,7 @@ public final class ClientSamples {
         all.put("rejected", new ClientMessage.Rejected(SESSION, 44, true, "no such account"));
         all.put("subscribe", new ClientMessage.Subscribe(-7, ascii("sum")));
         all.put("unsubscribe", new ClientMessage.Unsubscribe(-7));
+        all.put("founded", new ClientMessage.Founded(new FoundingId(0x0102030405060708L, -2)));
         return all;
     }
 }
