@@ -4,6 +4,7 @@ package io.paxos;
 import static io.paxos.Eventually.eventually;
 import static io.paxos.LocalCluster.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.message.Frame;
@@ -17,6 +18,7 @@ import io.paxos.model.QuorumSystem;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -89,6 +91,48 @@ class MemberReportsTest {
             cluster.start(2, cluster.builder(2).stateMachine(Entry::command).directory(directory.resolve("empty")));
             awaitReason(cluster.node(1), "voters [n3] cannot be reached");
             awaitReason(cluster.node(1), "voters [n2] run on new directories and have no vote");
+        }
+    }
+
+    @Test
+    void aReadyVoterNamesAVoterThatIsUnreachableOrHasLostItsVote() {
+        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
+            cluster.stop(3);
+            PaxosNode first = cluster.node(1);
+            awaitReason(first, "live, ready: voters [n3] cannot be reached");
+
+            cluster.start(3, cluster.builder(3).stateMachine(Entry::command).directory(directory.resolve("empty")));
+            awaitReason(first, "live, ready: n3 has lost its vote");
+            MembershipStatus membership = first.status().membership();
+            assertEquals(
+                    List.of(false, false, true),
+                    membership.members().stream().map(MemberStatus::hasLostVote).toList());
+            MembershipOutcome outcome = first.changeMembership(
+                            MembershipChange.from(membership).replace(new NodeId(3)), Duration.ofMillis(100))
+                    .join();
+            assertTrue(outcome.toString().contains("n3 has lost its vote"), outcome::toString);
+        }
+    }
+
+    @Test
+    void nodesThatBeganAloneRefuseCommandsUntilOneJoinsTheOther() {
+        try (LocalCluster cluster = new LocalCluster(directory, 2)) {
+            for (int number = 1; number <= 2; number++) {
+                NodeBuilder alone = cluster.builder(number).voters(List.of(new NodeId(number)));
+                cluster.start(number, alone.stateMachine(Entry::command)).awaitReady(PATIENCE);
+                cluster.stop(number);
+            }
+            for (PaxosNode node : List.of(cluster.start(1), cluster.start(2))) {
+                awaitReason(node, "not ready: this node is its cluster's only voter");
+                String refusal = assertThrows(NoLeaderException.class, () -> node.submitAndWait(new byte[1], PATIENCE))
+                        .getMessage();
+                assertTrue(refusal.contains("Restore once: start the others empty with --join"), refusal);
+            }
+            cluster.stop(2);
+            NodeBuilder empty = cluster.builder(2).directory(directory.resolve("empty"));
+            cluster.start(2, empty.join(true).stateMachine(Entry::command));
+            cluster.node(1).awaitReady(PATIENCE);
+            assertEquals(List.of(), cluster.machine(1).applied());
         }
     }
 

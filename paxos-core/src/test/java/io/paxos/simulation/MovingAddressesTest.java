@@ -95,6 +95,24 @@ class MovingAddressesTest {
         scene.assertWorks();
     }
 
+    @Test
+    void votersThatMoveOneByOneFindEachOtherBeforeAnyChange() {
+        MembershipScene scene = new MembershipScene(3);
+        List<SimulatedNode> voters = scene.nodes(2, 3, 1);
+        for (SimulatedNode node : voters) {
+            scene.runMillis(1_000);
+            node.crash(false);
+            scene.cluster.network().addresses().move(node.id(), node.id() + ":7201");
+            node.start();
+            for (SimulatedNode other : voters) {
+                scene.await("both connections", () -> other == node || (reaches(node, other) && reaches(other, node)));
+            }
+        }
+        assertFalse(scene.cluster.history().allowsChanges());
+        MembershipScene.destroy(scene.node(2));
+        scene.assertWorks();
+    }
+
     private static boolean reaches(SimulatedNode from, SimulatedNode to) {
         SimulatedProcess process = from.process();
         return process != null && process.isReachable(to.id());
