@@ -39,6 +39,10 @@ class NodeBuilderTest {
                 mistake(builder -> builder.node("n4"), "node: n4 is not one of the founding voters [n1, n2, n3]"),
                 mistake(builder -> builder.voters("n1", "n1"), "founding voters: n1 is named twice, or is none"),
                 mistake(builder -> builder.voters(List.of()), "founding voters: 0 is outside the allowed range 1..31"),
+                mistake(
+                        builder -> builder.directory(Path.of("")),
+                        "directory: the path is empty; if it comes from a variable, set the variable."
+                                + " Write . for the current directory"),
                 mistake(builder -> builder.alpha(0), "founding alpha: 0 slots is outside the allowed range 1..65536"),
                 mistake(
                         builder -> builder.alpha(2_049).openVotesMax(4_096),

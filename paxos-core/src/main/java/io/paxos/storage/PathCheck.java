@@ -47,6 +47,9 @@ public final class PathCheck {
         if (path.toString().isEmpty()) {
             return "the path is empty; if it comes from a variable, set the variable. Write . for the current directory";
         }
+        if (path.equals(path.getRoot()) && !Files.exists(path.resolve(IDENTITY_FILE))) {
+            return "the path " + path + " is the root directory; if it comes from a variable, set the variable";
+        }
         for (Path part = path;
                 part != null && !Files.exists(part, LinkOption.NOFOLLOW_LINKS);
                 part = part.getParent()) {

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.paxos.NodeStartException;
 import io.paxos.PaxosNode;
 import io.paxos.model.ClusterId;
@@ -18,6 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 final class PathCheckTest {
     private Path home;
@@ -42,6 +47,7 @@ final class PathCheckTest {
     @Test
     void mistakesOfScriptsAreRefused() {
         assertRefused(Path.of(""), "the path is empty");
+        assertRefused(home.getRoot(), "is the root directory");
         for (String text : List.of(
                 "~/x",
                 "~kv/x",
@@ -90,6 +96,26 @@ final class PathCheckTest {
         assertFalse(Files.exists(home.resolve("versions/x")));
         format(home.resolve("versions/x"));
         assertRefused(home.resolve("live/../x"), "to " + home.resolve("versions/x"));
+    }
+
+    @Test
+    void formattingIsLoggedWithTheRealPath() {
+        Logger logger = (Logger) LoggerFactory.getLogger(PaxosNode.class);
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        Level level = logger.getLevel();
+        events.start();
+        logger.addAppender(events);
+        logger.setLevel(Level.INFO);
+        try {
+            format(home.resolve("live/../x"));
+        } finally {
+            logger.setLevel(level);
+            logger.detachAppender(events);
+        }
+        List<String> lines =
+                events.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        assertTrue(
+                lines.contains("n1: formatted " + home.resolve("versions/x") + " for cluster paths"), lines::toString);
     }
 
     @Test
