@@ -71,6 +71,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
     private final Channel server;
     private final Runnable stopWatchingLeader;
     private final Future<?> stallChecks;
+    private final Future<?> memoryChecks;
     private final @Nullable EndpointTls fileTls;
     private final Runnable unregister;
 
@@ -109,6 +110,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         int seconds = EndpointLimits.STALL_CHECK_SECONDS;
         stallChecks = server.eventLoop()
                 .scheduleWithFixedDelay(context::closeStalledConnections, seconds, seconds, TimeUnit.SECONDS);
+        memoryChecks = context.memory().startChecks(server.eventLoop());
         fileTls = tls instanceof EndpointTls fromFiles ? fromFiles : null;
         if (fileTls != null) {
             fileTls.start();
@@ -195,6 +197,21 @@ public final class NettyClientEndpoint implements AutoCloseable {
         return context.connections();
     }
 
+    /** Returns the bytes that the endpoint holds or has reserved for all clients. */
+    public long bufferBytes() {
+        return context.memory().bytes();
+    }
+
+    /** Returns the effective {@link NettyClientEndpointBuilder#bufferBytesMax}. */
+    public long bufferBytesMax() {
+        return context.memory().bytesMax();
+    }
+
+    /** Returns how many clients the endpoint has closed because memory was short. */
+    public long clientsClosedForMemory() {
+        return context.memory().closedClients();
+    }
+
     /**
      * Notifies the clients, closes their connections and releases the port. Waits up to five seconds for each step of
      * the shutdown. Idempotent.
@@ -211,6 +228,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
             fileTls.close();
         }
         stallChecks.cancel(false);
+        memoryChecks.cancel(false);
         server.close();
         acceptedChannels.forEach(NettyClientEndpoint::sendClosing);
         EventLoops.awaitClosed(List.of(server), CLOSE_SECONDS_MAX);

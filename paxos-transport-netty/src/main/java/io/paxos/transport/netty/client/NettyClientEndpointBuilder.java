@@ -40,6 +40,7 @@ public final class NettyClientEndpointBuilder {
     private int readsMax = EndpointLimits.DEFAULT.readsMax();
     private int frameBytesMax = EndpointLimits.DEFAULT.frameBytesMax();
     private int answerBytesMax = EndpointLimits.DEFAULT.answerBytesMax();
+    private long bufferBytesMax = EndpointLimits.DEFAULT.bufferBytesMax();
     private int helloTimeoutMillis = EndpointLimits.DEFAULT.helloTimeoutMillis();
     private int ioThreads = EndpointLimits.DEFAULT.ioThreads();
     private Sockets sockets = Sockets.NIO;
@@ -164,6 +165,16 @@ public final class NettyClientEndpointBuilder {
         return this;
     }
 
+    /**
+     * Sets the memory for the requests and unsent answers of all clients together. Above it, large requests wait, and
+     * clients that neither send nor read are closed. Range: 1 MiB to 1 TiB. Default: 0, which selects a sixteenth of
+     * the heap, and at least 16 MiB.
+     */
+    public NettyClientEndpointBuilder bufferBytesMax(long bytes) {
+        bufferBytesMax = bytes;
+        return this;
+    }
+
     /** Sets how long a client may take to send its hello, including TLS. Range: 10 ms to 1 hour. Default: 3 s. */
     public NettyClientEndpointBuilder helloTimeout(Duration timeout) {
         return helloTimeoutMillis(
@@ -220,7 +231,8 @@ public final class NettyClientEndpointBuilder {
                 frameBytesMax,
                 answerBytesMax,
                 helloTimeoutMillis,
-                ioThreads);
+                ioThreads,
+                bufferBytesMax);
         TlsFactory tls = credentials == null
                 ? contextTls
                 : new EndpointTls(node.node(), addresses.getOrDefault(node.node(), bind), credentials, tlsReloadMillis);
