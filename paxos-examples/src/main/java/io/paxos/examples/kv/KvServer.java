@@ -199,6 +199,8 @@ final class KvServer implements AutoCloseable {
         if (settings.clientPort() != 0) {
             NettyClientEndpoint newEndpoint = NettyClientEndpoint.on(settings.host(), settings.clientPort())
                     .gateway(startedNode.clients())
+                    .connectionsMax(ServerLimits.ENDPOINT_CONNECTIONS_MAX)
+                    .bufferBytesMax(settings.clientBufferBytes())
                     .eventLoopGroup(transport.eventLoopGroup())
                     .start();
             endpoint = newEndpoint;

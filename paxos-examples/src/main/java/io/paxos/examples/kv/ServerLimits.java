@@ -9,6 +9,7 @@ import io.paxos.transport.netty.guard.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -16,6 +17,9 @@ import java.util.function.Supplier;
  * a request before the node sees it. A server at a limit stays ready, so that clients can still read and delete.
  */
 record ServerLimits(KvStateMachine store, StoreBound storeBound, ClientGateway node, KvListener listener) {
+
+    /** Maximum number of connections to the port for {@code PaxosClient}. */
+    static final int ENDPOINT_CONNECTIONS_MAX = 1_024;
 
     /** Returns a health reason for each limit that is currently reached. */
     List<String> reasons() {
@@ -45,21 +49,32 @@ record ServerLimits(KvStateMachine store, StoreBound storeBound, ClientGateway n
                     limit.name().toLowerCase(Locale.ROOT));
         }
         MemoryBudget memory = listener.memory();
-        String port = Integer.toString(listener.address().getPort());
-        publishClients(admin, port, listener::connections, memory::bytes);
-        admin.gauge("paxos.clients.limit", "Maximum number of clients", listener::connectionsMax, "port", port);
-        admin.gauge("paxos.clients.limit.bytes", "Memory budget for the clients", memory::bytesMax, "port", port);
-        admin.counter("paxos.clients.closed", "Clients closed for lack of memory", memory::closedClients, "port", port);
+        PortMetrics port = new PortMetrics(admin, listener.address().getPort());
+        port.publishConnections(listener::connections, listener.connectionsMax());
+        port.publishMemory(memory::bytes, memory.bytesMax(), memory::closedClients);
     }
 
     /** Publishes the metrics of the port for {@code PaxosClient}. */
     static void publishTo(AdminServer admin, NettyClientEndpoint endpoint) {
-        String port = Integer.toString(endpoint.localAddress().getPort());
-        publishClients(admin, port, endpoint::connections, () -> Double.NaN);
+        PortMetrics port = new PortMetrics(admin, endpoint.localAddress().getPort());
+        port.publishConnections(endpoint::connections, ENDPOINT_CONNECTIONS_MAX);
+        port.publishMemory(endpoint::bufferBytes, endpoint.bufferBytesMax(), endpoint::clientsClosedForMemory);
     }
 
-    private static void publishClients(AdminServer admin, String port, Supplier<Number> count, Supplier<Number> bytes) {
-        admin.gauge("paxos.clients", "Connected clients", count, "port", port);
-        admin.gauge("paxos.clients.bytes", "Bytes that the server holds for its clients", bytes, "port", port);
+    private record PortMetrics(AdminServer admin, int port) {
+        void publishConnections(Supplier<Number> count, int countMax) {
+            admin.gauge("paxos.clients", "Connected clients", count, tag());
+            admin.gauge("paxos.clients.limit", "Maximum number of clients", () -> countMax, tag());
+        }
+
+        void publishMemory(Supplier<Number> bytes, long bytesMax, LongSupplier closedClients) {
+            admin.gauge("paxos.clients.bytes", "Bytes that the server holds for its clients", bytes, tag());
+            admin.gauge("paxos.clients.limit.bytes", "Memory budget for the clients", () -> bytesMax, tag());
+            admin.counter("paxos.clients.closed", "Clients closed for lack of memory", closedClients, tag());
+        }
+
+        private String[] tag() {
+            return new String[] {"port", Integer.toString(port)};
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.paxos.transport.netty.connect.EventLoops;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The share of one connection in a {@link MemoryBudget}.
@@ -59,6 +60,8 @@ public final class MemoryAccount {
     private final int grantBytes;
     private final SocketMeter socket;
     private final AtomicBoolean inspectionScheduled = new AtomicBoolean();
+    private final AtomicInteger checksWithoutProgress = new AtomicInteger();
+    private final AtomicInteger checksWithGrant = new AtomicInteger();
 
     // Guarded by this.
     private long ownBytes;
@@ -72,9 +75,7 @@ public final class MemoryAccount {
     private volatile long refusedBytes;
     private volatile boolean granted;
 
-    // Written on the event loop, except that inspect() resets the first count.
-    private volatile int checksWithoutProgress;
-    private volatile int checksWithGrant;
+    // Written on the event loop.
     private volatile boolean paused;
     private boolean waiting;
     private boolean mayReadWithGrant;
@@ -253,8 +254,8 @@ public final class MemoryAccount {
     void grant(long bytes) {
         EventLoops.executeUnlessShutDown(channel.eventLoop(), () -> {
             waiting = false;
-            checksWithoutProgress = 0;
-            checksWithGrant = 0;
+            checksWithoutProgress.set(0);
+            checksWithGrant.set(0);
             synchronized (this) {
                 mayReadWithGrant = refusedBytes == 0;
                 refusedBytes = 0;
@@ -290,11 +291,11 @@ public final class MemoryAccount {
     }
 
     boolean isStalled(int checks) {
-        return checksWithoutProgress >= checks;
+        return checksWithoutProgress.get() >= checks;
     }
 
     boolean wastesGrant(int checks) {
-        return granted && (isStalled(checks) || checksWithGrant >= MemoryBudget.GRANT_CHECKS_MAX);
+        return granted && (isStalled(checks) || checksWithGrant.get() >= MemoryBudget.GRANT_CHECKS_MAX);
     }
 
     /**
@@ -305,7 +306,7 @@ public final class MemoryAccount {
     void inspect(boolean isFirst) {
         boolean isUnaffected = !paused && countedBytes == 0;
         if (isFirst || isUnaffected) {
-            checksWithoutProgress = 0;
+            checksWithoutProgress.set(0);
         }
         if (!isUnaffected && inspectionScheduled.compareAndSet(false, true)) {
             EventLoops.executeUnlessShutDown(channel.eventLoop(), () -> {
@@ -319,8 +320,8 @@ public final class MemoryAccount {
         boolean progressed = socket.checkProgress();
         boolean waitsForClient = socket.unsentBytes() > 0
                 || (!paused && !waiting && !connection.isBusy() && measure() > connection.keptBytes());
-        checksWithoutProgress = waitsForClient && !progressed ? checksWithoutProgress + 1 : 0;
-        checksWithGrant = checksWithGrant + (granted && waitsForClient ? 1 : 0);
+        checksWithoutProgress.updateAndGet(checks -> waitsForClient && !progressed ? checks + 1 : 0);
+        checksWithGrant.addAndGet(granted && waitsForClient ? 1 : 0);
         if (paused && !waiting) {
             resume();
         } else if (!waiting) {
