@@ -9,7 +9,7 @@ import io.paxos.simulation.property.QuorumObserver;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 
 /** Passes each event of a simulation to the {@link Trace}, the {@link Judges} and the {@link QuorumObserver}. */
 final class EventRecorder {
@@ -19,7 +19,7 @@ final class EventRecorder {
     private final Judges judges;
     private final QuorumObserver observer;
     private Runnable membershipListener = () -> {};
-    private LongConsumer executionListener = operation -> {};
+    private ObjLongConsumer<TraceEvent.Executed> executionListener = (executed, agreedTimeMillis) -> {};
     private Consumer<TraceEvent> eventListener = event -> {};
     private boolean countsVotes = true;
 
@@ -35,13 +35,15 @@ final class EventRecorder {
         if (countsVotes || event instanceof TraceEvent.RunBegan) {
             observer.observe(event);
         }
-        if (event instanceof TraceEvent.Executed executed) {
-            executionListener.accept(executed.operation());
-        }
     }
 
-    /** Sets the listener that receives an operation's number whenever a node executes that operation. */
-    void setExecutionListener(LongConsumer listener) {
+    void recordExecuted(TraceEvent.Executed executed, long agreedTimeMillis) {
+        record(executed);
+        executionListener.accept(executed, agreedTimeMillis);
+    }
+
+    /** Sets the listener that receives each execution of an operation, with its agreed time. */
+    void setExecutionListener(ObjLongConsumer<TraceEvent.Executed> listener) {
         executionListener = listener;
     }
 

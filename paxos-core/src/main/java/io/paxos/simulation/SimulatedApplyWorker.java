@@ -237,13 +237,15 @@ final class SimulatedApplyWorker {
                     entry.session(),
                     OperationPayload.commandOf(entry.command())));
             cluster.recorder()
-                    .record(new TraceEvent.Executed(
-                            cluster.nowMicros(),
-                            node.id(),
-                            boot,
-                            operation,
-                            entry.position(),
-                            OperationPayload.checksumOf(result)));
+                    .recordExecuted(
+                            new TraceEvent.Executed(
+                                    cluster.nowMicros(),
+                                    node.id(),
+                                    boot,
+                                    operation,
+                                    entry.position(),
+                                    OperationPayload.checksumOf(result)),
+                            entry.agreedTimeMillis());
             return release.mark(result);
         }
 

@@ -227,10 +227,10 @@ final class SimulatedClients<I, O> {
     }
 
     /** Marks an operation's first execution in the history. */
-    void onExecuted(long operation) {
-        Integer historyIndex = historyIndexes.remove(operation);
+    void onExecuted(TraceEvent.Executed executed, long agreedTimeMillis) {
+        Integer historyIndex = historyIndexes.remove(executed.operation());
         if (historyIndex != null) {
-            history.markExecuted(historyIndex);
+            history.markApplied(historyIndex, executed.position(), agreedTimeMillis);
         }
     }
 

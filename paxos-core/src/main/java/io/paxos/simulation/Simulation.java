@@ -3,7 +3,6 @@ package io.paxos.simulation;
 
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
-import io.paxos.simulation.check.LinearizabilityChecker;
 import io.paxos.simulation.check.Verdict;
 import io.paxos.simulation.property.ClientsSeeOneOrder;
 import io.paxos.simulation.property.Judges;
@@ -45,12 +44,15 @@ public final class Simulation<S, I, O> {
     private final SimulationOptions options;
     private final Supplier<List<Property>> properties;
     private final RunOverrides overrides;
+    private final SearchBudget budget;
 
     private Simulation(
             Workload<S, I, O> workload,
             SimulationOptions options,
             Supplier<List<Property>> properties,
-            RunOverrides overrides) {
+            RunOverrides overrides,
+            SearchBudget budget) {
+        this.budget = budget;
         this.overrides = overrides;
         this.workload = workload;
         this.options = options;
@@ -62,7 +64,12 @@ public final class Simulation<S, I, O> {
      * {@link Properties}.
      */
     public static <S, I, O> Simulation<S, I, O> of(Workload<S, I, O> workload) {
-        return new Simulation<>(workload, SimulationOptions.DEFAULT, () -> propertiesFor(workload), RunOverrides.NONE);
+        return new Simulation<>(
+                workload,
+                SimulationOptions.DEFAULT,
+                () -> propertiesFor(workload),
+                RunOverrides.NONE,
+                SearchBudget.DEFAULT);
     }
 
     private static List<Property> propertiesFor(Workload<?, ?, ?> workload) {
@@ -75,7 +82,11 @@ public final class Simulation<S, I, O> {
 
     /** Returns a copy with other options. */
     public Simulation<S, I, O> with(SimulationOptions other) {
-        return new Simulation<>(workload, other, properties, overrides);
+        return new Simulation<>(workload, other, properties, overrides, budget);
+    }
+
+    Simulation<S, I, O> withBudget(SearchBudget other) {
+        return new Simulation<>(workload, options, properties, overrides, other);
     }
 
     /**
@@ -84,12 +95,13 @@ public final class Simulation<S, I, O> {
      */
     public Simulation<S, I, O> withQuorums(QuorumSystem quorums) {
         return new Simulation<>(
-                workload, options, properties, new RunOverrides(quorums, overrides.exactTiming(), false));
+                workload, options, properties, new RunOverrides(quorums, overrides.exactTiming(), false), budget);
     }
 
     /** Returns a copy that uses the exact timings of the options. By default, a run may halve or double them. */
     public Simulation<S, I, O> withExactTiming() {
-        return new Simulation<>(workload, options, properties, new RunOverrides(overrides.quorums(), true, false));
+        return new Simulation<>(
+                workload, options, properties, new RunOverrides(overrides.quorums(), true, false), budget);
     }
 
     boolean hasFixedQuorums() {
@@ -110,7 +122,8 @@ public final class Simulation<S, I, O> {
                     both.addAll(more.get());
                     return both;
                 },
-                overrides);
+                overrides,
+                budget);
     }
 
     /** Runs one seed to its end, or to its first violation. */
@@ -345,12 +358,7 @@ public final class Simulation<S, I, O> {
         }
 
         private void checkHistory() {
-            var checker = LinearizabilityChecker.of(workload.model()).stepsMax(options.checkStepsMax());
-            Verdict<I, O> verdict = checker.check(clients.history());
-            if (verdict instanceof Verdict.Undecided
-                    && checker.check(clients.historyBuilder().buildAsExecuted()) instanceof Verdict.Linearizable) {
-                return; // the log's order explains all answers
-            }
+            Verdict<I, O> verdict = budget.newChecker(workload.model(), options).check(clients.history());
             if (verdict instanceof Verdict.NotLinearizable<I, O> violation) {
                 recorder.judges()
                         .report(new Judges.Violation(

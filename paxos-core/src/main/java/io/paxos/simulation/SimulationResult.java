@@ -48,6 +48,7 @@ public record SimulationResult(
         return violation != null
                 ? "violates " + violation
                 : "is undecided: " + undecided
+                        + " | compare the model with the state machine"
                         + " | to decide it: fewer operations per key (SimulationOptions.withLoad), more keys (in the"
                         + " workload), or a higher bound (SimulationOptions.withCheckStepsMax)";
     }
