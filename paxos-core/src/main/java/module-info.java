@@ -5,12 +5,15 @@
 @SuppressWarnings("module") // the target of the qualified exports is compiled later
 module io.paxos {
     requires java.management;
-    requires jdk.jfr;
     requires org.slf4j;
+    // Optional: without it, the node emits no events for the Flight Recorder.
+    requires static jdk.jfr;
     // Optional: without it, the journal writes through the page cache.
     requires static jdk.unsupported;
     // Optional: only the package io.paxos.micrometer uses it.
     requires static micrometer.core;
+    // Optional: only the JVMs that StateMachineCheck starts use it.
+    requires static java.instrument;
     requires static org.jspecify;
 
     exports io.paxos;

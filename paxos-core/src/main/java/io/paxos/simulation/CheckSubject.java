@@ -16,17 +16,19 @@ import org.jspecify.annotations.Nullable;
  * @param seed the seed from which the random commands are generated
  * @param equalSnapshots whether snapshots of equal states must have equal bytes
  * @param warnings receives findings that may be harmless, and the reasons for skipped checks
+ * @param progress the progress of the current {@code assert} call
  */
 record CheckSubject<M extends StateMachine>(
         Supplier<M> machines,
         Function<? super M, byte[]> digest,
         long seed,
         boolean equalSnapshots,
-        Consumer<String> warnings) {
+        Consumer<String> warnings,
+        CheckProgress progress) {
 
     GuardedMachine newMachine() {
         M machine = Objects.requireNonNull(machines.get(), "the supplier of state machines returned null");
-        return new GuardedMachine(machine, () -> digest.apply(machine));
+        return new GuardedMachine(machine, () -> digest.apply(machine), progress::reportIfDue);
     }
 
     AssertionError failure(String finding, String advice) {

@@ -8,7 +8,9 @@ import io.paxos.model.Position;
 import io.paxos.simulation.check.Model;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,6 +37,7 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
     private final Workload<S, I, O> workload;
     private final GuardedMachine validator;
     private final Map<ByteSummary, I> inputsByCommand = new HashMap<>();
+    private final List<Snapshot> unreleased = new ArrayList<>();
     private @Nullable MachineCallException firstFailure;
 
     CheckedWorkload(CheckSubject<?> subject, Workload<S, I, O> workload) {
@@ -46,6 +49,20 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
     @Nullable
     MachineCallException firstFailure() {
         return firstFailure;
+    }
+
+    /** Releases the captures that were never written, for example because their node crashed. */
+    void releaseCaptures() {
+        List<Snapshot> captures = List.copyOf(unreleased);
+        unreleased.clear();
+        captures.forEach(this::releaseCapture);
+    }
+
+    private void releaseCapture(Snapshot captured) {
+        guard("releaseCapture", () -> "on a simulated node", () -> {
+            captured.releaseCapture();
+            return captured;
+        });
     }
 
     @Override
@@ -128,6 +145,7 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
 
         @Override
         public byte[] apply(Entry entry) {
+            subject.progress().reportIfDue();
             byte[] command = entry.command().clone();
             return guard(
                     "apply", () -> describe(ByteSummary.of(command), entry.position()), () -> machine.apply(entry));
@@ -149,9 +167,18 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
                 }
                 throw remember(failure);
             }
+            unreleased.add(captured);
             // Write to memory first, so that a fault of the simulated disk is not reported as a bug in writeTo.
-            return out ->
-                    out.write(guard("writeTo", () -> "on a simulated node", () -> GuardedMachine.bytesOf(captured)));
+            return out -> {
+                byte[] bytes;
+                try {
+                    bytes = guard("writeTo", () -> "on a simulated node", () -> GuardedMachine.bytesOf(captured));
+                } finally {
+                    unreleased.remove(captured);
+                    releaseCapture(captured);
+                }
+                out.write(bytes);
+            };
         }
 
         @Override

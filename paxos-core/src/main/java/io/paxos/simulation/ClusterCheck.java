@@ -6,34 +6,55 @@ import io.paxos.simulation.report.RunReport;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the state machine under test in a simulated cluster, and explains a failure. */
 final class ClusterCheck {
 
+    /** A reduction checks hundreds of histories, so it ends each search early. */
+    private static final long REDUCTION_SEARCH_MILLIS_MAX = 200;
+
+    /** After this time, a reduction no longer searches, and thus keeps its smallest failure so far. */
+    private static final long REDUCTION_MILLIS_MAX = 20_000;
+
     private final CheckSubject<?> subject;
     private final Workload<?, ?, ?> workload;
     private final SimulationOptions options;
     private final @Nullable Path reportDirectory;
+    private final long searchMillisMax;
+    private boolean searchTimedOut;
 
     ClusterCheck(
             CheckSubject<?> subject,
             Workload<?, ?, ?> workload,
             SimulationOptions options,
-            @Nullable Path reportDirectory) {
+            @Nullable Path reportDirectory,
+            long searchMillisMax) {
+        this.searchMillisMax = searchMillisMax;
         this.subject = subject;
         this.workload = workload;
         this.options = options;
         this.reportDirectory = reportDirectory;
     }
 
-    void run(long seed) {
+    void run(long firstSeed, int count) {
+        for (int i = 0; i < count; i++) {
+            subject.progress().begin(i + " of " + count + " seeds passed, running seed " + (firstSeed + i));
+            run(firstSeed + i);
+        }
+    }
+
+    private void run(long seed) {
         CheckedWorkload<?, ?, ?> checkedWorkload = new CheckedWorkload<>(subject, workload);
-        Simulation<?, ?, ?> simulation = Simulation.of(checkedWorkload).with(options);
+        Simulation<?, ?, ?> simulation =
+                Simulation.of(checkedWorkload).with(options).withBudget(budget(() -> searchMillisMax));
         String replay = " | replay: withSeeds(" + seed + "L, 1)";
         SimulationResult result;
         try {
             result = simulation.run(seed);
+            checkedWorkload.releaseCaptures();
         } catch (MachineCallException failure) {
             throw new AssertionError("seed " + seed + ": " + failure.getMessage() + replay, failure.getCause());
         } catch (RuntimeException thrown) {
@@ -46,8 +67,27 @@ final class ClusterCheck {
                     "seed " + seed + ": " + failure.getMessage() + replay + details, failure.getCause());
         }
         if (!result.isGood()) {
-            throw new AssertionError("seed " + seed + " " + result.finding() + replay + details);
+            String limit = result.isUndecided() && searchTimedOut
+                    ? " | the search was cancelled after " + searchMillisMax + " ms (withSearchTimeMax)"
+                    : "";
+            throw new AssertionError("seed " + seed + " " + result.finding() + limit + replay + details);
         }
+    }
+
+    /** Returns a budget whose time begins with the first search. The replay of the log's order takes none of it. */
+    private SearchBudget budget(LongSupplier millisMax) {
+        return new SearchBudget(SearchBudget.DEFAULT.memoryBytesMax(), () -> new BooleanSupplier() {
+            private long startMillis = -1;
+
+            @Override
+            public boolean getAsBoolean() {
+                subject.progress().reportIfDue();
+                long nowMillis = subject.progress().elapsedMillis();
+                startMillis = startMillis < 0 ? nowMillis : startMillis;
+                searchTimedOut = nowMillis - startMillis >= millisMax.getAsLong();
+                return searchTimedOut;
+            }
+        });
     }
 
     /**
@@ -56,8 +96,13 @@ final class ClusterCheck {
      */
     private String reduceAndReport(Simulation<?, ?, ?> simulation, SimulationResult failure) {
         String reductionText = "";
+        subject.progress().begin("seed " + failure.seed() + " failed, looking for a smaller failing run");
+        long endMillis = subject.progress().elapsedMillis() + REDUCTION_MILLIS_MAX;
+        SearchBudget shortSearches =
+                budget(() -> subject.progress().elapsedMillis() < endMillis ? REDUCTION_SEARCH_MILLIS_MAX : 0);
         try {
-            Reduction.Reduced reduced = Reduction.of(simulation, options, failure, Reduction.RUNS_MAX_DEFAULT);
+            Reduction.Reduced reduced =
+                    Reduction.of(simulation.withBudget(shortSearches), options, failure, Reduction.RUNS_MAX_DEFAULT);
             long seed = reduced.result().seed();
             reductionText =
                     " | smaller: seed " + seed + " with " + reduced.options().toJava();

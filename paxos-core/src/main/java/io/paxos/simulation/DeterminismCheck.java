@@ -4,6 +4,7 @@ package io.paxos.simulation;
 import io.paxos.simulation.MachineOutputs.Source;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that instances of a state machine in this JVM return the same outputs for the same commands. */
@@ -19,6 +20,8 @@ final class DeterminismCheck {
 
     private final CheckSubject<?> subject;
     private final CommandScript<?> script;
+    private @Nullable MachineOutputs firstOutputs;
+    private long firstEndMillis;
 
     DeterminismCheck(CheckSubject<?> subject, CommandScript<?> script) {
         this.subject = subject;
@@ -60,6 +63,8 @@ final class DeterminismCheck {
 
     private void compareQueriesAndSnapshots() {
         MachineOutputs first = MachineOutputs.ofAllMethods(subject.newMachine(), script.commands());
+        firstOutputs = first;
+        firstEndMillis = subject.progress().elapsedMillis();
         delay();
         MachineOutputs second = MachineOutputs.ofAllMethods(subject.newMachine(), script.commands());
         String sideEffect = script.outputs().difference(first, Source.APPLY, Source.DIGEST);
@@ -67,6 +72,19 @@ final class DeterminismCheck {
             compareResults(); // rules out a clock in apply before query or snapshot is blamed
         }
         requireNone(sideEffect, "only the second instance ran query and snapshot: neither may change the state");
+        requireEqual(first, second);
+    }
+
+    /** Runs another instance at least a second after {@link #run}, which finds a clock with whole seconds. */
+    void compareInAnotherSecond() {
+        subject.progress().sleepUntil(firstEndMillis + 1_000 + DELAY_MILLIS);
+        compareResults();
+        requireEqual(
+                Objects.requireNonNull(firstOutputs),
+                MachineOutputs.ofAllMethods(subject.newMachine(), script.commands()));
+    }
+
+    private void requireEqual(MachineOutputs first, MachineOutputs second) {
         requireNone(first.differenceInBehavior(second), CAUSES + "apply and query");
         if (subject.equalSnapshots()) {
             requireNone(
@@ -81,12 +99,7 @@ final class DeterminismCheck {
         }
     }
 
-    private static void delay() {
-        try {
-            Thread.sleep(DELAY_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("the check was interrupted", e);
-        }
+    private void delay() {
+        subject.progress().sleepUntil(subject.progress().elapsedMillis() + DELAY_MILLIS);
     }
 }

@@ -28,9 +28,11 @@ final class GuardedMachine {
 
     private final StateMachine machine;
     private final Supplier<byte[]> stateBytes;
+    private final Runnable beforeApply;
     private int lastCommandNumber;
 
-    GuardedMachine(StateMachine machine, Supplier<byte[]> stateBytes) {
+    GuardedMachine(StateMachine machine, Supplier<byte[]> stateBytes, Runnable beforeApply) {
+        this.beforeApply = beforeApply;
         this.machine = machine;
         this.stateBytes = stateBytes;
     }
@@ -56,6 +58,7 @@ final class GuardedMachine {
     }
 
     byte[] apply(ScriptedCommand command) {
+        beforeApply.run();
         lastCommandNumber = command.number();
         Entry entry = new Entry(
                 new Position(lastCommandNumber, 0),
@@ -94,7 +97,7 @@ final class GuardedMachine {
 
     boolean takesSnapshots() {
         try {
-            capture();
+            release(capture());
             return true;
         } catch (MachineCallException failure) {
             if (failure.isUnsupported()) {
@@ -108,8 +111,20 @@ final class GuardedMachine {
         return guard("snapshot", machine::snapshot);
     }
 
+    /** Writes a capture and releases it. */
     byte[] write(Snapshot snapshot) {
-        return guard("writeTo", () -> bytesOf(snapshot));
+        try {
+            return guard("writeTo", () -> bytesOf(snapshot));
+        } finally {
+            release(snapshot);
+        }
+    }
+
+    private void release(Snapshot snapshot) {
+        guard("releaseCapture", () -> {
+            snapshot.releaseCapture();
+            return snapshot;
+        });
     }
 
     /** Captures a snapshot and writes it at once. */

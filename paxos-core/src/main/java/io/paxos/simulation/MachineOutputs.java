@@ -2,8 +2,12 @@
 package io.paxos.simulation;
 
 import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Everything that one state machine instance returned for a {@link CommandScript}, in order. */
@@ -11,6 +15,11 @@ final class MachineOutputs implements Serializable {
 
     private static final long serialVersionUID = 1L;
     private static final int COMMANDS_PER_SNAPSHOT = 100;
+
+    /** Outputs are kept whole until those of their source reach this total. Later ones keep only their first bytes. */
+    private static final int KEPT_BYTES_PER_SOURCE_MAX = 8 << 20;
+
+    private static final int KEPT_BYTES_MIN = 4 << 10;
 
     /** The method that produced an output. */
     enum Source {
@@ -26,10 +35,11 @@ final class MachineOutputs implements Serializable {
         }
     }
 
-    private record Returned(Source source, int commandNumber, String input, ByteSummary bytes)
+    private record Returned(Source source, int commandNumber, String input, RecordedBytes bytes)
             implements Serializable {}
 
     private final ArrayList<Returned> outputs = new ArrayList<>();
+    private final EnumMap<Source, Integer> keptBytes = new EnumMap<>(Source.class);
 
     /** Applies the valid commands, and calls no method other than {@code apply} and {@code digest}. */
     static MachineOutputs ofCommands(GuardedMachine machine, List<ScriptedCommand> commands) {
@@ -47,11 +57,32 @@ final class MachineOutputs implements Serializable {
                 recorded.apply(machine, command);
             }
             if (command.isRead()) {
-                recorded.add(Source.QUERY, command, ByteSummary.of(machine.queryOrPlaceholder(command)));
+                recorded.add(Source.QUERY, command, machine.queryOrPlaceholder(command));
             }
             if (takesSnapshots && command.number() % COMMANDS_PER_SNAPSHOT == 0) {
-                recorded.add(Source.SNAPSHOT, command, ByteSummary.of(machine.snapshotBytes()));
+                recorded.add(Source.SNAPSHOT, command, machine.snapshotBytes());
             }
+        }
+        return recorded;
+    }
+
+    /**
+     * Applies commands that the workload did not generate, and takes a snapshot at the end. A failure counts as an
+     * output, because {@link ValidationCheck} decides whether it is a bug.
+     */
+    static MachineOutputs ofVariants(GuardedMachine machine, List<ScriptedCommand> variants) {
+        MachineOutputs recorded = new MachineOutputs();
+        for (ScriptedCommand variant : variants) {
+            if (variant.isValid()) {
+                recorded.addOutcome(Source.APPLY, variant, () -> machine.apply(variant));
+                recorded.addOutcome(Source.DIGEST, variant, machine::digest);
+            }
+            if (variant.isRead()) {
+                recorded.add(Source.QUERY, variant, machine.queryOrPlaceholder(variant));
+            }
+        }
+        if (!variants.isEmpty()) {
+            recorded.addOutcome(Source.SNAPSHOT, variants.get(variants.size() - 1), machine::snapshotBytes);
         }
         return recorded;
     }
@@ -59,13 +90,24 @@ final class MachineOutputs implements Serializable {
     /** Applies a command, records its result and the digest, and returns the result. */
     byte[] apply(GuardedMachine machine, ScriptedCommand command) {
         byte[] result = machine.apply(command);
-        add(Source.APPLY, command, ByteSummary.of(result));
-        add(Source.DIGEST, command, ByteSummary.of(machine.digest()));
+        add(Source.APPLY, command, result);
+        add(Source.DIGEST, command, machine.digest());
         return result;
     }
 
-    private void add(Source source, ScriptedCommand command, ByteSummary bytes) {
-        outputs.add(new Returned(source, command.number(), command.input(), bytes));
+    private void addOutcome(Source source, ScriptedCommand command, Supplier<byte[]> call) {
+        try {
+            add(source, command, call.get());
+        } catch (MachineCallException failure) {
+            add(source, command, "<failed>".getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+
+    private void add(Source source, ScriptedCommand command, byte[] bytes) {
+        int spaceBytes = KEPT_BYTES_PER_SOURCE_MAX - keptBytes.getOrDefault(source, 0);
+        RecordedBytes recorded = RecordedBytes.of(bytes, Math.max(KEPT_BYTES_MIN, spaceBytes));
+        keptBytes.merge(source, recorded.kept().length, Integer::sum);
+        outputs.add(new Returned(source, command.number(), command.input(), recorded));
     }
 
     /** Like {@link #difference}, for everything except snapshots. */
@@ -82,6 +124,17 @@ final class MachineOutputs implements Serializable {
      */
     @Nullable
     String difference(MachineOutputs other, Source... sources) {
+        return difference(other, RecordedBytes::hasSameBytes, sources);
+    }
+
+    /** Like {@link #difference}, but ignores outputs that have the same bytes in another order. */
+    @Nullable
+    String differenceBeyondOrder(MachineOutputs other, Source source) {
+        return difference(other, RecordedBytes::hasSameBytesInAnyOrder, source);
+    }
+
+    private @Nullable String difference(
+            MachineOutputs other, BiPredicate<RecordedBytes, RecordedBytes> areEqual, Source... sources) {
         List<Returned> own = outputsFrom(List.of(sources));
         List<Returned> others = other.outputsFrom(List.of(sources));
         if (own.size() != others.size()) {
@@ -89,10 +142,10 @@ final class MachineOutputs implements Serializable {
         }
         for (int i = 0; i < own.size(); i++) {
             Returned ownOutput = own.get(i);
-            if (!ownOutput.bytes.equals(others.get(i).bytes)) {
+            if (!areEqual.test(ownOutput.bytes, others.get(i).bytes)) {
                 return "were given the same " + ownOutput.commandNumber + " commands, and "
-                        + ownOutput.source.description + ", " + ownOutput.input + ", differs: " + ownOutput.bytes
-                        + " and " + others.get(i).bytes;
+                        + ownOutput.source.description + ", " + ownOutput.input + ", differs: "
+                        + ownOutput.bytes.difference(others.get(i).bytes);
             }
         }
         return null;

@@ -2,61 +2,49 @@
 package io.paxos.simulation;
 
 import io.paxos.StateMachine;
-import io.paxos.simulation.MachineOutputs.Source;
-import io.paxos.simulation.OtherJvmMain.ReplayResult;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds state machine behavior that is stable within a JVM and differs between JVMs, such as the order of
- * {@code Set.of}. Starts several new JVMs, and applies the same commands in each.
+ * {@code Set.of}. Starts several new JVMs, each with a {@link JvmEnvironment}, and applies the same commands in each.
  *
  * <p>Only a difference among the new JVMs fails the check. The caller's JVM can differ from all of them for a harmless
  * reason: the test may have configured the machine through a static field.
  */
 final class OtherJvmCheck {
 
-    private static final int JVMS_MIN = 3;
-    private static final int JVMS_MAX = 16;
-
-    /**
-     * The minimum number of JVMs to start if the first one disagrees with the caller's JVM. With fewer, the new JVMs
-     * could agree with each other by chance.
-     */
-    private static final int JVMS_ON_MISMATCH_MIN = 8;
-
     private static final String SKIPPED = "hash order was not compared between JVMs: ";
-    private static final String OPT_OUT = "withoutOtherJvms() turns this comparison off";
+    private static final String OPT_OUT = "withoutOtherJvms() turns off this comparison, and that of locales and dates";
     private static final String CAUSES = "look for hash order (Set.of, Map.of, their copyOf, and hash tables whose keys"
-            + " are enums or have no hashCode), clocks, and static fields with random values";
+            + " are enums or have no hashCode), clocks, dates, static fields with random values, and defaults of the"
+            + " JVM: locale (toUpperCase, String.format), charset (getBytes, new String), time zone and line separator";
 
     private final CheckSubject<?> subject;
     private final List<ScriptedCommand> commands;
+    private final DeterminismCheck inThisJvm;
     private final Class<?> machineClass;
     private final ObjectShape shape;
     private final MachineOutputs localOutputs;
 
-    OtherJvmCheck(CheckSubject<?> subject, List<ScriptedCommand> commands) {
+    OtherJvmCheck(CheckSubject<?> subject, List<ScriptedCommand> commands, DeterminismCheck inThisJvm) {
         this.subject = subject;
+        this.inThisJvm = inThisJvm;
         this.commands = commands;
         StateMachine machine = subject.machines().get();
         this.machineClass = machine.getClass();
         this.shape = new ObjectShape(machine);
-        this.localOutputs = OtherJvmMain.outputsOf(machine, commands);
+        this.localOutputs = outputsOf(machine);
     }
 
     void run() {
         List<MachineRecipe> recipes = closestRecipes();
         if (recipes.isEmpty()) {
-            subject.warn(
+            warn(
                     SKIPPED + "another JVM cannot create " + machineClass.getName() + " as the supplier does",
                     "use a lambda that captures only serializable values, in a package that is open to io.paxos; "
                             + OPT_OUT);
@@ -70,7 +58,7 @@ final class OtherJvmCheck {
         if (recipes.stream().skip(1).allMatch(recipe -> differenceBetweenJvms(recipe) != null)) {
             throw subject.failure(finding, CAUSES);
         }
-        subject.warn(
+        warn(
                 "the supplier or a similar lambda of its class is " + finding,
                 "cast the lambda to (Supplier<M> & Serializable) to identify it");
     }
@@ -96,11 +84,13 @@ final class OtherJvmCheck {
      * and returns null.
      */
     private @Nullable String differenceBetweenJvms(MachineRecipe recipe) {
-        try (OtherJvms jvms = new OtherJvms()) {
-            jvms.prepare(recipe, commands, List.of(subject.machines().getClass(), machineClass));
+        GuardedMachine validator = subject.newMachine();
+        List<ScriptedCommand> variants = CommandVariants.withOtherLetters(commands, validator);
+        try (OtherJvms jvms = new OtherJvms(subject.progress())) {
+            jvms.prepare(recipe, commands, variants, List.of(subject.machines().getClass(), machineClass));
             return compare(jvms);
-        } catch (IOException failure) {
-            subject.warn(SKIPPED + failure, OPT_OUT);
+        } catch (IOException | MachineCallException failure) {
+            warn(SKIPPED + failure, OPT_OUT);
             return null;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -118,62 +108,47 @@ final class OtherJvmCheck {
             Object machine = recipe.create(subject.machines().getClass().getClassLoader());
             long similarity = shape.similarity(new ObjectShape(machine));
             boolean behavesAlike = machine.getClass() == machineClass
-                    && localOutputs.differenceInBehavior(OtherJvmMain.outputsOf((StateMachine) machine, commands))
-                            == null;
+                    && localOutputs.differenceInBehavior(outputsOf((StateMachine) machine)) == null;
             return behavesAlike ? OptionalLong.of(similarity) : OptionalLong.empty();
         } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError unsuitable) {
             return OptionalLong.empty();
         }
     }
 
+    private MachineOutputs outputsOf(StateMachine machine) {
+        return MachineOutputs.ofAllMethods(OtherJvmMain.guard(machine, subject.progress()::reportIfDue), commands);
+    }
+
     private @Nullable String compare(OtherJvms jvms) throws IOException, InterruptedException {
-        List<ReplayResult> results = new ArrayList<>(jvms.runNext());
-        MachineOutputs first = results.get(0).outputs();
-        String mismatch = localOutputs.differenceInBehavior(first);
-        int jvmsMin = mismatch == null ? JVMS_MIN : JVMS_ON_MISMATCH_MIN;
-        for (int count = 1; ; count++) {
-            String difference = firstDifference(results, first::differenceInBehavior);
-            if (difference != null) {
-                return difference;
+        JvmComparison comparison =
+                new JvmComparison(localOutputs, jvms.runNext(JvmEnvironment.BASELINE), subject.equalSnapshots());
+        for (JvmEnvironment next = comparison.nextEnvironment(); next != null; next = comparison.nextEnvironment()) {
+            try {
+                comparison.add(next, jvms.runNext(next));
+            } catch (MachineCallException failure) {
+                comparison.addFailure(next, failure);
             }
-            if (count == JVMS_MAX || (count >= jvmsMin && coversAllOrders(results, mismatch == null))) {
-                break;
-            }
-            results.addAll(jvms.runNext());
         }
-        if (mismatch != null) {
-            subject.warn(
-                    "the state machine depends on its environment: instances in this JVM and in a new one " + mismatch,
+        if (comparison.bug() != null) {
+            return comparison.bug();
+        }
+        if (comparison.localDifference() != null) {
+            warn(
+                    "the state machine depends on its environment: instances in this JVM and in a new one "
+                            + comparison.localDifference(),
                     "look for static configuration, and for the default locale, charset and time zone");
         }
-        String snapshotDifference = firstDifference(results, other -> first.difference(other, Source.SNAPSHOT));
-        if (snapshotDifference != null && subject.equalSnapshots()) {
-            // Only a warning: a snapshot of Map.copyOf(state) has another order in each JVM and restores correctly.
-            subject.warn(
-                    "snapshots differ between JVMs: two instances " + snapshotDifference,
+        if (comparison.snapshotDifference() != null) {
+            warn(
+                    "snapshots differ between JVMs: two instances " + comparison.snapshotDifference(),
                     CAUSES + "; if only the encoding differs, call withSnapshotBytesUnequal()");
         }
         return null;
     }
 
-    /**
-     * Returns whether the JVMs so far have shown enough variety in hash order. That is the case once each two-element
-     * collection of {@link OtherJvmMain#probeOrders} has appeared in both iteration orders.
-     */
-    private static boolean coversAllOrders(List<ReplayResult> results, boolean countsThisJvm) {
-        List<String> localOrders = OtherJvmMain.probeOrders();
-        Set<String> seen = new HashSet<>(countsThisJvm ? localOrders : List.of());
-        results.forEach(result -> seen.addAll(result.probeOrders()));
-        return seen.size() == 2 * localOrders.size();
-    }
-
-    private static @Nullable String firstDifference(
-            List<ReplayResult> results, Function<MachineOutputs, @Nullable String> comparison) {
-        return results.stream()
-                .map(ReplayResult::outputs)
-                .map(comparison)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
+    /** A clock in the state machine can cause each warning, so that cause is ruled out first. */
+    private void warn(String finding, String advice) {
+        inThisJvm.compareInAnotherSecond();
+        subject.warn(finding, advice);
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.simulation;
 
 import io.paxos.StateMachine;
+import io.paxos.wallclock.ShiftedClock;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The program that {@link OtherJvms} starts. It applies the same commands to several state machine instances, and saves
@@ -31,25 +33,34 @@ final class OtherJvmMain {
     static final String CLASS_PATH_FILE = "class-path";
     static final String JOB_FILE = "job";
     static final String ERROR_FILE = "error";
+    static final String CALL_FAILURE_FILE = "call-failure";
     static final int INSTANCES = 4;
 
     /**
      * The input of the program. The properties are the parent JVM's system properties; the new JVM copies those that it
      * lacks.
+     *
+     * @param variants commands with other letters, which only the first instance applies, after the other commands
      */
-    record ReplayJob(MachineRecipe recipe, List<ScriptedCommand> commands, Map<String, String> properties)
+    record ReplayJob(
+            MachineRecipe recipe,
+            List<ScriptedCommand> commands,
+            List<ScriptedCommand> variants,
+            Map<String, String> properties)
             implements Serializable {}
 
     /**
      * The output of one instance.
      *
+     * @param variantOutputs empty except for the first instance
      * @param probeOrders the result of {@link OtherJvmMain#probeOrders()} in its JVM
      */
-    record ReplayResult(MachineOutputs outputs, List<String> probeOrders) implements Serializable {}
+    record ReplayResult(MachineOutputs outputs, MachineOutputs variantOutputs, List<String> probeOrders)
+            implements Serializable {}
 
     private OtherJvmMain() {}
 
-    /** Expects the directory of the files, and a number that differs between JVMs. */
+    /** Expects the directory of the files, a number that differs between JVMs, and a {@link JvmEnvironment}. */
     public static void main(String[] arguments) throws IOException {
         Path directory = Path.of(arguments[0]);
         // A state machine in an endless loop must not outlive a test run that was killed.
@@ -67,9 +78,9 @@ final class OtherJvmMain {
                         new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
                 Thread.currentThread().setContextClassLoader(loader);
                 Method replay = loader.loadClass(OtherJvmMain.class.getName())
-                        .getDeclaredMethod("replay", Path.class, int.class);
+                        .getDeclaredMethod("replay", Path.class, int.class, String.class);
                 replay.setAccessible(true);
-                replay.invoke(null, directory, instance);
+                replay.invoke(null, directory, instance, arguments[2]);
             }
         } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError failure) {
             Throwable cause = failure;
@@ -94,20 +105,32 @@ final class OtherJvmMain {
     }
 
     /** Runs one instance. {@link #main} calls it by reflection, in the class loader of that instance. */
-    static void replay(Path directory, int instance) throws IOException, ReflectiveOperationException {
+    static void replay(Path directory, int instance, String environmentName)
+            throws IOException, ReflectiveOperationException {
+        JvmEnvironment environment = JvmEnvironment.valueOf(environmentName);
+        environment.setDefaults();
+        ShiftedClock.setShiftMillis(environment.clockShiftMillis(0));
         ReplayJob job = (ReplayJob) read(directory.resolve(JOB_FILE));
         job.properties.forEach(System.getProperties()::putIfAbsent);
         StateMachine machine = (StateMachine) job.recipe.create(OtherJvmMain.class.getClassLoader());
-
-        write(resultFile(directory, instance), new ReplayResult(outputsOf(machine, job.commands), probeOrders()));
+        AtomicLong startedCommands = new AtomicLong();
+        GuardedMachine guarded = guard(
+                machine,
+                () -> ShiftedClock.setShiftMillis(environment.clockShiftMillis(startedCommands.incrementAndGet())));
+        try {
+            MachineOutputs outputs = MachineOutputs.ofAllMethods(guarded, job.commands);
+            MachineOutputs variantOutputs =
+                    MachineOutputs.ofVariants(guarded, instance == 0 ? job.variants : List.of());
+            write(resultFile(directory, instance), new ReplayResult(outputs, variantOutputs, probeOrders()));
+        } catch (MachineCallException failure) {
+            write(directory.resolve(CALL_FAILURE_FILE), failure.toString());
+            throw failure;
+        }
     }
 
-    /**
-     * Records the outputs. Omits the function given to {@link StateMachineCheck#withDigest}, which exists only in the
-     * parent JVM.
-     */
-    static MachineOutputs outputsOf(StateMachine machine, List<ScriptedCommand> commands) {
-        return MachineOutputs.ofAllMethods(new GuardedMachine(machine, () -> new byte[0]), commands);
+    /** Omits the function given to {@link StateMachineCheck#withDigest}, which exists only in the parent JVM. */
+    static GuardedMachine guard(StateMachine machine, Runnable beforeApply) {
+        return new GuardedMachine(machine, () -> new byte[0], beforeApply);
     }
 
     /**

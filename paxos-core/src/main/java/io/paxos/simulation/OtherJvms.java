@@ -3,8 +3,10 @@ package io.paxos.simulation;
 
 import io.paxos.simulation.OtherJvmMain.ReplayJob;
 import io.paxos.simulation.OtherJvmMain.ReplayResult;
+import io.paxos.wallclock.ShiftedClock;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -25,17 +27,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
 /** Starts JVMs that run {@link OtherJvmMain}, one at a time. Owns the temporary directory that they share. */
 final class OtherJvms implements AutoCloseable {
 
     private static final long TIMEOUT_SECONDS = 120;
+    private static final String AGENT_FILE = "clock.jar";
 
     private final Path directory;
+    private final CheckProgress progress;
     private int startedJvms;
 
-    OtherJvms() throws IOException {
+    OtherJvms(CheckProgress progress) throws IOException {
+        this.progress = progress;
         directory = Files.createTempDirectory("paxos-check-").toAbsolutePath();
     }
 
@@ -43,12 +51,19 @@ final class OtherJvms implements AutoCloseable {
      * Writes the input files for the JVMs: the {@link ReplayJob}, and a class path that covers the given classes and
      * their dependencies.
      */
-    void prepare(MachineRecipe recipe, List<ScriptedCommand> commands, List<Class<?>> classes) throws IOException {
+    void prepare(
+            MachineRecipe recipe,
+            List<ScriptedCommand> commands,
+            List<ScriptedCommand> variants,
+            List<Class<?>> classes)
+            throws IOException {
         Map<String, String> properties = new TreeMap<>();
         System.getProperties()
                 .stringPropertyNames()
                 .forEach(name -> properties.put(name, System.getProperty(name, "")));
-        OtherJvmMain.write(directory.resolve(OtherJvmMain.JOB_FILE), new ReplayJob(recipe, commands, properties));
+        OtherJvmMain.write(
+                directory.resolve(OtherJvmMain.JOB_FILE), new ReplayJob(recipe, commands, variants, properties));
+        writeAgentJar();
 
         Path copies = Files.createDirectory(directory.resolve("classes"));
         Set<Path> classPath = new LinkedHashSet<>(List.of(copies));
@@ -72,6 +87,20 @@ final class OtherJvms implements AutoCloseable {
         Files.write(
                 directory.resolve(OtherJvmMain.CLASS_PATH_FILE),
                 classPath.stream().map(path -> path.toUri().toString()).toList());
+    }
+
+    /** The agent itself comes from the library. The JDK's classes can see the clock only on the boot class path. */
+    private void writeAgentJar() throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+        manifest.getMainAttributes().putValue("Premain-Class", ClockShiftAgent.class.getName());
+        manifest.getMainAttributes().putValue("Boot-Class-Path", AGENT_FILE);
+        String clock = ShiftedClock.class.getName();
+        try (OutputStream file = Files.newOutputStream(directory.resolve(AGENT_FILE));
+                JarOutputStream jar = new JarOutputStream(file, manifest)) {
+            jar.putNextEntry(new JarEntry(ConstantPool.fileOf(clock)));
+            jar.write(ConstantPool.readClassFile(ShiftedClock.class.getClassLoader(), clock));
+        }
     }
 
     /** Copies the classes that exist in no file, as in a program that was started with {@code java Main.java}. */
@@ -114,23 +143,25 @@ final class OtherJvms implements AutoCloseable {
         }
     }
 
-    /** Runs one more JVM. Returns a result for each state machine instance that finished there, and at least one. */
-    List<ReplayResult> runNext() throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+IgnoreUnrecognizedVMOptions",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        libraryLocation().toString(),
-                        OtherJvmMain.class.getName(),
-                        directory.toString(),
-                        Integer.toString(++startedJvms))
+    /**
+     * Runs one more JVM. Returns a result for each state machine instance that finished there, and at least one.
+     *
+     * @throws MachineCallException if a method of the first instance failed
+     */
+    List<ReplayResult> runNext(JvmEnvironment environment) throws IOException, InterruptedException {
+        Files.deleteIfExists(directory.resolve(OtherJvmMain.ERROR_FILE));
+        Files.deleteIfExists(directory.resolve(OtherJvmMain.CALL_FAILURE_FILE));
+        progress.begin("replaying the commands in JVM " + ++startedJvms);
+        Process process = new ProcessBuilder(command(environment))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
-            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException("the other JVM did not finish within " + TIMEOUT_SECONDS + " s");
+            for (int seconds = 1; !process.waitFor(1, TimeUnit.SECONDS); seconds++) {
+                if (seconds == TIMEOUT_SECONDS) {
+                    throw new IOException("the other JVM did not finish within " + TIMEOUT_SECONDS + " s");
+                }
+                progress.reportIfDue();
             }
         } finally {
             process.destroyForcibly();
@@ -145,11 +176,31 @@ final class OtherJvms implements AutoCloseable {
             }
         }
         if (results.isEmpty()) {
+            Path callFailure = directory.resolve(OtherJvmMain.CALL_FAILURE_FILE);
+            if (Files.exists(callFailure)) {
+                throw new MachineCallException((String) OtherJvmMain.read(callFailure), null);
+            }
             Path error = directory.resolve(OtherJvmMain.ERROR_FILE);
             throw new IOException("the other JVM failed with "
                     + (Files.exists(error) ? Files.readString(error) : "exit code " + process.exitValue()));
         }
         return results;
+    }
+
+    private List<String> command(JvmEnvironment environment) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+IgnoreUnrecognizedVMOptions",
+                "-XX:TieredStopAtLevel=1"));
+        command.addAll(environment.jvmOptions(directory.resolve(AGENT_FILE).toString()));
+        command.addAll(List.of(
+                "-cp",
+                libraryLocation().toString(),
+                OtherJvmMain.class.getName(),
+                directory.toString(),
+                Integer.toString(startedJvms),
+                environment.name()));
+        return command;
     }
 
     @Override

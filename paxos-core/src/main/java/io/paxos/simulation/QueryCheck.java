@@ -29,8 +29,8 @@ final class QueryCheck<I> {
             byte[] answer = command.isRead() ? queryOrNull(machine, command) : null;
             if (result != null && answer != null && !agree(script.inputs().get(command.number() - 1), result, answer)) {
                 throw subject.failure(
-                        "query and apply disagree about " + command + ": query returned " + ByteSummary.of(answer)
-                                + ", apply returned " + ByteSummary.of(result),
+                        "query and apply disagree about " + command + ": they returned "
+                                + RecordedBytes.difference(answer, result),
                         "both must give the same answer if Workload.isRead is true");
             }
         }

@@ -151,7 +151,7 @@ final class RestoreCheck {
     private AssertionError failure(int snapshotPoint, String finding, byte[] expected, byte[] actual, String advice) {
         return subject.failure(
                 "not restorable: a snapshot after " + snapshotPoint + " commands: " + finding + ": "
-                        + ByteSummary.of(expected) + " and " + ByteSummary.of(actual),
+                        + RecordedBytes.difference(expected, actual),
                 advice);
     }
 }

@@ -2,8 +2,11 @@
 package io.paxos.simulation;
 
 import io.paxos.StateMachine;
+import io.paxos.wallclock.RealTime;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -20,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A bug causes an {@link AssertionError} that names the seed. Findings that prove no bug, and checks that could not
- * run, cause warnings on {@code System.err}. {@link #strict} turns them into failures.
+ * run, cause warnings on {@code System.err}. {@link #strict} turns them into failures. A long check reports its
+ * progress there every ten seconds.
  *
  * <p>Instances are immutable. The checks run on the caller's thread. For a deterministic state machine, the same seeds,
- * options and workload give the same verdict.
+ * options and workload give the same verdict, unless a search reaches its {@linkplain #withSearchTimeMax time limit}.
  *
  * @param <M> the state machine
  */
@@ -43,6 +47,9 @@ public final class StateMachineCheck<M extends StateMachine> {
         boolean usesOtherJvms = true;
         // Not a logger: many tests have no logging backend, and the warning would be lost.
         Consumer<String> warnings = warning -> System.err.println("StateMachineCheck warning: " + warning);
+        Consumer<String> progress = line -> System.err.println("StateMachineCheck: " + line);
+        long searchMillisMax = 10_000;
+        RealTime clock = RealTime.SYSTEM;
 
         CheckSettings<M> copy() {
             CheckSettings<M> copy = new CheckSettings<>();
@@ -54,19 +61,21 @@ public final class StateMachineCheck<M extends StateMachine> {
             copy.requiresEqualSnapshots = requiresEqualSnapshots;
             copy.usesOtherJvms = usesOtherJvms;
             copy.warnings = warnings;
+            copy.progress = progress;
+            copy.searchMillisMax = searchMillisMax;
+            copy.clock = clock;
             return copy;
         }
     }
 
     private final Workload<?, ?, ?> workload;
     private final CheckSettings<M> settings;
-    private final CheckSubject<M> subject;
+    private final Supplier<M> stateMachines;
 
     private StateMachineCheck(Supplier<M> stateMachines, Workload<?, ?, ?> workload, CheckSettings<M> settings) {
         this.workload = workload;
         this.settings = settings;
-        this.subject = new CheckSubject<>(
-                stateMachines, settings.digest, settings.firstSeed, settings.requiresEqualSnapshots, settings.warnings);
+        this.stateMachines = stateMachines;
     }
 
     /**
@@ -131,8 +140,8 @@ public final class StateMachineCheck<M extends StateMachine> {
     }
 
     /**
-     * Returns a copy that starts no other JVMs. That copy misses a dependence on the iteration order of a hash table,
-     * if the order differs only between JVMs.
+     * Returns a copy that starts no other JVMs. That copy misses a dependence on the date, the locale and other
+     * defaults of the JVM. It also misses hash orders that differ only between JVMs.
      */
     public StateMachineCheck<M> withoutOtherJvms() {
         return change(copy -> copy.usesOtherJvms = false);
@@ -150,10 +159,33 @@ public final class StateMachineCheck<M extends StateMachine> {
         });
     }
 
+    /** Returns a copy that passes each progress report to the receiver instead of printing it. */
+    public StateMachineCheck<M> progressTo(Consumer<String> receiver) {
+        return change(copy -> copy.progress = Objects.requireNonNull(receiver, "receiver"));
+    }
+
+    /**
+     * Returns a copy with another limit on the real time of one seed's linearizability search; ten seconds by default.
+     * The check searches only if the model rejects the log's order. At the limit, the seed is undecided and fails.
+     *
+     * @throws IllegalArgumentException if the limit is below one millisecond
+     */
+    public StateMachineCheck<M> withSearchTimeMax(Duration limit) {
+        long millis = TimeUnit.MILLISECONDS.convert(limit);
+        if (millis < 1) {
+            throw new IllegalArgumentException("searchTimeMax: " + limit + " is less than 1 ms");
+        }
+        return change(copy -> copy.searchMillisMax = millis);
+    }
+
+    StateMachineCheck<M> withClock(RealTime clock) {
+        return change(copy -> copy.clock = clock);
+    }
+
     private StateMachineCheck<M> change(Consumer<CheckSettings<M>> change) {
         CheckSettings<M> copy = settings.copy();
         change.accept(copy);
-        return new StateMachineCheck<>(subject.machines(), workload, copy);
+        return new StateMachineCheck<>(stateMachines, workload, copy);
     }
 
     /**
@@ -164,17 +196,21 @@ public final class StateMachineCheck<M extends StateMachine> {
      * @throws AssertionError at the first failure
      */
     public void assertGood() {
-        assertDeterministic();
-        assertQueriesMatch();
-        assertRestorable();
-        run(script -> new ValidationCheck(subject, script).run(false));
-        assertGoodInClusters();
+        CheckSubject<M> subject = newSubject();
+        checkDeterminism(subject);
+        checkQueries(subject);
+        checkRestores(subject);
+        checkValidation(subject, false);
+        checkClusters(subject);
     }
 
     /**
      * Gives several instances the same 500 commands, and compares their results, digests, queries and snapshots. The
      * instances run at different times, and in at least three new JVMs. This finds a dependence on clocks, randomness,
-     * static state or the iteration order of hash tables.
+     * static state or the iteration order of hash tables. The check takes at least one second.
+     *
+     * <p>The new JVMs differ in locale, charset, time zone, line separator, processor count and date. They also receive
+     * variants of the commands with other letters, if {@link StateMachine#validate} accepts those.
      *
      * <p>Each new JVM must recreate the supplier that was passed to {@link #of}. If it is a lambda, its captured values
      * must be serializable, records, or objects that a constructor without parameters recreates. Otherwise the check
@@ -184,14 +220,7 @@ public final class StateMachineCheck<M extends StateMachine> {
      * @throws AssertionError if the instances differ, or if a method throws or returns null
      */
     public void assertDeterministic() {
-        run(script -> {
-            DeterminismCheck inThisJvm = new DeterminismCheck(subject, script);
-            inThisJvm.run();
-            if (settings.usesOtherJvms) {
-                new OtherJvmCheck(subject, script.commands()).run();
-                inThisJvm.compareResults(); // time has passed, so this detects a clock with whole seconds
-            }
-        });
+        checkDeterminism(newSubject());
     }
 
     /**
@@ -201,7 +230,7 @@ public final class StateMachineCheck<M extends StateMachine> {
      * @throws AssertionError if the answers differ, if a query returns null, or if all queries throw
      */
     public void assertQueriesMatch() {
-        run(script -> new QueryCheck<>(subject, workload).run());
+        checkQueries(newSubject());
     }
 
     /**
@@ -212,17 +241,18 @@ public final class StateMachineCheck<M extends StateMachine> {
      * @throws AssertionError if a restored instance differs
      */
     public void assertRestorable() {
-        run(script -> RestoreCheck.run(subject, workload));
+        checkRestores(newSubject());
     }
 
     /**
-     * Sends empty, shortened, altered and random commands. {@link StateMachine#validate} must refuse each one, or
+     * Sends empty, shortened, altered and random commands. It also replaces numbers by 0, -1 and their limits, and
+     * strings by empty ones and {@code null}. {@link StateMachine#validate} must refuse each such command, or
      * {@code apply} must return a result.
      *
      * @throws AssertionError if a command would stop the nodes, or if {@code validate} reads or changes the state
      */
     public void assertSurvivesMalformedCommands() {
-        run(script -> new ValidationCheck(subject, script).run(true));
+        checkValidation(newSubject(), true);
     }
 
     /**
@@ -232,13 +262,50 @@ public final class StateMachineCheck<M extends StateMachine> {
      * @throws AssertionError for the first seed that fails or stays undecided; the message explains how to replay it
      */
     public void assertGoodInClusters() {
-        ClusterCheck check = new ClusterCheck(subject, workload, settings.options, settings.reportDirectory);
-        for (int i = 0; i < settings.seedCount; i++) {
-            check.run(settings.firstSeed + i);
-        }
+        checkClusters(newSubject());
     }
 
-    private void run(Consumer<CommandScript<?>> check) {
+    private CheckSubject<M> newSubject() {
+        return new CheckSubject<>(
+                stateMachines,
+                settings.digest,
+                settings.firstSeed,
+                settings.requiresEqualSnapshots,
+                settings.warnings,
+                new CheckProgress(settings.clock, settings.progress));
+    }
+
+    private void checkDeterminism(CheckSubject<M> subject) {
+        run(subject, "comparing instances", script -> {
+            DeterminismCheck inThisJvm = new DeterminismCheck(subject, script);
+            inThisJvm.run();
+            if (settings.usesOtherJvms) {
+                new OtherJvmCheck(subject, script.commands(), inThisJvm).run();
+            }
+            inThisJvm.compareInAnotherSecond();
+        });
+    }
+
+    private void checkQueries(CheckSubject<M> subject) {
+        run(subject, "comparing query with apply", script -> new QueryCheck<>(subject, workload).run());
+    }
+
+    private void checkRestores(CheckSubject<M> subject) {
+        run(subject, "restoring snapshots", script -> RestoreCheck.run(subject, workload));
+    }
+
+    private void checkValidation(CheckSubject<M> subject, boolean requiresValidate) {
+        run(subject, "sending malformed commands", script -> new ValidationCheck(subject, script)
+                .run(requiresValidate));
+    }
+
+    private void checkClusters(CheckSubject<M> subject) {
+        new ClusterCheck(subject, workload, settings.options, settings.reportDirectory, settings.searchMillisMax)
+                .run(settings.firstSeed, settings.seedCount);
+    }
+
+    private void run(CheckSubject<M> subject, String activity, Consumer<CommandScript<?>> check) {
+        subject.progress().begin(activity);
         try {
             CommandScript<?> script = CommandScript.draw(subject, workload);
             try {

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.simulation.CommandVariants.Substitution;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -14,7 +17,7 @@ final class ValidationCheck {
     private final CheckSubject<?> subject;
     private final CommandScript<?> script;
     private final SplittableRandom random;
-    private final GuardedMachine machine;
+    private GuardedMachine machine;
     private int lastCommandNumber;
 
     ValidationCheck(CheckSubject<?> subject, CommandScript<?> script) {
@@ -41,6 +44,7 @@ final class ValidationCheck {
             send("an empty command", new byte[0]);
             samples.forEach(this::sendShortened);
             samples.forEach(this::sendAltered);
+            sendExtremeValues();
         } catch (MachineCallException failure) {
             String finding = "a malformed command can stop nodes: " + failure.getMessage();
             String advice = "refuse it in StateMachine.validate, or return an error from apply";
@@ -106,6 +110,39 @@ final class ValidationCheck {
             random.nextBytes(noise);
             send("random bytes", noise);
         }
+    }
+
+    /**
+     * Runs the script once per kind of value, with variants among its commands. A variant thus meets the state for
+     * which its original was generated. Later commands meet the state that the variant left.
+     */
+    private void sendExtremeValues() {
+        List<ScriptedCommand> commands = script.validCommands();
+        List<ScriptedCommand> samples = CommandVariants.samplesOf(commands);
+        for (Substitution substitution : CommandVariants.extremeValues()) {
+            machine = subject.newMachine();
+            lastCommandNumber = 0;
+            boolean hasVariants = false;
+            for (ScriptedCommand command : commands) {
+                if (samples.contains(command)) {
+                    hasVariants |= sendVariants(substitution.variantsOf(command));
+                }
+                send(command.input() + (hasVariants ? " after commands with " + substitution : ""), command.bytes());
+            }
+        }
+    }
+
+    /** Returns whether there were any. */
+    private boolean sendVariants(List<ScriptedCommand> variants) {
+        // Only the first variant may succeed, for example in opening an account. So each place must come first at
+        // times.
+        List<ScriptedCommand> rotated = new ArrayList<>(variants);
+        Collections.rotate(rotated, random.nextInt());
+        for (ScriptedCommand variant : rotated) {
+            send(variant.input(), variant.bytes());
+            send(variant.input() + ", repeated", variant.bytes()); // a sum overflows at the second maximum
+        }
+        return !variants.isEmpty();
     }
 
     /** Returns every offset of a short command. For a long one, it returns the first offsets and random others. */

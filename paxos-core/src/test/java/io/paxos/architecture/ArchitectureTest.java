@@ -54,6 +54,12 @@ class ArchitectureTest {
     }
 
     @Test
+    void realTimeStaysOutOfSimulatedRuns() {
+        rules.simulatedRunsUseNoRealTime().check(library);
+        rules.realTimeNeedsNoThread().check(library);
+    }
+
+    @Test
     void hostApplicationsSeeNoTypeOfOurDependencies() {
         rules.hostApplicationsSeeNoTypeOfOurDependencies().check(library);
     }

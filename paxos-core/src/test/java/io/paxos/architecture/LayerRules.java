@@ -2,6 +2,7 @@
 package io.paxos.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -62,9 +63,26 @@ final class LayerRules {
 
     ArchRule onlyTheRuntimeHasThreadsAndAClock() {
         return classes()
-                .that(areOutside("the runtime", Set.of("runtime", "callback")))
+                .that(areOutside("the runtime", Set.of("runtime", "callback", "wallclock")))
                 .should(BannedApis.useNone(BannedApis.NEW_THREADS, BannedApis.CLOCKS))
                 .allowEmptyShould(true);
+    }
+
+    /** Only the parts of {@code StateMachineCheck} that are outside a simulated run may use real time. */
+    ArchRule simulatedRunsUseNoRealTime() {
+        return noClasses()
+                .that(areOutside("wallclock", Set.of("wallclock")))
+                .and()
+                .haveNameNotMatching(
+                        ".*\\.(StateMachineCheck|CheckProgress|ClockShiftAgent|OtherJvms|OtherJvmMain)(\\$.*)?")
+                .should()
+                .dependOnClassesThat(areIn("wallclock", Set.of("wallclock")));
+    }
+
+    ArchRule realTimeNeedsNoThread() {
+        return classes()
+                .that(areIn("wallclock", Set.of("wallclock")))
+                .should(BannedApis.useNone(BannedApis.NEW_THREADS));
     }
 
     ArchRule hostApplicationsSeeNoTypeOfOurDependencies() {

@@ -45,6 +45,8 @@ final class LayerTable {
         MAY_USE.put("callback", Set.of());
         MAY_USE.put("runtime", Set.copyOf(MAY_USE.keySet()));
         MAY_USE.put(HOST, Set.copyOf(MAY_USE.keySet()));
+        MAY_USE.put("wallclock", Set.of());
+        simulated.add("wallclock");
         MAY_USE.put("simulation", Set.copyOf(simulated));
         // No layer may use this one, because Micrometer can be absent at run time.
         MAY_USE.put("micrometer", Set.of(HOST, "model"));

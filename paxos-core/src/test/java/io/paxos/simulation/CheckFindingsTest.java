@@ -8,14 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import io.paxos.wallclock.RealTime;
 import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,6 +32,7 @@ class CheckFindingsTest {
             SimulationOptions.DEFAULT.withNodes(1, 3).withLoad(40, 1_500).withFaults(FaultPlan.none());
 
     private final List<String> warnings = new ArrayList<>();
+    private final VirtualRealTime clock = new VirtualRealTime();
 
     private static class Adder implements StateMachine {
         long sum;
@@ -124,21 +129,25 @@ class CheckFindingsTest {
     @Test
     void clockInApplyIsNeverBlamedOnSnapshots() {
         var check = check(() -> new Adder() {
-            @Override
-            public byte[] apply(Entry entry) {
-                return bytes(System.currentTimeMillis() / 10);
-            }
+                    @Override
+                    public byte[] apply(Entry entry) {
+                        return bytes(System.currentTimeMillis() / 10);
+                    }
 
-            /** Lets the clock advance. A fast machine could otherwise finish the whole check within one tick. */
-            @Override
-            public void restore(DataInput in) throws IOException {
-                super.restore(in);
-                long tick = System.currentTimeMillis() / 10;
-                while (System.currentTimeMillis() / 10 == tick) {
-                    Thread.onSpinWait();
-                }
-            }
-        });
+                    /**
+                     * Lets the clock advance.
+                     * A fast machine could otherwise finish the whole check within one tick.
+                     */
+                    @Override
+                    public void restore(DataInput in) throws IOException {
+                        super.restore(in);
+                        long tick = System.currentTimeMillis() / 10;
+                        while (System.currentTimeMillis() / 10 == tick) {
+                            Thread.onSpinWait();
+                        }
+                    }
+                })
+                .withClock(RealTime.SYSTEM);
 
         assertFails(check::assertGood, "not deterministic", "clocks");
         assertFails(check::assertRestorable, "not deterministic", "clocks");
@@ -147,19 +156,104 @@ class CheckFindingsTest {
     @Test
     void clockThatOnlyTheSnapshotShowsIsNondeterminism() {
         var check = check(() -> new Adder() {
-            @Override
-            public byte[] apply(Entry entry) {
-                sum = System.currentTimeMillis();
-                return bytes(0);
-            }
+                    @Override
+                    public byte[] apply(Entry entry) {
+                        sum = System.currentTimeMillis();
+                        return bytes(0);
+                    }
 
+                    @Override
+                    public byte[] query(byte[] query) {
+                        return bytes(0);
+                    }
+                })
+                .withClock(RealTime.SYSTEM);
+
+        assertFails(check::assertGood, "not deterministic", "the snapshot", "clocks");
+    }
+
+    @Test
+    void clockInWholeSecondsFailsEvenIfOnlyTheSnapshotShowsIt() {
+        var check = check(() -> new Adder() {
             @Override
-            public byte[] query(byte[] query) {
-                return bytes(0);
+            public Snapshot snapshot() {
+                long second = clock.nowMillis() / 1_000;
+                return out -> out.writeLong(second);
             }
         });
 
-        assertFails(check::assertGood, "not deterministic", "the snapshot", "clocks");
+        assertFails(check::assertDeterministic, "not deterministic", "the snapshot", "clocks");
+    }
+
+    @Test
+    void longResultsAreShownAroundTheirFirstDifference() {
+        AtomicInteger instances = new AtomicInteger();
+        var check = check(() -> {
+            String text = "x".repeat(5_000) + "node " + instances.incrementAndGet() + "y".repeat(100);
+            return entry -> text.getBytes(StandardCharsets.UTF_8);
+        });
+
+        assertFails(check::assertDeterministic, "xxnode 2yy", "xxnode 5yy", "first at byte 5005");
+    }
+
+    @Test
+    void longCheckReportsItsProgressEveryTenSeconds() {
+        List<String> lines = new ArrayList<>();
+        var check = check(() -> new Adder() {
+                    @Override
+                    public byte[] apply(Entry entry) {
+                        clock.sleepMillis(1_000);
+                        return super.apply(entry);
+                    }
+                })
+                .withSeeds(7, 2)
+                .progressTo(lines::add);
+
+        check.assertGoodInClusters();
+
+        assertEquals("10 s: 0 of 2 seeds passed, running seed 7", lines.get(0));
+        assertEquals("20 s: 0 of 2 seeds passed, running seed 7", lines.get(1));
+        assertTrue(lines.get(lines.size() - 1).endsWith(" s: 1 of 2 seeds passed, running seed 8"), lines::toString);
+    }
+
+    @Test
+    void eachCaptureIsReleasedOnce() {
+        List<AtomicInteger> releases = new ArrayList<>();
+        var check = check(() -> new Adder() {
+            @Override
+            public Snapshot snapshot() {
+                Snapshot captured = super.snapshot();
+                AtomicInteger count = new AtomicInteger();
+                releases.add(count);
+                return new Snapshot() {
+                    @Override
+                    public void writeTo(DataOutput out) throws IOException {
+                        assertEquals(0, count.get());
+                        captured.writeTo(out);
+                    }
+
+                    @Override
+                    public void releaseCapture() {
+                        count.incrementAndGet();
+                    }
+                };
+            }
+        });
+
+        check.with(SMALL.withFaults(FaultPlan.only(FaultClass.SNAPSHOTS, FaultClass.KILLS)))
+                .assertGood();
+
+        assertEquals(
+                List.of(1), releases.stream().map(AtomicInteger::get).distinct().toList());
+    }
+
+    @Test
+    void shortCheckReportsNoProgress() {
+        List<String> lines = new ArrayList<>();
+
+        check(Adder::new).withSeeds(1, 1).progressTo(lines::add).assertGood();
+
+        assertEquals(List.of(), lines);
     }
 
     @Test
@@ -386,7 +480,8 @@ class CheckFindingsTest {
 
     @Test
     void wrappersForwardEveryMethodOfTheirInterfaces() throws Exception {
-        CheckSubject<Adder> subject = new CheckSubject<>(Adder::new, machine -> new byte[0], 1, true, warnings::add);
+        CheckSubject<Adder> subject = new CheckSubject<>(
+                Adder::new, machine -> new byte[0], 1, true, warnings::add, new CheckProgress(clock, line -> {}));
         Workload<?, ?, ?> workload = new CheckedWorkload<>(subject, new CounterWorkload());
 
         for (Object wrapper : List.of(workload, workload.newStateMachine())) {
@@ -406,6 +501,7 @@ class CheckFindingsTest {
                     .with(SMALL)
                     .withSeeds(1, 2)
                     .withoutOtherJvms()
+                    .withClock(clock)
                     .strict()
                     .assertGood();
         }
@@ -416,6 +512,7 @@ class CheckFindingsTest {
                 .with(SMALL)
                 .withSeeds(3, 6)
                 .withoutOtherJvms()
+                .withClock(clock)
                 .warningsTo(warnings::add);
     }
 

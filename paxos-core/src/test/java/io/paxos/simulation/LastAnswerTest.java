@@ -76,7 +76,8 @@ class LastAnswerTest {
                         .withLoad(60, 3_000)
                         .withFaults(FaultPlan.none()))
                 .withSeeds(1, 3)
-                .withoutOtherJvms();
+                .withoutOtherJvms()
+                .withClock(new VirtualRealTime());
 
         for (Runnable part : List.<Runnable>of(check::assertDeterministic, check::assertGoodInClusters)) {
             written.clear();

@@ -76,7 +76,9 @@ class OtherJvmCheckTest {
 
     @Test
     void supplierThatCannotBeRepeatedCausesAWarning(@TempDir Path directory) {
-        check(() -> new Lister(List.of(directory))).assertDeterministic();
+        check(() -> new Lister(List.of(directory)))
+                .withClock(new VirtualRealTime())
+                .assertDeterministic();
 
         assertWarns("hash order was not compared between JVMs");
     }

@@ -231,6 +231,7 @@ class StateMachineCheckTest {
         StateMachineCheck.of(Sum::new, new CounterWorkload())
                 .withDigest(Sum::stateBytes)
                 .withoutOtherJvms()
+                .withClock(new VirtualRealTime())
                 .with(SMALL)
                 .withSeeds(1, 10)
                 .assertGood();
@@ -253,7 +254,8 @@ class StateMachineCheckTest {
         AtomicLong secrets = new AtomicLong();
         StateMachineCheck<SecretlyDifferent> check = StateMachineCheck.of(
                         () -> new SecretlyDifferent(secrets.incrementAndGet()), new CounterWorkload())
-                .withoutOtherJvms();
+                .withoutOtherJvms()
+                .withClock(new VirtualRealTime());
         check.assertDeterministic();
 
         AssertionError error = assertThrows(AssertionError.class, () -> check.withDigest(SecretlyDifferent::stateBytes)
@@ -267,6 +269,7 @@ class StateMachineCheckTest {
                 .with(SMALL)
                 .withSeeds(5, 3)
                 .withoutOtherJvms()
+                .withClock(new VirtualRealTime())
                 .reportingTo(directory.resolve("reports"));
         check.assertDeterministic();
 

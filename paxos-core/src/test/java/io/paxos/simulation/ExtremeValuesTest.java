@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import static io.paxos.simulation.CheckFindingsTest.assertFails;
+
+import io.paxos.StateMachine;
+import io.paxos.model.Entry;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** Each machine validates the form of its commands, and fails for one value that random changes hardly produce. */
+class ExtremeValuesTest {
+
+    private static final String ORDER = "{\"owner\":\"alice\",\"amount\":4711,\"tags\":[\"a\"]}";
+    private static final Pattern ORDER_FORM =
+            Pattern.compile("\\{\"owner\":(\"[a-z]*\"|null),\"amount\":(-?[0-9]+),\"tags\":(\\[\"a\"]|\\[])}");
+
+    private record Order(String owner, long amount, boolean hasTags) {
+        static Order parse(byte[] command) {
+            Matcher fields = ORDER_FORM.matcher(new String(command, StandardCharsets.UTF_8));
+            if (!fields.matches()) {
+                throw new IllegalArgumentException("not an order");
+            }
+            String owner =
+                    fields.group(1).equals("null") ? null : fields.group(1).replace("\"", "");
+            return new Order(
+                    owner, Long.parseLong(fields.group(2)), !fields.group(3).equals("[]"));
+        }
+    }
+
+    private record Validating(Consumer<byte[]> validation, Consumer<byte[]> effect) implements StateMachine {
+        @Override
+        public void validate(byte[] command) {
+            validation.accept(command);
+        }
+
+        @Override
+        public byte[] apply(Entry entry) {
+            effect.accept(entry.command());
+            return new byte[0];
+        }
+    }
+
+    @Test
+    void emptyStringIsFound() {
+        assertOrderFails(order -> require(!"".equals(order.owner)), "with the string \"\" at byte 9");
+    }
+
+    @Test
+    void nullIsFound() {
+        assertOrderFails(order -> require(order.owner != null), "with null for a string at byte 9");
+    }
+
+    @Test
+    void emptyArrayIsFound() {
+        assertOrderFails(order -> require(order.hasTags), "with an empty array");
+    }
+
+    @Test
+    void zeroAndMinusOneAreFound() {
+        assertOrderFails(order -> require(order.amount != 0), "with the number 0 at byte 26");
+        assertOrderFails(order -> require(order.amount != -1), "with the number -1 at byte 26");
+    }
+
+    @Test
+    void overflowOfASumIsFound() {
+        Supplier<StateMachine> machines = () -> {
+            long[] sum = {0};
+            return orders(order -> sum[0] = Math.addExact(sum[0], order.amount));
+        };
+
+        assertFails(check(machines, List.of(ORDER)), "long overflow", "the number " + Long.MAX_VALUE);
+    }
+
+    @Test
+    void rareKindOfCommandIsChangedToo() {
+        List<String> commands = new ArrayList<>(Collections.nCopies(300, "add 5"));
+        commands.add("divide 1000");
+        Consumer<byte[]> effect = command -> require(!new String(command, StandardCharsets.UTF_8).equals("divide 0"));
+
+        assertFails(check(() -> new Validating(command -> {}, effect), commands), "divide 1000 with the number 0");
+    }
+
+    @Test
+    void binaryNumbersAndStringsAreChangedToo() {
+        List<String> commands = List.of("\0\3bob\0\0\1\1");
+        Consumer<byte[]> form = command ->
+                require(command.length == 6 + ByteBuffer.wrap(command).getShort());
+        Consumer<byte[]> needsName = command -> require(command[1] > 0);
+        Consumer<byte[]> negates =
+                command -> require(ByteBuffer.wrap(command).getInt(command.length - 4) != Integer.MIN_VALUE);
+
+        assertFails(check(() -> new Validating(form, needsName), commands), "a string of length 0");
+        assertFails(check(() -> new Validating(form, negates), commands), "the int -2147483648 at byte 5");
+    }
+
+    private static void assertOrderFails(Consumer<Order> effect, String finding) {
+        assertFails(check(() -> orders(effect), List.of(ORDER)), "a malformed command can stop nodes", finding);
+    }
+
+    private static StateMachine orders(Consumer<Order> effect) {
+        return new Validating(Order::parse, command -> effect.accept(Order.parse(command)));
+    }
+
+    private static Executable check(Supplier<StateMachine> machines, List<String> commands) {
+        return StateMachineCheck.of(machines, new FixedCommands(commands)).withClock(new VirtualRealTime())
+                ::assertSurvivesMalformedCommands;
+    }
+
+    private static void require(boolean condition) {
+        if (!condition) {
+            throw new IllegalArgumentException("unexpected value");
+        }
+    }
+}
