@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterTableTest {
     private static final Address ADDRESS = new Address("localhost", 7003);
-    private static final String DEFAULTS =
-            "cluster:a role:follower leader:n1 ready:yes applied_slot:90 peer_n1:reachable peer_n2:reachable peer_n3:unreachable ";
+    private static final String DEFAULTS = "cluster:a role:follower leader:n1 ready:yes applied_slot:90"
+            + " peer_n1:reachable peer_n2:reachable peer_n3:unreachable ";
 
     private static InfoAnswer answer(String fields) {
         return new InfoAnswer(ADDRESS, InfoFields.parse((DEFAULTS + fields).replace(' ', '\n')), "");
