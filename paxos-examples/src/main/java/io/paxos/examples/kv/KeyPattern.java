@@ -29,6 +29,11 @@ final class KeyPattern {
             if (patternIndex < pattern.length && pattern[patternIndex] == '*') {
                 patternIndexAfterStar = ++patternIndex;
                 keyIndexAfterStar = keyIndex;
+                if (isPlainFrom(pattern, patternIndex, budget)) {
+                    // The remainder can only match the end of the key, so no backtracking is needed.
+                    keyIndex = Math.max(keyIndex, key.length - (pattern.length - patternIndex));
+                    patternIndexAfterStar = MISMATCH;
+                }
                 continue;
             }
             patternIndex = matchByte(pattern, patternIndex, key[keyIndex++], budget);
@@ -43,7 +48,17 @@ final class KeyPattern {
         while (patternIndex < pattern.length && pattern[patternIndex] == '*' && budget.spend(1)) {
             patternIndex++;
         }
-        return patternIndex == pattern.length;
+        return patternIndex == pattern.length && budget.spend(key.length); // the reply copies the key
+    }
+
+    /** Whether each byte of the pattern from {@code start} on matches exactly one byte of a key. */
+    private static boolean isPlainFrom(byte[] pattern, int start, MatchBudget budget) {
+        int index = start;
+        while (index < pattern.length && pattern[index] != '*' && pattern[index] != '[' && pattern[index] != '\\') {
+            index++;
+        }
+        budget.spend(index - start);
+        return index == pattern.length;
     }
 
     /** Returns the index after the element at {@code start}, or {@link #MISMATCH}. */

@@ -5,11 +5,11 @@ import io.paxos.examples.kv.resp.RespReply;
 
 /**
  * Bounds the pattern matching of one command or transaction. A step is one byte of a pattern that {@link KeyPattern}
- * reads. The count depends only on the keys and the pattern, so all nodes stop at the same point.
+ * reads, or one byte of a key that matches. The count depends only on the keys and the pattern, so all nodes stop at the same point.
  */
 final class MatchBudget {
 
-    /** The steps of one logged command. They take about a tenth of a second. Replies depend on this number. */
+    /** The steps of one logged command. They take a fraction of a second. Replies depend on this number. */
     static final long STEPS_MAX = 32_000_000;
 
     /** The steps for visiting a key, besides those for matching it. */

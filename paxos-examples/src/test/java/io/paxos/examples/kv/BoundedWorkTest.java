@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BoundedWorkTest {
 
     private static final String EXHAUSTED = OptionParser.text(MatchBudget.EXHAUSTED);
-    private static final String SLOW_PATTERN = "*" + "?".repeat(900) + "y";
+    private static final String SLOW_PATTERN = "*" + "?".repeat(900) + "y*";
 
     private final KvStore store = new KvStore();
 
@@ -44,8 +45,37 @@ class BoundedWorkTest {
         store.execute(parse("SET " + "x".repeat(60_000) + " v"));
         assertEquals(EXHAUSTED, read(parse("KEYS " + SLOW_PATTERN)));
         assertEquals(EXHAUSTED, read(parse("SCAN 0 MATCH *[" + "z".repeat(1_000) + "]")));
-        String reply = read(transaction(Operation.READ_TRANSACTION, repeat(1_000, "KEYS *y")));
+        String reply = read(transaction(Operation.READ_TRANSACTION, repeat(1_000, "KEYS *y*")));
         assertTrue(reply.startsWith("*1000\r\n*0\r\n") && reply.endsWith(EXHAUSTED));
+    }
+
+    @Test
+    void plainEndOfAPatternIsComparedOnlyWithTheEndOfAKey() {
+        store.execute(parse("SET " + "x".repeat(60_000) + " v"));
+        List<String> listings = repeat(KvStore.LISTINGS_MAX, "KEYS *" + "x".repeat(1_000) + "y");
+        assertEquals("*16\r\n" + "*0\r\n".repeat(16), execute(transaction(Operation.TRANSACTION, listings)));
+    }
+
+    @Test
+    void patternsAgreeWithRegularExpressions() {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 20_000; i++) {
+            String pattern = randomText(random, "a", "b", "*", "*", "?", "[ab]", "[^a]");
+            String key = randomText(random, "a", "b", "c");
+            assertEquals(
+                    key.matches(pattern.replace("?", ".").replace("*", ".*")),
+                    KeyPattern.matches(
+                            pattern.getBytes(StandardCharsets.US_ASCII),
+                            key.getBytes(StandardCharsets.US_ASCII),
+                            new MatchBudget()),
+                    () -> pattern + " on " + key);
+        }
+    }
+
+    private static String randomText(SplittableRandom random, String... parts) {
+        return random.ints(random.nextInt(7), 0, parts.length)
+                .mapToObj(index -> parts[index])
+                .collect(Collectors.joining());
     }
 
     @Test
