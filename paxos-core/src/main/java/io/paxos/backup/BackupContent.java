@@ -53,11 +53,12 @@ final class BackupContent implements Closeable {
     }
 
     private void addChosenValues(SurvivingLog source) throws IOException {
-        List<Proposal> page;
-        while (!(page = source.chosenFrom(lastSlot() + 1)).isEmpty()) {
+        List<Proposal> page = source.chosenFrom(lastSlot() + 1);
+        while (!page.isEmpty()) {
             for (Proposal chosen : page) {
                 spool.add(chosen.value());
             }
+            page = source.chosenFrom(lastSlot() + 1);
         }
     }
 
@@ -70,10 +71,11 @@ final class BackupContent implements Closeable {
                 || !founding.membership().voters().equals(List.of(owner.member()))) {
             return;
         }
-        Proposal vote;
-        while ((vote = log.voteIn(lastSlot() + 1)) != null) {
+        Proposal vote = log.voteIn(lastSlot() + 1);
+        while (vote != null) {
             spool.add(vote.value());
             addChosenValues(log);
+            vote = log.voteIn(lastSlot() + 1);
         }
     }
 

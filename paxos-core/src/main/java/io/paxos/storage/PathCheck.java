@@ -45,7 +45,8 @@ public final class PathCheck {
     /** Returns why the path is refused and what to do, or null if it is accepted. */
     public static @Nullable String problemOf(Path path) {
         if (path.toString().isEmpty()) {
-            return "the path is empty; if it comes from a variable, set the variable. Write . for the current directory";
+            return "the path is empty; if it comes from a variable, set the variable."
+                    + " Write . for the current directory";
         }
         if (path.equals(path.getRoot()) && !Files.exists(path.resolve(IDENTITY_FILE))) {
             return "the path " + path + " is the root directory; if it comes from a variable, set the variable";

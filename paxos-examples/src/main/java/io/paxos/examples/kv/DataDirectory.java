@@ -15,7 +15,7 @@ final class DataDirectory {
 
     private DataDirectory() {}
 
-    /** Returns whether the directory is absent or has no log. Other entries, such as {@code lost+found}, are ignored. */
+    /** Returns whether the directory is absent or has no log. Entries such as {@code lost+found} are ignored. */
     static boolean isUnformatted(Path directory) throws OperatorException {
         Path located = PathCheck.locate(directory);
         if (Files.exists(located) && !Files.isDirectory(located)) {
