@@ -43,7 +43,7 @@ final class LinearizationSearch<S, I, O> {
     static final int STEPS_PER_POLL = 128;
 
     /** The memory that a stored configuration takes without its state. */
-    private static final int CONFIGURATION_BYTES = 200;
+    private static final long CONFIGURATION_BYTES = 200;
 
     private static final int[] NONE = {};
 
