@@ -1,28 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
-import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
-import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.connect.NettyVersion;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.UnidentifiedConnections;
@@ -36,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,8 +63,6 @@ import org.slf4j.LoggerFactory;
 public final class NettyTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
-    private static final int SERVER_BACKLOG = 128;
-    private static final long BIND_SECONDS_MAX = 10;
     private static final long CLOSE_SECONDS_MAX = 3;
 
     private final TransportSettings settings;
@@ -130,7 +119,7 @@ public final class NettyTransport implements Transport {
             if (local.tls() != null) {
                 local.tls().start();
             }
-            server = bind(local, group, accepted, links);
+            server = MemberPort.bind(settings.bindAddress(node), local, group, accepted, links, tlsFailures);
         } catch (Throwable failed) {
             closed = true;
             shutDown(local, group, links);
@@ -158,7 +147,7 @@ public final class NettyTransport implements Transport {
         TlsSettings tls = settings.tls();
         return new TransportContext(
                 greeting,
-                new UntilClosed(receiver),
+                new UntilClosed(receiver, () -> closed),
                 limits,
                 directory,
                 new PeerRegistry(greeting, directory),
@@ -179,82 +168,8 @@ public final class NettyTransport implements Transport {
                                 tlsFailures));
     }
 
-    /** Forwards calls to the receiver until the transport closes. */
-    private final class UntilClosed implements Receiver {
-        private final Receiver receiver;
-
-        UntilClosed(Receiver receiver) {
-            this.receiver = receiver;
-        }
-
-        @Override
-        public void receive(Frame frame) {
-            if (!closed) {
-                receiver.receive(frame);
-            }
-        }
-
-        @Override
-        public void receive(List<Frame> frames) {
-            if (!closed) {
-                receiver.receive(frames);
-            }
-        }
-
-        @Override
-        public void refusedAsCopy(CopyRefusal refusal) {
-            if (!closed) {
-                receiver.refusedAsCopy(refusal);
-            }
-        }
-    }
-
-    private Channel bind(TransportContext local, EventLoopGroup group, ChannelGroup accepted, PeerLinks links)
-            throws IOException {
-        Address address = settings.bindAddress(local.greeting().self().node());
-        ChannelFuture binding = new ServerBootstrap()
-                .group(group)
-                .channelFactory(local.sockets().listening())
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .option(ChannelOption.SO_BACKLOG, SERVER_BACKLOG)
-                .option(ChannelOption.AUTO_READ, false) // accept nothing yet: the answer to a hello needs the port
-                .childOption(ChannelOption.ALLOCATOR, local.allocator())
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childHandler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        accepted.add(channel);
-                        local.limits().keepAlive().applyTo(channel);
-                        channel.pipeline().addLast(new TlsDetector(local.tls(), tlsFailures));
-                        channel.pipeline().addLast(new InboundConnection(local, links));
-                    }
-                })
-                .bind(address.resolveForBind());
-        if (!binding.awaitUninterruptibly(BIND_SECONDS_MAX, TimeUnit.SECONDS)) {
-            binding.channel().close();
-            throw new IOException("cannot bind " + address + " in " + BIND_SECONDS_MAX + " s");
-        }
-        if (!binding.isSuccess()) {
-            throw new IOException("cannot bind " + address + ": " + FailureText.of(binding.cause()), binding.cause());
-        }
-        return binding.channel();
-    }
-
     void warnIfUnprotected(InetSocketAddress address) {
-        if (address.getAddress().isLoopbackAddress()) {
-            return;
-        }
-        if (settings.plainByDefault()) {
-            LOG.warn(
-                    "bind: {} can be reached by others, and members are not authenticated; set tls, or tlsMode OFF on"
-                            + " a trusted network",
-                    NetUtil.toAddressString(address.getAddress()));
-        } else if (tlsMode() == TlsMode.OPTIONAL) {
-            LOG.warn(
-                    "bind: {} can be reached by others, and optional TLS also admits plain TCP; require TLS when all"
-                            + " members use it",
-                    NetUtil.toAddressString(address.getAddress()));
-        }
+        MemberPort.warnIfUnprotected(address, settings.plainByDefault(), tlsMode());
     }
 
     @Override

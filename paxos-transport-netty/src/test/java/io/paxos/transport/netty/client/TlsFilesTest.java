@@ -121,6 +121,8 @@ class TlsFilesTest {
                 SampleCa.replace(certificate, SampleCa.bundle(ca, middle) + renewed.pem());
                 until("no reason", () -> !node.health().toString().contains("TLS"));
                 assertEquals(Optional.of(middle.expiry()), endpoint.certificateExpiry());
+                assertEquals(
+                        19, (long) (expiryMetricOf(node) / Duration.ofDays(1).toSeconds()));
 
                 ca.issue(-1, "127.0.0.1").write(certificate, key);
                 awaitReason(node, "kept the old certificate: .*certificate expired at");
@@ -132,6 +134,14 @@ class TlsFilesTest {
             }
             assertFalse(node.health().toString().contains("TLS"));
         }
+    }
+
+    private static double expiryMetricOf(PaxosNode node) {
+        return node.metrics().all().stream()
+                .filter(metric -> metric.name().equals("paxos.certificate.expiry"))
+                .findFirst()
+                .orElseThrow()
+                .value();
     }
 
     private static void awaitReason(PaxosNode node, String regex) {

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.util.NetUtil;
+import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.FailureText;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens the port on which a transport accepts the connections of other members. */
+final class MemberPort {
+    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+
+    private static final int SERVER_BACKLOG = 128;
+    private static final long BIND_SECONDS_MAX = 10;
+
+    private MemberPort() {}
+
+    /** Returns the listening channel, which accepts nothing until the caller turns on its reading. */
+    static Channel bind(
+            Address address,
+            TransportContext local,
+            EventLoopGroup group,
+            ChannelGroup accepted,
+            PeerLinks links,
+            TlsFailures tlsFailures)
+            throws IOException {
+        ChannelFuture binding = new ServerBootstrap()
+                .group(group)
+                .channelFactory(local.sockets().listening())
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.SO_BACKLOG, SERVER_BACKLOG)
+                .option(ChannelOption.AUTO_READ, false) // accept nothing yet: the answer to a hello needs the port
+                .childOption(ChannelOption.ALLOCATOR, local.allocator())
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        accepted.add(channel);
+                        local.limits().keepAlive().applyTo(channel);
+                        channel.pipeline().addLast(new TlsDetector(local.tls(), tlsFailures));
+                        channel.pipeline().addLast(new InboundConnection(local, links));
+                    }
+                })
+                .bind(address.resolveForBind());
+        if (!binding.awaitUninterruptibly(BIND_SECONDS_MAX, TimeUnit.SECONDS)) {
+            ChannelFuture unused = binding.channel().close();
+            throw new IOException("cannot bind " + address + " in " + BIND_SECONDS_MAX + " s");
+        }
+        if (!binding.isSuccess()) {
+            throw new IOException("cannot bind " + address + ": " + FailureText.of(binding.cause()), binding.cause());
+        }
+        return binding.channel();
+    }
+
+    static void warnIfUnprotected(InetSocketAddress address, boolean plainByDefault, TlsMode mode) {
+        if (address.getAddress().isLoopbackAddress()) {
+            return;
+        }
+        if (plainByDefault) {
+            LOG.warn(
+                    "bind: {} can be reached by others, and members are not authenticated; set tls, or tlsMode OFF on"
+                            + " a trusted network",
+                    NetUtil.toAddressString(address.getAddress()));
+        } else if (mode == TlsMode.OPTIONAL) {
+            LOG.warn(
+                    "bind: {} can be reached by others, and optional TLS also admits plain TCP; require TLS when all"
+                            + " members use it",
+                    NetUtil.toAddressString(address.getAddress()));
+        }
+    }
+}
