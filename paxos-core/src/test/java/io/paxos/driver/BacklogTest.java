@@ -10,6 +10,8 @@ import io.paxos.model.Ballot;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
+import io.paxos.protocol.Notice;
+import io.paxos.session.client.CommandOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -88,5 +90,41 @@ class BacklogTest {
         follower.driver.submitForClients(List.of(large));
         cluster.run(20);
         assertEquals(2, forwards.size());
+    }
+
+    @Test
+    void aCommandThatWaitsForTheLinkUntilItsDeadlineFailsAsOverloaded() {
+        refuseAClientsCommand();
+        List<CommandOutcome> outcomes = follower.submit("x".repeat(2_000), 500);
+        cluster.run(600);
+        assertEquals(List.of(NodeOutcomes.OVERLOADED), outcomes);
+        assertEquals(1, forwards.size());
+    }
+
+    @Test
+    void aClientWhoseCommandMustWaitForTheLinkIsRefused() {
+        Command large = refuseAClientsCommand();
+        follower.notices.clear();
+        follower.driver.submitForClients(List.of(large));
+        cluster.run(20);
+        assertEquals(
+                List.of(new Notice.CommandsRefused(
+                        large.session(), large.sequence(), Message.RefusalReason.OVERLOADED)),
+                follower.notices);
+        assertEquals(1, forwards.size());
+    }
+
+    /** Forwards a large command of a client, and delivers the leader's refusal. Returns the command. */
+    private Command refuseAClientsCommand() {
+        Command large = new Command(
+                Command.Kind.COMMAND, new SessionId(0, 7), 1, 2, 1, new byte[ForwardedCommands.LARGE_BYTES_MIN]);
+        follower.driver.submitForClients(List.of(large));
+        cluster.run(1_000);
+        Message refusal = new Message.ClientRefused(
+                Message.RefusalReason.OVERLOADED, large.session(), large.sequence(), Ballot.NONE, 0);
+        FoundingId founding = leader.log.recover(leader.self, 1).founding().id();
+        follower.inbox.add(new Frame(founding, 0, leader.self, 1, refusal));
+        cluster.run(20);
+        return large;
     }
 }

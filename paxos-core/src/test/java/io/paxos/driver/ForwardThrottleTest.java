@@ -64,6 +64,25 @@ class ForwardThrottleTest {
         assertEquals(UNLIMITED, admitted(CHUNK_BYTES));
     }
 
+    @Test
+    void furtherRefusalsDoNotProlongTheWaitDuringAnEndlessBacklog() {
+        refuseOnASlowLink();
+        runBacklog(LEADER, Backlog.DELAY_MILLIS_MAX / 2);
+        throttle.onRefused(nowMillis);
+        runBacklog(LEADER, Backlog.DELAY_MILLIS_MAX / 2);
+        assertEquals(UNLIMITED, admitted(CHUNK_BYTES));
+    }
+
+    @Test
+    void aBacklogToAFormerLeaderLimitsNothing() {
+        throttle.onForwarded(LEADER);
+        throttle.onLeaderChanged();
+        throttle.onForwarded(new NodeId(2));
+        runBacklog(LEADER, 2 * PERIOD_MILLIS);
+        throttle.onRefused(nowMillis);
+        assertEquals(UNLIMITED, admitted(CHUNK_BYTES));
+    }
+
     private void refuseOnASlowLink() {
         throttle.onForwarded(LEADER);
         runBacklog(LEADER, 2 * PERIOD_MILLIS);

@@ -48,6 +48,15 @@ class SlowLinkTest {
     }
 
     @Test
+    void aCandidateWaitsForAPageForAMinuteAtMost() {
+        a.stand(B);
+        a.force();
+        assertEquals(List.of(), sentToB(59_000, Canvass.class));
+        assertEquals(Role.PREPARING, role());
+        assertFalse(sentToB(3_000, Canvass.class).isEmpty());
+    }
+
+    @Test
     void aCandidateAsksAgainWhenTheBacklogEndsAndThenGivesUp() {
         a.stand(B);
         a.force();
