@@ -5,7 +5,8 @@ import io.paxos.examples.kv.resp.RespReply;
 
 /**
  * Bounds the pattern matching of one command or transaction. A step is one byte of a pattern that {@link KeyPattern}
- * reads, or one byte of a key that matches. The count depends only on the keys and the pattern, so all nodes stop at the same point.
+ * reads, or one byte of a key that matches. The count depends only on the keys and the pattern, so all nodes stop at
+ * the same point.
  */
 final class MatchBudget {
 
@@ -26,7 +27,7 @@ final class MatchBudget {
         stepsLeft = STEPS_MAX;
     }
 
-    /** Begins a read. It may also pass over all keys twice, so that an ordinary pattern works in a store of any size. */
+    /** Begins a read. It may also pass over all keys twice, so that ordinary patterns work in any store. */
     void resetForRead(int keys, long keyBytes) {
         stepsLeft = STEPS_MAX + 2 * ((long) keys * STEPS_PER_KEY + keyBytes);
     }
