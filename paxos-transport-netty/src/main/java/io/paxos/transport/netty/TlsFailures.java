@@ -23,8 +23,8 @@ final class TlsFailures {
     private volatile @Nullable Failure unexpectedTls;
 
     TlsFailures(TransportLimits limits, LongSupplier nanoTime) {
-        long roundMillis = limits.reconnectMillisMax() + limits.connectTimeoutMillis() + limits.helloTimeoutMillis();
-        this.memoryNanos = TimeUnit.MILLISECONDS.toNanos(2 * roundMillis);
+        int roundMillis = limits.reconnectMillisMax() + limits.connectTimeoutMillis() + limits.helloTimeoutMillis();
+        this.memoryNanos = TimeUnit.MILLISECONDS.toNanos(2L * roundMillis);
         this.nanoTime = nanoTime;
     }
 

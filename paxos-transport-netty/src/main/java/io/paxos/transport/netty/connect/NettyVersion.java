@@ -43,7 +43,11 @@ public final class NettyVersion {
 
     private NettyVersion() {}
 
-    /** @throws IllegalStateException if this Netty cannot work; the message names the versions and the remedy */
+    /**
+     * Checks that this Netty can work.
+     *
+     * @throws IllegalStateException with the versions and the remedy
+     */
     public static void require() {
         if (REFUSAL != null) {
             throw new IllegalStateException(REFUSAL);
