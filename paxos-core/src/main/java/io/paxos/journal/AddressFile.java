@@ -7,7 +7,7 @@ import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The file that holds the last known addresses of the members. The node works without it, and older releases ignore it. */
+/** The file with the last known addresses of the members. The node works without it, and older releases ignore it. */
 final class AddressFile {
 
     private static final String FILE = "addresses";

@@ -188,7 +188,7 @@ final class PeerConnector implements OutboundConnection.Owner {
         runOffLoop(() -> lookUp(next.host(), source), this::onResolved);
     }
 
-    /** Returns the host's IP addresses, followed by the source of its hello. The source also replaces a failed lookup. */
+    /** Returns the host's IP addresses and then the source of its hello. If the lookup fails, returns the source. */
     private List<InetAddress> lookUp(String host, @Nullable InetAddress source) throws UnknownHostException {
         if (source == null) {
             return List.of(nameLookup.addressesOf(host));
