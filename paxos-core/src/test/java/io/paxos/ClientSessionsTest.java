@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.model.Command;
 import io.paxos.model.Command.Kind;
 import io.paxos.model.Entry;
+import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver;
@@ -264,7 +265,13 @@ class ClientSessionsTest {
             eventually("the reason is reported", () -> failures.size() == 1);
             assertTrue(failures.get(0).contains("differs from the majority's"), failures.get(0));
             assertEquals("y", text(cluster.node(3).submitAndWait(bytes("y"), Duration.ofSeconds(30))));
-            assertEquals(List.of(), cluster.node(1).health().reasons());
+            boolean wasVoter = cluster.node(1).status().membership().voters().contains(new NodeId(odd));
+            List<String> expected = wasVoter
+                    ? List.of("voters [n" + odd + "] cannot be reached: start them, or check the network")
+                    : List.of();
+            eventually(
+                    "only the stopped voter is reported",
+                    () -> cluster.node(1).health().reasons().equals(expected));
         }
     }
 }
