@@ -275,7 +275,7 @@ final class PeerConnector implements OutboundConnection.Owner {
         MemberTls tls = local.tls();
         if (tls != null && engine != null) {
             SslHandler handler = tls.newHandler(engine, newChannel);
-            newChannel.pipeline().addLast(new TlsHandshakeLimit(handler), handler);
+            newChannel.pipeline().addLast(new TlsHandshakeLimit(handler), handler, new SlicedWrites(newChannel));
         }
         newChannel.pipeline().addLast(new OutboundConnection(local, peer, this));
     }
