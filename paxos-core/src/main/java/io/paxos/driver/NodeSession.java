@@ -153,7 +153,6 @@ final class NodeSession {
             }
             cursorAfterProbe = cursor;
             cursor = firstUnapplied();
-            probeAtMillis = nowMillis + backoff.nextMillis();
         }
         List<Command> chunk = new ArrayList<>();
         long bytes = 0;
@@ -237,7 +236,8 @@ final class NodeSession {
         cursor = Math.max(last + 1, cursorAfterProbe);
         cursorAfterProbe = 0;
         leaderWasOverloaded = false;
-        if (probeAtMillis == Long.MAX_VALUE) {
+        boolean servesAsProbe = nowMillis >= probeAtMillis && chunk.get(0).sequence() == firstUnapplied();
+        if (probeAtMillis == Long.MAX_VALUE || servesAsProbe) {
             probeAtMillis = nowMillis + backoff.nextMillis();
         }
     }
@@ -253,7 +253,9 @@ final class NodeSession {
 
     /** Records that the chunk must wait for a slow link. Unlike a refusal, this does not lengthen later pauses. */
     void onChunkPostponed(List<Command> chunk, long untilMillis) {
+        long resumeAt = cursorAfterProbe;
         takeBack(chunk);
+        cursor = Math.max(cursor, resumeAt); // a probe stays due, and is no reason to resend the later chunks
         leaderWasOverloaded = true;
         pausedUntilMillis = untilMillis;
     }
