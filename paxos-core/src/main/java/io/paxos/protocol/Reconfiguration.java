@@ -114,9 +114,10 @@ final class Reconfiguration {
             return answerTo(request, ChangeObstacle.NO_QUORUM, polls.slowest(next.voters()));
         }
         // A lagging voter answers polls and promises, but casts no votes once it holds openVotesMax open ones.
+        // Its promise may also wait behind the data that it fetches, and the change needs a new phase 1.
         // The leader never lags, although it reports a short prefix while it repairs a lost value.
         VoterSet caughtUp = next.add(next.votersAmong(votersStoring(next, polls.recentPrefix())), memberships.self());
-        if (next.isPhase2Quorum(caughtUp)) {
+        if (next.isPhase1Quorum(caughtUp) && next.isPhase2Quorum(caughtUp)) {
             return null;
         }
         List<MemberId> others = votersStoring(next, 0).stream()

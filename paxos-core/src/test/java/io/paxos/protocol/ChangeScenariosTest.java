@@ -282,7 +282,7 @@ class ChangeScenariosTest {
     }
 
     @Test
-    void aChangeWaitsIfItsPhase2QuorumNeedsALaggingVoter() {
+    void aChangeWaitsIfEitherQuorumNeedsALaggingVoter() {
         cluster.lose(packet -> packet.to().equals(C)
                 && (packet.message() instanceof ChosenNotice || packet.message() instanceof CatchUpPage));
         cluster.awaitService(A, B);
@@ -291,7 +291,9 @@ class ChangeScenariosTest {
         Membership withoutLeader = cluster.next(B, C);
         Membership largerQuorum =
                 new Membership(2, List.of(A, B, C), List.of(), new QuorumSystem.FlexibleSizes(1, 3), 4);
-        for (Membership next : List.of(removal, demotion, withoutLeader, largerQuorum)) {
+        Membership largerElection =
+                new Membership(2, List.of(A, B, C), List.of(), new QuorumSystem.FlexibleSizes(3, 2), 4);
+        for (Membership next : List.of(removal, demotion, withoutLeader, largerQuorum, largerElection)) {
             cluster.request(B, next, false, cluster.after(500));
             assertDeferred(B, ChangeObstacle.NOT_CAUGHT_UP, C);
             assertEquals(0, cluster.replica(A).history().featureLevel());
