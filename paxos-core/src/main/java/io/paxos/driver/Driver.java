@@ -170,7 +170,7 @@ public final class Driver {
         this.rivals = new RivalClusters(ports, outbox, members, clock, options.timing());
         this.changes = new PendingChanges(members, core, outbox, session, feed, clock, options.timing());
         this.backlogs = new BacklogMonitor(ports, outbox, clock, options.timing(), this::onBacklog);
-        this.uncertainVoters = new UncertainVoters(recovered, core);
+        this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
         outbox.setSnapshotStatusSource(snapshots::status);
         members.recover(recovered, restored);
     }
@@ -204,7 +204,7 @@ public final class Driver {
             rivals.onTime();
             reportHealth(); // the only voter would otherwise lead at once
         }
-        uncertainVoters.update(feed.applied());
+        uncertainVoters.update();
         if (timeAdvanced && !clock.wasPaused()) {
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }
@@ -336,10 +336,7 @@ public final class Driver {
         }
         reportNextExpiry(report.nothingExpiresBeforeMillis());
         members.onApplied(report.members());
-        MembershipHistory missed = members.historyMissedByCore();
-        if (missed != null) {
-            core.stepAndDrain(new Event.MembershipApplied(missed));
-        }
+        uncertainVoters.update();
         for (StateDigest digest : report.digests()) {
             divergenceDetector.onApplied(digest);
         }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.RestorePoint;
 import io.paxos.model.DurableState;
-import io.paxos.model.SlotRange;
+import io.paxos.model.MembershipHistory;
 import io.paxos.protocol.Event;
 
 /**
@@ -10,30 +11,41 @@ import io.paxos.protocol.Event;
  *
  * <p>Suppose C ran a release without membership changes, and committed the addition of D and E without applying it. C
  * is upgraded, and cannot read the slots of that change. C and B are a majority of the founding voters. They would
- * choose values that A, D and E never see. So C must first repair and apply these slots.
+ * choose values that A, D and E never see. So C must first repair these slots, and apply its whole log.
+ *
+ * <p>Until then the core receives no history from the applied slots. It would store that partial history, and a restart
+ * would take it for complete.
  */
 final class UncertainVoters {
     private final EffectExecutor core;
-
-    /** The last slot that may hide a change; 0 if there is none. */
-    private long lastDamagedSlot;
-
+    private final KnownMembers members;
+    private final ApplyFeed feed;
+    private boolean isUncertain;
     private boolean isReported;
 
-    UncertainVoters(DurableState recovered, EffectExecutor core) {
+    UncertainVoters(
+            DurableState recovered, RestorePoint restored, EffectExecutor core, KnownMembers members, ApplyFeed feed) {
         this.core = core;
-        if (recovered.history() == null) { // only a release that supports changes stores a history
-            for (SlotRange damaged : recovered.unknown()) {
-                if (damaged.first() <= recovered.knownChosen()) {
-                    lastDamagedSlot = Math.min(damaged.last(), recovered.knownChosen());
-                }
-            }
-        }
+        this.members = members;
+        this.feed = feed;
+        // Only a release that supports changes stores a history, or applies a change.
+        this.isUncertain = recovered.history() == null
+                && (restored.members() != null || hasDamageAfter(restored.slot(), recovered));
     }
 
-    /** Notifies the core of a change. The core must already know the membership of the applied slots. */
-    void update(long appliedSlot) {
-        boolean isUncertain = appliedSlot < lastDamagedSlot;
+    private static boolean hasDamageAfter(long slot, DurableState recovered) {
+        return recovered.unknown().stream()
+                .anyMatch(damaged -> damaged.first() <= recovered.knownChosen()
+                        && Math.min(damaged.last(), recovered.knownChosen()) > slot);
+    }
+
+    /** Notifies the core of a history that it has missed, and of the end of the uncertainty. */
+    void update() {
+        isUncertain &= feed.applied() < feed.knownChosen();
+        MembershipHistory missed = isUncertain ? null : members.historyMissedByCore();
+        if (missed != null) {
+            core.stepAndDrain(new Event.MembershipApplied(missed));
+        }
         if (isUncertain != isReported) {
             isReported = isUncertain;
             core.stepAndDrain(new Event.VotersUncertain(isUncertain));

@@ -122,7 +122,7 @@ final class MembershipMutants {
                                 "a change is accepted although its phase-2 quorum needs a lagging voter")
                         .in(
                                 "protocol/Reconfiguration",
-                                "next.isPhase2Quorum(caughtUp)",
+                                "next.isPhase1Quorum(caughtUp) && next.isPhase2Quorum(caughtUp)",
                                 "next.isPhase2Quorum(reachable)")
                         .inRunsWithChanges(),
                 Mutant.of("complete-on-phase-1-quorum", "M4", "the reports of a phase-1 quorum complete a change")
@@ -245,10 +245,15 @@ final class MembershipMutants {
                         .in("journal/SegmentedJournal", "return storeHistory(updated.history());", "return true;")
                         .inRunsWithChanges(),
                 Mutant.of("hidden-change-ignored", "M1", "a node leads although damaged slots hide a change")
-                        .in("driver/UncertainVoters", "appliedSlot < lastDamagedSlot", "false")
+                        .in("driver/UncertainVoters", "feed.applied() < feed.knownChosen()", "false")
                         .caughtBy(
                                 "io.paxos.driver.UncertainVotersTest"
                                         + "#aNodeWhoseDamagedSlotsHideAChangeChoosesNothingWithTheFoundingVoters",
+                                "simulated old releases stop before they commit a change"),
+                Mutant.of("partial-history-stored", "M1", "a node stores the history of a half repaired log")
+                        .in("driver/UncertainVoters", "isUncertain ? null :", "")
+                        .caughtBy(
+                                "io.paxos.driver.UncertainVotersTest#aRestartDuringTheRepairKeepsTheVotersUncertain",
                                 "simulated old releases stop before they commit a change"),
                 Mutant.of("own-change-called-stale", "C4", "a change is refused once a later one has followed it")
                         .in("driver/PendingChanges", "!plan.isResult(result.membership())", "!plan.isResult(current)")
