@@ -21,7 +21,6 @@ import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;

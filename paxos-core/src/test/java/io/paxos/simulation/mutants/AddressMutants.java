@@ -27,6 +27,9 @@ final class AddressMutants {
                 Mutant.of("address-not-announced", "M7", "a node that has moved does not write its address to the log")
                         .in(MEMBERS, "session.submitAddress(self.node(), ownAddress);", "")
                         .inRunsWithChanges()
+                        .thatStalls(),
+                Mutant.of("reported-address-ignored", "M7", "a node ignores the addresses that other members report")
+                        .in("driver/AddressExchange", "known.put(reported.node(), reported);", "")
                         .thatStalls());
     }
 }

@@ -48,10 +48,11 @@ final class SlicedWrites extends ChannelOutboundHandlerAdapter {
         if (!queue.isEmpty()) {
             awaitsSlice = true;
             // A separate task lets the event loop serve its other connections first.
-            written.addListener(done -> EventLoops.executeUnlessShutDown(ctx.channel().eventLoop(), () -> {
-                awaitsSlice = false;
-                flush(ctx);
-            }));
+            written.addListener(
+                    done -> EventLoops.executeUnlessShutDown(ctx.channel().eventLoop(), () -> {
+                        awaitsSlice = false;
+                        flush(ctx);
+                    }));
         }
         ctx.writeAndFlush(slice, written);
     }
