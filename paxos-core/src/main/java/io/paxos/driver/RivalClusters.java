@@ -4,6 +4,7 @@ package io.paxos.driver;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
 import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Timing;
 import io.paxos.session.client.CommandOutcome;
@@ -101,7 +102,8 @@ final class RivalClusters {
                         && nowMillis - rival.getValue() > SILENT_WAITS_MAX * firstAnswersMillis);
         for (NodeId node : configured) {
             if (!members.isListed(node) && ports.isReachable(node)) {
-                outbox.send(node, new Message.FollowRequest(own.id()));
+                // A voter ignores a non-member that claims a founding, unless membership changes are enabled.
+                outbox.send(node, new Message.FollowRequest(FoundingId.NONE));
             }
         }
     }

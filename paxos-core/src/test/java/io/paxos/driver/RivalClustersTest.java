@@ -43,6 +43,19 @@ class RivalClustersTest {
     }
 
     @Test
+    void aClusterThatDoesNotListTheAskingNodeAnswersIt() {
+        TurnedNode asking = restartWithStrangerConfigured();
+        asking.turn(cluster.nowMillis);
+        Message question = asking.sent.get(0).frame().message();
+
+        TurnedCluster three = new TurnedCluster(3);
+        TurnedNode asked = three.settle();
+        asked.inbox.add(new Frame(OTHER, 0, STRANGER, 1, question));
+        asked.turn(three.nowMillis);
+        assertTrue(asked.takeSent().contains("FollowAnswer>n7"));
+    }
+
+    @Test
     void aConfiguredRivalCountsUntilItReturnsEmpty() {
         TurnedNode node = restartWithStrangerConfigured();
         cluster.settle();
