@@ -17,11 +17,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class AttachedSessions {
 
+    /** Results of this total size are delivered at once. One batch can produce more results than fit into the heap. */
+    private static final int UNDELIVERED_BYTES_MAX = 1 << 20;
+
     private final AttachedSession own;
     private final Map<SessionId, AttachedSession> clients = new LinkedHashMap<>();
 
     /** Client sessions with undelivered updates, in order of their first update. */
     private final List<AttachedSession> updatedSessions = new ArrayList<>();
+
+    /** The total size of the results in {@link #updatedSessions}. */
+    private long undeliveredBytes;
 
     /** Caches the last lookup, because consecutive commands often belong to one session. */
     private SessionId cachedId;
@@ -64,6 +70,12 @@ final class AttachedSessions {
     void result(AttachedSession session, SessionResult result) {
         markUpdated(session);
         session.add(result);
+        if (session != own) {
+            undeliveredBytes += result.result().length;
+            if (undeliveredBytes >= UNDELIVERED_BYTES_MAX) {
+                notifyReceivers();
+            }
+        }
     }
 
     void onGap(AttachedSession session, long expectedSequence) {
@@ -97,6 +109,7 @@ final class AttachedSessions {
             }
         }
         updatedSessions.clear();
+        undeliveredBytes = 0;
     }
 
     void forEachReceiver(BiConsumer<AttachedSession, SessionReceiver> action) {

@@ -22,6 +22,7 @@ import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
+import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -31,6 +32,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,35 @@ class LogApplierTest {
         assertEquals(5, again.results().get(0).sequence());
         assertEquals(List.of("r5", "r6"), texts(again.results()));
         assertEquals(List.of("2", "3", "4", "5", "6"), applied());
+    }
+
+    @Test
+    void largeResultsOfAnAttachedSessionAreDeliveredBeforeTheSlotEnds() {
+        List<List<Long>> deliveries = new ArrayList<>();
+        LogApplier large = new LogApplier(entry -> new byte[512 << 10], OWN, BOOT);
+        large.apply(List.of(slot(1, 0, open(OTHER, 1))));
+        large.attach(OTHER, 1, new SessionReceiver() {
+            @Override
+            public void attached(long nextSequence, List<SessionResult> cached) {}
+
+            @Override
+            public void results(List<SessionResult> results) {
+                deliveries.add(results.stream().map(SessionResult::sequence).toList());
+            }
+
+            @Override
+            public void gap(long nextSequence) {}
+
+            @Override
+            public void refused(long firstSequence, Refusal reason) {}
+
+            @Override
+            public void ended(String reason) {}
+        });
+        Command[] commands = new Command[5];
+        Arrays.setAll(commands, i -> commandOf(OTHER, 1, i + 2L));
+        large.apply(List.of(slot(2, 0, commands)));
+        assertEquals(List.of(List.of(2L, 3L), List.of(4L, 5L), List.of(6L)), deliveries);
     }
 
     @Test
