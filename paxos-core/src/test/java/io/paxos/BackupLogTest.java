@@ -160,6 +160,27 @@ final class BackupLogTest {
     }
 
     @Test
+    void logWithAnUnknownEndFailsUnlessAStaleBackupIsAllowed() throws IOException {
+        Path old = home.resolve("old");
+        try (PaxosNode node = start("old", "old", new Digest())) {
+            write(node, 1, 10);
+            long slot = node.snapshot().join();
+            write(node, 4, 10);
+            // The files of a running node equal those after a crash: only the log shows how far the node has come.
+            Path crashed = Files.createDirectory(home.resolve("crashed"));
+            for (String name : List.of("identity", SnapshotSource.fileOf(slot))) {
+                Files.copy(old.resolve(name), crashed.resolve(name));
+            }
+            String shortfall = "the backup may lack slots after slot " + slot;
+            String refusal =
+                    assertThrows(IOException.class, () -> copy("crashed")).getMessage();
+            assertTrue(refusal.startsWith(shortfall) && refusal.contains(" is missing"), refusal);
+            assertEquals(slot, copy("crashed", BackupOption.ALLOW_STALE).slot());
+            assertTrue(warnings.get(warnings.size() - 1).startsWith(shortfall), warnings::toString);
+        }
+    }
+
+    @Test
     void newerBackupOfTheSameNameStaysUnlessItIsDamaged() throws IOException {
         Path file = home.resolve("file");
         try (PaxosNode node = start("lost", "shop", new Digest())) {

@@ -94,6 +94,11 @@ final class BackupContent implements Closeable {
         return newestSnapshotSlot <= lastSlot() && log != null && log.voteIn(lastSlot() + 1) != null;
     }
 
+    /** Returns whether damage hides the end of the log. */
+    boolean isEndUnknown() {
+        return log != null && log.isEndUnknown();
+    }
+
     boolean isLogReadable() {
         return log != null;
     }

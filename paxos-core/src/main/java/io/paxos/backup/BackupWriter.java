@@ -199,11 +199,16 @@ public final class BackupWriter {
                             + "; take one with --server or PaxosNode.snapshot()");
         }
         long lacking = damagedSnapshots.stream().reduce(wantedSlot, Math::max) - last;
+        String end = " after slot " + last + content.describeAge(epochMillis);
+        if (isDamageCertain && content.isEndUnknown() && (lacking <= 0 || content.endsAtVote())) {
+            return warnOrRefuse("the backup may lack slots" + end + ", because the end of the log is lost: "
+                    + content.damage().get(0));
+        }
         if (content.isLogReadable() && lacking <= 0) {
             return null;
         }
         String amount = content.isLogReadable() ? lacking + (lacking == 1 ? " slot" : " slots") : "all slots";
-        String shortfall = "the backup lacks " + amount + " after slot " + last + content.describeAge(epochMillis);
+        String shortfall = "the backup lacks " + amount + end;
         if (content.endsAtVote()) {
             return shortfall + ", because the node has only voted and does not know the result;"
                     + " a restore from its directory includes the votes";
@@ -211,6 +216,11 @@ public final class BackupWriter {
         shortfall += content.isLogReadable()
                 ? ", because slot " + (last + 1) + " is missing or damaged"
                 : ", because the log cannot be read: " + content.damage().get(0);
+        return warnOrRefuse(shortfall);
+    }
+
+    /** Returns the shortfall as a warning if a stale backup is allowed. Otherwise throws. */
+    private String warnOrRefuse(String shortfall) throws IOException {
         if (!allowsStale) {
             throw new IOException(
                     shortfall + "; back up another node, or use --allow-stale or BackupOption.ALLOW_STALE");

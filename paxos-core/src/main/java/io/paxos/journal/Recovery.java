@@ -45,6 +45,7 @@ final class Recovery {
     private @Nullable ByteBuffer window;
     private long largestSegmentBytes;
     private long lastSegment;
+    private boolean hasReachedEnd;
 
     Recovery(JournalDirectory directory, RecoveryObserver observer) {
         this(directory, directory.identity(), observer);
@@ -128,6 +129,11 @@ final class Recovery {
         }
     }
 
+    /** Returns whether all segments were read, even if a refusal followed. */
+    boolean hasReachedEnd() {
+        return hasReachedEnd;
+    }
+
     /** Returns the result. After a refusal, it covers the records before the refused location. */
     Log log() {
         return new Log(
@@ -200,6 +206,7 @@ final class Recovery {
                 scan(segmentSequences.get(i), limits[i], i + 1 < limits.length ? Place.FOLLOWED : Place.LAST);
             }
         }
+        hasReachedEnd = true;
         if (log.stateBuilder().summary().boot() > identity.boot()) {
             throw JournalException.damaged(
                     SegmentHeader.fileName(lastSegment),

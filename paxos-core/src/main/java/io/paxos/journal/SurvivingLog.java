@@ -30,6 +30,7 @@ public final class SurvivingLog {
     private final Map<Long, Proposal> votes = new TreeMap<>();
     private final Ballot highestBallot;
     private final List<String> damage = new ArrayList<>();
+    private boolean isEndUnknown;
 
     /**
      * Verifies and indexes the log.
@@ -50,6 +51,7 @@ public final class SurvivingLog {
                 throw refused;
             }
             damage.add(String.valueOf(refused.getMessage()));
+            isEndUnknown |= !recovery.hasReachedEnd();
         }
         Recovery.Log log = recovery.log();
         log.damage().forEach(each -> damage.add(each.toString()));
@@ -69,6 +71,7 @@ public final class SurvivingLog {
             return identity;
         }
         damage.add("journal file " + SegmentHeader.fileName(identity.lastSegment()) + " is missing");
+        isEndUnknown = true;
         return identity.withSegment(last, DurableWatermark.NOTHING);
     }
 
@@ -104,6 +107,11 @@ public final class SurvivingLog {
         return Math.max(
                 Math.max(summary.highestSlot(), summary.knownChosen()),
                 identity.forced().highestSlot());
+    }
+
+    /** Returns whether {@linkplain #damage damage} hides the end of the log, which may be after the highest slot. */
+    public boolean isEndUnknown() {
+        return isEndUnknown;
     }
 
     /** Returns the highest ballot of the node's promise, and of the chosen values above its commit index. */
