@@ -131,7 +131,7 @@ final class BackupLogTest {
         try (PaxosNode node = start("old", "old", original)) {
             write(node, 3, 10);
         }
-        copy("old");
+        assertEquals(copy("old").slot(), copy("old").slot(), "a backup of the same slot is replaced");
         assertEquals(List.of(), warnings);
         assertEquals(original.value, restoredValue("new"));
     }

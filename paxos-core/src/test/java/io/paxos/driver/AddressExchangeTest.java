@@ -62,6 +62,13 @@ class AddressExchangeTest {
     }
 
     @Test
+    void theAddressOfARemovedMemberIsForgotten() {
+        assertEquals(Map.of(N3.node(), "a:1"), hintsAfter(N3, 1, "a:1"));
+        exchange.onTime(10, List.of(N2.node(), N4.node()));
+        assertEquals(Map.of(), exchange.hints());
+    }
+
+    @Test
     void reachableMembersAreAskedInTurnWhileOneIsMissing() {
         long intervalMillis = TurnedCluster.TIMING.electionTimeoutMinMillis();
         exchange.onTime(0, OTHERS);

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.apply.InstallResult;
+import io.paxos.apply.NodeProcesses;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
 import io.paxos.apply.RestorePoint;
 import io.paxos.message.Message;
 import io.paxos.model.DurableState;
+import io.paxos.model.SnapshotId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -125,6 +128,43 @@ class LoadingReadsTest {
         assertEquals(NOT_LOADED, read(survivor, ReadTask.Kind.LOCAL, LEADER_WAIT_MILLIS - 100));
         String answer = read(survivor, ReadTask.Kind.LOCAL, 500);
         assertEquals(survivor.entries.size() + " commands", answer);
+    }
+
+    @Test
+    void withALeaderTheWaitForTheEndOfTheLogIsUnlimited() {
+        writeCommands();
+        TurnedNode crashed = cluster.leader();
+        DurableState found = crashed.log.recover(crashed.self, 2);
+        LoadTracker load = new LoadTracker(found, RestorePoint.NOTHING, 600);
+        load.onStateChanged(true);
+        load.update(0, found.knownChosen(), false, true);
+        load.update(1_000_000, found.knownChosen(), false, true);
+        assertTrue(load.isLoading());
+        load.update(1_000_000, crashed.apply.applied(), false, true);
+        assertFalse(load.isLoading());
+    }
+
+    @Test
+    void anInstalledSnapshotWithTheOwnSessionEndsTheLoading() {
+        cluster.settle();
+        TurnedNode survivor = restartAlone(2, 2);
+        survivor.applyStuck = true;
+        cluster.tick();
+        assertTrue(survivor.driver.status().loading());
+        RestorePoint point = new RestorePoint(50, 0, 100, null, true);
+        survivor.driver
+                .snapshots()
+                .onInstallFinished(new InstallResult(
+                        new SnapshotId(50, 100, 7),
+                        false,
+                        point,
+                        1,
+                        List.of(),
+                        Long.MAX_VALUE,
+                        false,
+                        NodeProcesses.UNKNOWN));
+        cluster.tick();
+        assertFalse(survivor.driver.status().loading());
     }
 
     @Test

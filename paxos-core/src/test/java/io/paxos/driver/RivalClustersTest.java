@@ -3,6 +3,7 @@ package io.paxos.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -80,6 +82,27 @@ class RivalClustersTest {
         cluster.run(9_000);
         assertFalse(node.driver.isReady());
         cluster.settle();
+    }
+
+    @Test
+    void aRemovedNodeMayJoinAnotherClusterOfTheSameName() {
+        TurnedCluster two = new TurnedCluster(2);
+        two.settle();
+        TurnedNode kept = two.node(1);
+        MemberId removed = two.node(2).self;
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        kept.driver.changeMembership(MembershipEdits.basedOn(1).remove(removed.node()), 5_000, outcomes::add);
+        two.runUntil("the change ends", () -> !outcomes.isEmpty());
+        assertInstanceOf(ChangeOutcome.Done.class, outcomes.get(0));
+        two.run(1_000);
+        two.down.add(2);
+        two.settle();
+
+        MemberId reused = new MemberId(removed.node(), new Incarnation(70));
+        kept.inbox.add(new Frame(OTHER, 0, reused, 1, new Message.FollowRequest(OTHER)));
+        two.run(1_000);
+        assertNull(kept.driver.status().cluster().rivalReason());
+        assertTrue(kept.driver.isReady());
     }
 
     @Test

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.RestoreReport;
 import io.paxos.SeededRestore;
+import io.paxos.backup.BackupWriter;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
@@ -23,6 +24,7 @@ import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.SnapshotWriter;
 import io.paxos.storage.Storage;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -123,6 +125,17 @@ final class RestoreFilesTest {
                             .toList(),
                     values);
         }
+    }
+
+    @Test
+    void backupLeavesOutTheVotesOfOneAmongSeveralVoters() throws IOException {
+        writeLog();
+        BackupWriter writer = new BackupWriter(source, warnings::add, NOW / 1_000, false);
+        assertEquals(21, writer.writeToStream(OutputStream.nullOutputStream()).slot());
+        assertEquals(
+                List.of("the backup lacks 3 slots after slot 21, because the node has only voted and does not know the"
+                        + " result; a restore from its directory includes the votes"),
+                warnings);
     }
 
     @Test

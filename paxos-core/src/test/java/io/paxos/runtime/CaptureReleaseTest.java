@@ -90,6 +90,15 @@ class CaptureReleaseTest {
     }
 
     @Test
+    void aCaptureOfTheNewestSnapshotsSlotIsStillWritten() throws Exception {
+        capture(20, () -> {});
+        capture(20, () -> {});
+        capture(10, () -> {});
+        runUntil("release 10");
+        assertEquals(List.of("write 20", "release 20", "write 20", "release 20", "write 10", "release 10"), calls);
+    }
+
+    @Test
     void aCaptureIsReleasedAfterItsWriteHasFailed() throws Exception {
         capture(10, () -> {
             throw new IllegalStateException("a bug in writeTo");

@@ -59,6 +59,13 @@ class LeaderReporterTest {
     }
 
     @Test
+    void aChangeAfterTheEndIsNotReported() {
+        assertNull(reporter.end());
+        elect(2);
+        assertEquals(List.of(), deliver());
+    }
+
+    @Test
     void theEndIsReportedIfTheListenerHasNotYetLearnedOfTheSuccessor() {
         elect(1);
         deliver();

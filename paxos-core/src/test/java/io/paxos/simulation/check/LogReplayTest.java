@@ -66,6 +66,15 @@ class LogReplayTest {
     }
 
     @Test
+    void staleReadInTheMiddleOfTheLogIsAViolation() {
+        apply(7, 1, 1, 0);
+        apply(8, 2, 2, 0);
+        query(1, 1);
+
+        assertInstanceOf(Verdict.NotLinearizable.class, check(new Items()));
+    }
+
+    @Test
     void wrongAnswerWithoutAMarkIsAViolation() {
         apply(7, 1, 1, 0);
         history.respond(history.invoke(1, 0, 0), 5, 0);
