@@ -3,7 +3,6 @@ package io.paxos.transport.netty.client.endpoint;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -18,15 +17,10 @@ import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.MemoryAccount;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * AWAITING_HELLO ── hello refused, missing or malformed ───────────────────────────────▶ CLOSED
  * </pre>
  *
- * <p>Commands that arrive together are passed to the node as one batch. The node's threads queue the answers, and one
- * task of the event loop sends them all.
+ * <p>{@link EndpointRequests} passes the requests to the node. The node's threads queue the answers, and one task of
+ * the event loop sends them all.
  *
  * <p>The connection stops reading if the node is overloaded. It also stops if the client has too much in flight or does
  * not read its answers, or if it must wait for {@linkplain MemoryAccount memory}. TCP then slows the client down.
@@ -55,31 +49,24 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     private final EndpointContext endpoint;
     private final EndpointHandshake handshake;
-    private final CommandIntake intake;
-    private final EndpointSessions sessions;
+    private final UpdateQueue updates;
     private final OutgoingFrames frames = new OutgoingFrames();
     private final StallDetector stalls = new StallDetector();
-    private final Queue<Object> updates = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean sendScheduled = new AtomicBoolean();
 
     @SuppressWarnings("NullAway.Init") // handlerAdded sets it
     private MemoryAccount memory;
 
     @SuppressWarnings("NullAway.Init") // handlerAdded sets it
-    private EndpointReads reads;
+    private EndpointRequests requests;
+
+    @SuppressWarnings("NullAway.Init") // handlerAdded sets it
+    private volatile ChannelHandlerContext context;
 
     private State state = State.AWAITING_HELLO;
-    private @Nullable ChannelHandlerContext context;
-    private volatile @Nullable Channel channel;
     private String remote = "an unknown address";
     private String clientName = "";
-    private @Nullable Future<?> retryTimer;
     private int clientFrameBytesMax = ClientCodec.HELLO_BYTES_MAX;
     private int version;
-
-    /** Null unless the protocol version has watches. */
-    private @Nullable EndpointWatches watches;
-
     private int frameLength;
 
     /** Whether the input may contain complete frames, which had to wait. */
@@ -90,30 +77,28 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     public EndpointConnection(EndpointContext endpoint) {
         this.endpoint = endpoint;
         this.handshake = new EndpointHandshake(endpoint, this::onHandshakeFailed);
-        this.intake = new CommandIntake(endpoint.gateway());
-        this.sessions = new EndpointSessions(endpoint, this, intake);
+        this.updates = new UpdateQueue(endpoint);
     }
 
     // ---- opening and closing ----------------------------------------------------------------------------------------
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
         memory = endpoint.memory()
-                .open(ctx.channel(), new MemoryUse(ctx), endpoint.limits().frameBytesMax());
-        reads = new EndpointReads(endpoint.gateway(), memory, this::enqueue);
+                .open(ctx.channel(), new MemoryUse(), endpoint.limits().frameBytesMax());
+        requests = new EndpointRequests(endpoint, this, ctx.channel(), memory);
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) throws Exception {
-        context = ctx;
-        channel = ctx.channel();
         remote = String.valueOf(ctx.channel().remoteAddress());
         handshake.begin(ctx.channel());
         super.channelActive(ctx);
     }
 
     private void onHandshakeFailed(String why) {
-        if (state == State.AWAITING_HELLO && context != null) {
+        if (state == State.AWAITING_HELLO) {
             closeUnidentified(context, why);
         }
     }
@@ -124,16 +109,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         close(ctx);
         handshake.end(ctx.channel());
         endpoint.onConnectionClosed(this);
-        if (retryTimer != null) {
-            retryTimer.cancel(false);
-        }
-        sessions.detachAll();
-        intake.clear();
-        reads.clear();
-        if (watches != null) {
-            watches.clear();
-        }
-        updates.clear();
+        requests.clear();
     }
 
     private void close(ChannelHandlerContext ctx) {
@@ -146,11 +122,12 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         close(ctx);
     }
 
-    private void onViolation(ChannelHandlerContext ctx, String violation) {
+    /** Closes the connection, because the client has violated the protocol. */
+    void onViolation(String violation) {
         warn(
                 RateLimitedLog.Kind.MISBEHAVING_PEER,
                 "closed the connection of client '" + clientName + "' from " + remote + ": it sent " + violation);
-        refuse(ctx, Reason.MISBEHAVED, violation);
+        refuse(context, Reason.MISBEHAVED, violation);
     }
 
     private void refuse(ChannelHandlerContext ctx, Reason reason, String text) {
@@ -174,7 +151,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             LOG.debug("{}: the connection from {} failed", endpoint.name(), remote, reason);
             close(ctx);
         } else if (state == State.SERVING) {
-            onViolation(ctx, "a malformed frame, " + reason.getMessage());
+            onViolation("a malformed frame, " + reason.getMessage());
         } else if (state == State.AWAITING_HELLO) {
             closeUnidentified(ctx, "its hello is malformed, " + reason.getMessage());
         }
@@ -197,7 +174,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         if (state == State.CLOSED) {
             in.skipBytes(in.readableBytes());
-        } else if (state == State.SERVING && !(isWithinLimits() && memory.mayProcess())) {
+        } else if (state == State.SERVING && !(requests.isWithinLimits() && memory.mayProcess())) {
             decodingPaused = true;
             return; // the bytes stay in the buffer until reading resumes
         } else if (state == State.AWAITING_HELLO && !handshake.checkMagic(in)) {
@@ -226,8 +203,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         in.skipBytes(length);
         frameLength = 0;
         memory.onRequestComplete();
-        if (state == State.SERVING) {
-            serve(ctx, message);
+        if (state == State.SERVING && message instanceof ClientMessage.Ping ping) {
+            frames.add(new ClientMessage.Pong(ping.nonce(), endpoint.gateway().agreedTimeMillis()));
+        } else if (state == State.SERVING) {
+            requests.serve(message);
         } else if (message instanceof ClientMessage.Hello hello) {
             answerHello(ctx, hello);
         } else {
@@ -253,7 +232,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         } else {
             state = State.SERVING;
             if (version >= ClientCodec.VERSION_WITH_WATCHES) {
-                watches = new EndpointWatches(endpoint, ctx.channel(), memory, this::enqueue);
+                requests.allowWatches();
             }
             clientFrameBytesMax = Math.max(hello.frameBytesMax(), ClientCodec.HELLO_BYTES_MAX);
             LOG.debug("{}: client '{}' is connected from {}", endpoint.name(), clientName, remote);
@@ -290,37 +269,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         return version;
     }
 
-    private void serve(ChannelHandlerContext ctx, ClientMessage message) {
-        if (message instanceof ClientMessage.Submit submit) {
-            refuseIfViolation(ctx, sessions.submit(submit.commands()));
-            if (intake.isFull()) {
-                submitBatch();
-            }
-        } else if (message instanceof ClientMessage.Reads request) {
-            reads.submit(request.reads());
-        } else if (message instanceof ClientMessage.Ping ping) {
-            frames.add(new ClientMessage.Pong(ping.nonce(), endpoint.gateway().agreedTimeMillis()));
-        } else if (message instanceof ClientMessage.Attach attach) {
-            sessions.detach(attach.session());
-            submitBatch(); // commands of other sessions need not wait until this one is attached
-            refuseIfViolation(ctx, sessions.attach(attach.session(), attach.boot()));
-        } else if (message instanceof ClientMessage.Detach detach) {
-            sessions.detach(detach.session());
-        } else if (message instanceof ClientMessage.Subscribe subscribe && watches != null) {
-            watches.add(subscribe.id(), subscribe.query());
-        } else if (message instanceof ClientMessage.Unsubscribe unsubscribe && watches != null) {
-            watches.remove(unsubscribe.id());
-        } else {
-            onViolation(
-                    ctx,
-                    "a message that clients of version " + version + " do not send: " + ClientMessageKind.of(message));
-        }
-    }
-
-    private void refuseIfViolation(ChannelHandlerContext ctx, @Nullable String violation) {
-        if (violation != null) {
-            onViolation(ctx, violation);
-        }
+    boolean isServing() {
+        return state == State.SERVING;
     }
 
     @Override
@@ -331,68 +281,17 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     }
 
     private void finishDecoding(ChannelHandlerContext ctx) {
-        submitBatch();
-        resumeWatches();
+        requests.submitBatch();
+        requests.resumeWatches();
         frames.flush(ctx.channel());
     }
 
     // ---- flow control -----------------------------------------------------------------------------------------------
 
-    private void submitBatch() {
-        if (!intake.isReady() || state != State.SERVING) {
-            return;
-        }
-        try {
-            if (!intake.offer(sessions)) {
-                retryLater();
-            }
-        } catch (IllegalArgumentException invalid) {
-            ChannelHandlerContext ctx = context;
-            if (ctx != null) {
-                onViolation(ctx, "a command that the node cannot accept: " + FailureText.of(invalid));
-            }
-        }
-    }
-
-    private void retryLater() {
-        ChannelHandlerContext ctx = context;
-        if (ctx != null) {
-            retryTimer = ctx.executor().schedule(this::retry, intake.nextPauseMillis(), TimeUnit.MILLISECONDS);
-            scheduleBusyPong(ctx);
-        }
-    }
-
-    private void retry() {
-        ChannelHandlerContext ctx = context;
-        if (state != State.SERVING || ctx == null) {
-            return;
-        }
-        intake.endPause();
-        submitBatch();
-        updateAutoRead();
-    }
-
-    /**
-     * Returns whether to continue reading from the socket. Reading stops only above the limits, because a client that
-     * is exactly at them must still be able to resend commands and to ping.
-     */
-    private boolean isWithinLimits() {
-        Channel current = channel;
-        return !intake.isRefused()
-                && sessions.load().commands() <= endpoint.limits().commandsMax()
-                && sessions.load().bytes() <= endpoint.limits().commandBytesMax()
-                && reads.unansweredCount() <= endpoint.limits().readsMax()
-                && current != null
-                && current.isWritable();
-    }
-
     /** Pauses or resumes reading, and reports the connection's memory. It decodes the buffered bytes first. */
-    private void updateAutoRead() {
+    void updateAutoRead() {
         ChannelHandlerContext ctx = context;
-        if (ctx == null) {
-            return;
-        }
-        while (state == State.SERVING && decodingPaused && isWithinLimits() && memory.mayProcess()) {
+        while (state == State.SERVING && decodingPaused && requests.isWithinLimits() && memory.mayProcess()) {
             decodingPaused = false;
             try {
                 channelRead(ctx, Unpooled.EMPTY_BUFFER);
@@ -403,10 +302,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             }
         }
         if (state == State.SERVING) {
-            boolean mayRead = !decodingPaused && isWithinLimits() && memory.mayRead();
+            boolean mayRead = !decodingPaused && requests.isWithinLimits() && memory.mayRead();
             ctx.channel().config().setAutoRead(mayRead);
             if (memory.isPaused()) {
-                scheduleBusyPong(ctx);
+                scheduleBusyPong();
             }
         }
         memory.update();
@@ -416,29 +315,32 @@ public final class EndpointConnection extends ByteToMessageDecoder {
      * Sends unsolicited pongs while the node is overloaded or short of memory. The endpoint reads no pings during that
      * time, so the client would otherwise consider the node dead.
      */
-    private void scheduleBusyPong(ChannelHandlerContext ctx) {
+    void scheduleBusyPong() {
         if (!busyPongScheduled) {
             busyPongScheduled = true;
-            ctx.executor()
-                    .schedule(() -> sendBusyPong(ctx), EndpointLimits.BUSY_PONG_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            context.executor()
+                    .schedule(
+                            () -> sendBusyPong(context),
+                            EndpointLimits.BUSY_PONG_INTERVAL_MILLIS,
+                            TimeUnit.MILLISECONDS);
         }
     }
 
     private void sendBusyPong(ChannelHandlerContext ctx) {
         busyPongScheduled = false;
-        if (state != State.SERVING || !(intake.isRefused() || memory.isPaused())) {
+        if (state != State.SERVING || !(requests.isRefused() || memory.isPaused())) {
             return;
         }
         if (ctx.channel().isWritable()) { // otherwise the unread answers show that the node is alive
             frames.add(new ClientMessage.Pong(0, endpoint.gateway().agreedTimeMillis()));
             frames.flush(ctx.channel());
         }
-        scheduleBusyPong(ctx);
+        scheduleBusyPong();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) throws Exception {
-        resumeDeferredReads(ctx);
+        requests.resume();
         updateAutoRead();
         super.channelWritabilityChanged(ctx);
     }
@@ -447,44 +349,38 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     /** Queues an update for the client. Any thread may call this. One task sends all updates that have accumulated. */
     void enqueue(Object update) {
-        updates.add(update);
-        if (sendScheduled.compareAndSet(false, true)) {
+        if (updates.add(update)) {
             runOnLoop(this::sendUpdates);
         }
     }
 
     private void runOnLoop(Consumer<ChannelHandlerContext> task) {
-        Channel current = channel;
-        if (current == null) {
-            return;
-        }
         try {
-            current.eventLoop().execute(() -> {
-                ChannelHandlerContext ctx = context;
-                if (ctx != null) {
-                    task.accept(ctx);
-                }
-            });
+            context.channel().eventLoop().execute(() -> task.accept(context));
         } catch (RejectedExecutionException shutDown) {
             LOG.debug("{}: the event loop of {} is shut down", endpoint.name(), remote);
         }
     }
 
     private void sendUpdates(ChannelHandlerContext ctx) {
-        sendScheduled.set(false);
-        ResponsePacker answers = new ResponsePacker(
-                frames, clientFrameBytesMax, endpoint.gateway().agreedTimeMillis());
-        boolean hasResults = false;
-        for (Object update = updates.poll(); update != null; update = updates.poll()) {
-            hasResults |= update instanceof EndpointSession.Update;
+        try {
+            ResponsePacker answers = new ResponsePacker(
+                    frames, clientFrameBytesMax, endpoint.gateway().agreedTimeMillis());
+            boolean hasResults = updates.drain(update -> {
+                if (state == State.SERVING) {
+                    requests.pack(update, answers);
+                }
+            });
             if (state == State.SERVING) {
-                pack(update, answers);
+                answers.finish();
+                flushAnswers(ctx, hasResults);
             }
+        } finally {
+            updates.releaseDrained();
         }
-        if (state != State.SERVING) {
-            return;
-        }
-        answers.finish();
+    }
+
+    private void flushAnswers(ChannelHandlerContext ctx, boolean hasResults) {
         if (mustRedirect()) {
             redirect(ctx);
             return;
@@ -495,7 +391,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         } else if (hasResults) {
             memory.closeIfExhausted(); // the client gets the results when it attaches its sessions again
         }
-        resumeDeferredReads(ctx);
+        requests.resume();
         updateAutoRead();
     }
 
@@ -516,41 +412,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         close(ctx);
     }
 
-    private void resumeDeferredReads(ChannelHandlerContext ctx) {
-        if (state == State.SERVING && ctx.channel().isWritable()) {
-            reads.resume();
-            resumeWatches();
-        }
-    }
-
-    private void resumeWatches() {
-        if (state == State.SERVING && watches != null) {
-            watches.resume();
-        }
-    }
-
-    private void pack(Object update, ResponsePacker answers) {
-        if (update instanceof EndpointReads.GroupResult group) {
-            reads.onGroupResult(group);
-            group.answers().forEach(answers::read);
-        } else if (update instanceof EndpointWatches.Evaluated evaluated && watches != null) {
-            watches.onEvaluated(evaluated, answers);
-        } else if (update instanceof ClientMessage.ReadAnswer answer) {
-            answers.read(answer);
-        } else if (update instanceof ClientMessage message) {
-            answers.message(message);
-        } else if (update instanceof EndpointSession.Update sessionUpdate) {
-            sessions.report(sessionUpdate, answers);
-        }
-    }
-
     private final class MemoryUse implements MemoryAccount.Connection {
-        private final ChannelHandlerContext ctx;
-
-        MemoryUse(ChannelHandlerContext ctx) {
-            this.ctx = ctx;
-        }
-
         @Override
         public ByteBuf input() {
             return internalBuffer();
@@ -558,22 +420,22 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
         @Override
         public long heldBytes() {
-            return intake.heldBytes() + reads.heldBytes() + keptBytes();
+            return requests.heldBytes();
         }
 
         @Override
         public long keptBytes() {
-            return watches == null ? 0 : watches.heldBytes();
+            return requests.keptBytes();
         }
 
         @Override
         public boolean isBusy() {
-            return intake.isRefused() || reads.isBusy() || (watches != null && watches.isBusy());
+            return requests.isBusy();
         }
 
         @Override
         public void resume() {
-            resumeDeferredReads(ctx);
+            requests.resume();
             updateAutoRead();
         }
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The state that all connections of an endpoint share. Thread-safe. */
@@ -26,6 +27,7 @@ public final class EndpointContext {
     private final MemoryBudget memory;
     private final UnidentifiedConnections unidentified;
     private final Set<EndpointConnection> admittedConnections = ConcurrentHashMap.newKeySet();
+    private final AtomicLong queuedResultBytes = new AtomicLong();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
@@ -53,6 +55,11 @@ public final class EndpointContext {
 
     public MemoryBudget memory() {
         return memory;
+    }
+
+    /** Returns the size of the results in the {@link UpdateQueue}s of all connections. */
+    AtomicLong queuedResultBytes() {
+        return queuedResultBytes;
     }
 
     RateLimitedLog warnings() {

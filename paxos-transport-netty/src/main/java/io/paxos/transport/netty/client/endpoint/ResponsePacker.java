@@ -51,7 +51,12 @@ final class ResponsePacker {
     private SessionResult replaceIfTooLarge(SessionResult result) {
         return ClientFields.RESULT_OVERHEAD_BYTES + (long) result.result().length <= bodyBytesMax
                 ? result
-                : new SessionResult(result.sequence(), SessionResult.Status.RESULT_GONE, result.position(), NOTHING);
+                : withoutBytes(result);
+    }
+
+    /** Returns the report that the command took effect, and that its result is unavailable. */
+    static SessionResult withoutBytes(SessionResult result) {
+        return new SessionResult(result.sequence(), SessionResult.Status.RESULT_GONE, result.position(), NOTHING);
     }
 
     /** Adds the stored results of the session, followed by {@link ClientMessage.Attached}. */

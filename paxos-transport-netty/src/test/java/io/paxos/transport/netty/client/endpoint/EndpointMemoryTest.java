@@ -32,14 +32,17 @@ class EndpointMemoryTest {
     private static final byte[] LARGE = new byte[100_000];
     private static final byte[] SMALL = new byte[1];
 
+    private final Node node = new Node();
     private final EndpointContext endpoint = EmbeddedClient.newEndpoint(
-            new Node(), new EndpointLimits(99, 2, 64, 4_096, 64, FRAME_BYTES, 8 << 20, 3_000, 1, LIMIT));
+            node, new EndpointLimits(99, 2, 64, 4_096, 64, FRAME_BYTES, 8 << 20, 3_000, 1, LIMIT));
     private final MemoryBudget memory = endpoint.memory();
     private final List<Client> clients = new ArrayList<>();
     private long peakBytes;
 
     /** Answers an empty query with a large result, and any other query with a small one. */
     private static final class Node extends SilentGateway {
+        private final List<SessionReceiver> receivers = new ArrayList<>();
+
         @Override
         public void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver) {
             for (int i = 0; i < queries.size(); i++) {
@@ -49,6 +52,7 @@ class EndpointMemoryTest {
 
         @Override
         public void attach(SessionId session, long boot, SessionReceiver receiver) {
+            receivers.add(receiver);
             receiver.attached(
                     2, List.of(new SessionResult(1, SessionResult.Status.APPLIED, new Position(1, 0), LARGE)));
         }
@@ -60,6 +64,7 @@ class EndpointMemoryTest {
     void closedClientsHoldNothing() {
         clients.forEach(client -> client.connection.close());
         assertEquals(0, memory.bytes());
+        assertEquals(0, endpoint.queuedResultBytes().get());
     }
 
     @Test
@@ -137,6 +142,55 @@ class EndpointMemoryTest {
 
         assertTrue(peakBytes <= 2 * LIMIT + 2 * LARGE.length, "peak: " + peakBytes);
         assertTrue(memory.closedClients() > 0);
+    }
+
+    @Test
+    void resultsThatOutrunTheEventLoopAreBoundedAndLeaveSpaceForOthers() {
+        Client flooding = connect(new ClientMessage.Attach(new SessionId(0, 1), 1));
+        Client other = connect(new ClientMessage.Attach(new SessionId(0, 2), 1));
+        run();
+
+        node.receivers.get(0).results(results(2, 61, LARGE));
+        node.receivers.get(0).results(results(62, 62, SMALL));
+        node.receivers.get(1).results(results(2, 2, LARGE));
+
+        assertEquals("+".repeat(2 * LIMIT / LARGE.length + 1) + "-".repeat(39) + "+", receivedResults(flooding));
+        assertEquals("+", receivedResults(other));
+        node.receivers.get(0).results(results(63, 64, LARGE));
+        assertEquals("++", receivedResults(flooding), "sent results free their space");
+    }
+
+    @Test
+    void queuedResultsOfAllClientsShareOneCapacity() {
+        for (int i = 1; i <= CLIENTS; i++) {
+            connect(new ClientMessage.Attach(new SessionId(0, i), 1));
+        }
+        run();
+
+        node.receivers.forEach(receiver -> receiver.results(results(2, 61, LARGE)));
+
+        assertEquals(
+                (4 * LIMIT / LARGE.length + 1) * LARGE.length,
+                endpoint.queuedResultBytes().get());
+    }
+
+    private static List<SessionResult> results(long first, long last, byte[] result) {
+        return LongStream.rangeClosed(first, last)
+                .mapToObj(sequence ->
+                        new SessionResult(sequence, SessionResult.Status.APPLIED, new Position(sequence, 0), result))
+                .toList();
+    }
+
+    /** Returns a plus for each result that has its bytes, and a minus for each other one. */
+    private static String receivedResults(Client client) {
+        StringBuilder signs = new StringBuilder();
+        for (ClientMessage message : client.connection.received()) {
+            if (message instanceof ClientMessage.Results frame) {
+                frame.results()
+                        .forEach(each -> signs.append(each.status() == SessionResult.Status.APPLIED ? '+' : '-'));
+            }
+        }
+        return signs.toString();
     }
 
     private static ClientMessage reads(int count, byte[] query) {
