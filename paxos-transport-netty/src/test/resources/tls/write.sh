@@ -27,3 +27,4 @@ sample encrypted-pkcs8 genpkey -algorithm ED25519 -aes128 -pass pass:sample
 sample encrypted-pkcs1 genrsa -traditional -aes128 -passout pass:sample 1024
 openssl x509 -in ed25519.pem -addtrust serverAuth > trusted.pem
 openssl x509 -in ed448.pem -addreject serverAuth > rejected.pem
+openssl x509 -in ed448.pem -addtrust emailProtection > mail-only.pem

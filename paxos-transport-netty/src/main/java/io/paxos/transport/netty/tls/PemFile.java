@@ -16,6 +16,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -31,6 +32,9 @@ public final class PemFile {
     private static final Pattern BEGIN = Pattern.compile("-BEGIN ([A-Z0-9 ]{1,40})-++");
     private static final String TRUSTED_CERTIFICATE = "TRUSTED CERTIFICATE";
     private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", TRUSTED_CERTIFICATE);
+
+    /** The object identifiers of serverAuth and anyExtendedKeyUsage. Every CA file verifies servers. */
+    private static final Set<String> TLS_USES = Set.of("2b06010505070301", "551d2500");
 
     private record Block(String label, String body) {}
 
@@ -107,10 +111,19 @@ public final class PemFile {
         return certificates;
     }
 
-    /** OpenSSL appends trust settings to a certificate. They can state that it must not be trusted. */
+    /** OpenSSL appends trust settings to a certificate. They can reject uses, or list the only trusted ones. */
     private static boolean hasRejectedUses(byte[] der) throws IOException {
         List<Der> parts = Der.all(der);
-        return parts.size() > 1 && parts.get(1).children().stream().anyMatch(field -> field.tag() == Der.EXPLICIT);
+        for (Der field : parts.size() > 1 ? parts.get(1).children() : List.<Der>of()) {
+            if (field.tag() == Der.EXPLICIT || (field.tag() == Der.SEQUENCE && !includesTls(field.children()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean includesTls(List<Der> uses) {
+        return uses.stream().anyMatch(use -> TLS_USES.contains(HexFormat.of().formatHex(use.content())));
     }
 
     private static X509Certificate decodeCertificate(byte[] der) throws CertificateException {

@@ -64,6 +64,12 @@ class PemFileTest {
     }
 
     @Test
+    void certificateThatIsTrustedOnlyForMailIsIgnored() throws IOException {
+        PemFile both = parse(Files.readString(sample("mail-only")) + Files.readString(sample("trusted")));
+        assertEquals(PemFile.read(sample("ed25519")).certificates(), both.certificates());
+    }
+
+    @Test
     void otherFormatsAreNamed() throws Exception {
         PemFile pem = PemFile.read(sample("ed25519"));
         assertNamed("it is in DER format", pem.certificates().get(0).getEncoded());

@@ -170,7 +170,7 @@ class EndpointMemoryTest {
         node.receivers.forEach(receiver -> receiver.results(results(2, 61, LARGE)));
 
         assertEquals(
-                (4 * LIMIT / LARGE.length + 1) * LARGE.length,
+                (4L * LIMIT / LARGE.length + 1) * LARGE.length,
                 endpoint.queuedResultBytes().get());
     }
 
