@@ -57,10 +57,10 @@ final class UnixTimeWrites {
         if (held.isEmpty() && !UnixTimes.occurIn(once.command())) {
             return log.submitOnce(once);
         }
-        // LOADING would promise that the command had no effect, but an earlier attempt may have been applied.
+        // Other errors would promise that the command had no effect, but an earlier attempt may have been applied.
         return hold(
                 () -> log.submitOnce(new OnceCommand(once.client(), once.sequence(), convert(once.command()))),
-                error -> OptionParser.text(error).startsWith("-LOADING") ? OnceErrors.unknown(once) : error,
+                error -> OptionParser.text(error).startsWith("-TRYAGAIN") ? error : OnceErrors.unknown(once),
                 eventLoop);
     }
 

@@ -69,6 +69,14 @@ class UnixTimeWritesTest {
         assertLogged();
     }
 
+    @Test
+    void removedNodeDoesNotDenyThatAnEarlierAttemptTookEffect() {
+        var once = writes.submitOnce(new OnceCommand("me", 1, parse("EXPIREAT k 15")), Runnable::run);
+        leader.complete(LogErrors.REMOVED);
+        assertTrue(OptionParser.text(once.join()).startsWith("-UNKNOWN"));
+        assertLogged();
+    }
+
     private void submit(KvCommand command) {
         var unused = writes.submit(command, Runnable::run);
     }
