@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +31,10 @@ final class ArgumentFiles {
 
     private final List<String> words = new ArrayList<>();
     private final Set<String> notes = new LinkedHashSet<>();
+
+    /** The files of options that the current argument of the command line has included. */
+    private final Set<String> included = new HashSet<>();
+
     private int bytesLeft = BYTES_MAX;
 
     /**
@@ -38,7 +43,10 @@ final class ArgumentFiles {
      * @throws IllegalArgumentException with a message that names the file
      */
     List<String> expand(List<String> arguments) {
-        arguments.forEach(argument -> add(argument, 0));
+        for (String argument : arguments) {
+            included.clear();
+            add(argument, 0);
+        }
         return List.copyOf(words);
     }
 
@@ -60,10 +68,16 @@ final class ArgumentFiles {
         String name = argument.substring(1);
         if (name.startsWith("@")) {
             words.add(name);
+        } else if (included.contains(name)) {
+            return; // two files share this one, and most options may occur only once
         } else if (isFile(name)) {
             List<String> content = read(name, depth);
             requireUnambiguous(name, content);
+            int start = words.size();
             content.forEach(word -> add(word, depth + 1));
+            if (words.size() > start && words.get(start).startsWith("--")) {
+                included.add(name);
+            }
             notes.add("with arguments from " + name);
         } else {
             notes.add("there is no argument file " + name);

@@ -56,6 +56,18 @@ class ArgumentFilesTest {
     }
 
     @Test
+    void optionsThatTwoFilesIncludeCountOnce() throws IOException {
+        String common = file("common", "--port 1");
+        String host = file("host", "h");
+        String first = file("first", common + " --host " + host);
+        String second = file("second", common + " --advertise " + host);
+        assertEquals(
+                List.of("server", "--port", "1", "--host", "h", "--advertise", "h"),
+                expand("server", file("all", first + " " + second)));
+        assertEquals(List.of("--port", "1", "--port", "1"), expand(common, common));
+    }
+
+    @Test
     void lockNameThatMatchesAFileIsNotReplacedSilently() throws IOException {
         String name = file("job", "a:1");
         CommandRun.of("lock", "acquire", name).assertFailed(2, "could also be a name; write @" + name);
