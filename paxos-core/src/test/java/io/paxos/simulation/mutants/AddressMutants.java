@@ -26,10 +26,15 @@ final class AddressMutants {
                         .thatStalls(),
                 Mutant.of("address-not-announced", "M7", "a node that has moved does not write its address to the log")
                         .in(MEMBERS, "session.submitAddress(self.node(), ownAddress);", "")
-                        .inRunsWithChanges()
-                        .thatStalls(),
+                        .caughtBy(
+                                "io.paxos.driver.PendingChangesTest"
+                                        + "#addressesEnterTheLogOnlyAfterTheFirstChangeAndFollowAMove",
+                                "the members also exchange their addresses directly"),
                 Mutant.of("reported-address-ignored", "M7", "a node ignores the addresses that other members report")
                         .in("driver/AddressExchange", "known.put(reported.node(), reported);", "")
-                        .thatStalls());
+                        .caughtBy(
+                                "io.paxos.simulation.MovingAddressesTest"
+                                        + "#votersThatMoveOneByOneFindEachOtherBeforeAnyChange",
+                                "in most runs the leader reaches both moved nodes"));
     }
 }
