@@ -88,6 +88,13 @@ class ArgumentFilesTest {
     }
 
     @Test
+    void sizeLimitCoversAllFilesTogether() throws IOException {
+        String third = file("third", "#".repeat(400_000));
+        assertEquals(List.of(), expand(third, third));
+        assertThrows(IllegalArgumentException.class, () -> expand(third, third, third));
+    }
+
+    @Test
     void helpNamesArgumentFilesOnce() {
         for (String command : List.of("--help", "server --help", "member add --help")) {
             String help = CommandRun.of(command.split(" ", -1)).assertSucceeded();

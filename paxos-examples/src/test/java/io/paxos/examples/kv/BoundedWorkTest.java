@@ -57,6 +57,16 @@ class BoundedWorkTest {
     }
 
     @Test
+    void copyingAMatchingKeyCountsAsWork() {
+        MatchBudget budget = new MatchBudget();
+        byte[] key = new byte[64_000];
+        for (int i = 0; i < MatchBudget.STEPS_MAX / key.length; i++) {
+            KeyPattern.matches(new byte[] {'*'}, key, budget);
+        }
+        assertTrue(budget.isExhausted());
+    }
+
+    @Test
     void patternsAgreeWithRegularExpressions() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 20_000; i++) {

@@ -50,6 +50,13 @@ class UnixTimeWritesTest {
     }
 
     @Test
+    void earliestUnixTimeDoesNotOverflowIntoTheFuture() {
+        leader.complete(RespReply.integer(0));
+        submit(parse("PEXPIREAT k " + Long.MIN_VALUE));
+        assertLogged(parse("PEXPIRE k -10000"));
+    }
+
+    @Test
     void upgradeCheckDoesNotMoveADeadline() {
         needsUpgrade = true;
         leader.complete(RespReply.integer(0));

@@ -15,6 +15,7 @@ import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -96,6 +97,19 @@ class TlsCredentialsTest {
         assertEquals(
                 decode(renewed.pem()),
                 load(old.key() + old.pem() + renewed.pem(), root.pem()).chain());
+    }
+
+    @Test
+    void certificateThatIsNotValidYetWaitsForItsTime() throws Exception {
+        KeyPair keys = SampleCa.newKeys();
+        SampleCa.Issued current = root.issue(keys, 9, "localhost");
+        byte[] der = new CertificateEncoder(root.name(), root.keys())
+                .encodeMember("node", List.of("localhost"), keys.getPublic(), current.expiry(), root.expiry());
+        String next = "-----BEGIN CERTIFICATE-----\n" + Base64.getEncoder().encodeToString(der)
+                + "\n-----END CERTIFICATE-----\n";
+        assertEquals(
+                decode(current.pem()),
+                load(current.key() + next + current.pem(), root.pem()).chain());
     }
 
     @ParameterizedTest
