@@ -104,7 +104,9 @@ final class ArgumentFiles {
             if (bytesLeft < 0) {
                 throw new IllegalArgumentException("the arguments exceed " + BYTES_MAX + " bytes");
             }
-            return ArgumentText.wordsOf(content);
+            List<String> fileWords = ArgumentText.wordsOf(content);
+            FormerDataOption.requireSameNode(content, fileWords);
+            return fileWords;
         } catch (IOException failed) {
             throw refusal(name, "it cannot be read: " + IoFailures.describe(failed));
         } catch (IllegalArgumentException malformed) {

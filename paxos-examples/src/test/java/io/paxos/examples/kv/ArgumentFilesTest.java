@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.journal.SegmentedJournal;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.NodeId;
+import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -85,6 +90,23 @@ class ArgumentFilesTest {
         CommandRun.of(file("loop", "@" + home.resolve("loop"))).assertFailed(2, "loop: it includes itself");
         CommandRun.of(file("large", "x".repeat((1 << 20) + 1))).assertFailed(2, "large: the arguments exceed");
         CommandRun.of(file("variable", "backup --data $HOME/kv")).assertFailed(2, "no shell has expanded");
+    }
+
+    @Test
+    void dataOptionThatMeantAnotherNodesDirectoryIsRefused() throws IOException {
+        Path former = home.resolve("kv");
+        String arguments = file("n1", "--data " + former + "#2/data");
+        assertEquals(List.of("--data", former + "#2/data"), expand(arguments));
+
+        Files.createDirectory(former);
+        SegmentedJournal.format(
+                new FileStorage(former), new ClusterId("kv"), new NodeId(1), new Incarnation(0x1111111111111111L));
+
+        CommandRun.of("server", arguments)
+                .assertFailed(
+                        2,
+                        "now means " + former + "#2/data, which contains no node. Older releases read it as " + former);
+        assertEquals(List.of("--data", former.toString()), expand(file("comment", "--data " + former + " # n1")));
     }
 
     @Test
