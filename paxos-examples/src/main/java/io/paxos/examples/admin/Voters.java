@@ -8,6 +8,9 @@ import java.util.function.Predicate;
 /** The voters of a cluster, as the {@code INFO} of one node describes them. */
 record Voters(InfoFields node) {
 
+    /** Part of the health reason of a node whose TLS with a member works only on the open connection. */
+    private static final String TLS_WILL_FAIL = "will fail after the next restart";
+
     /** Returns the ids of the voters. The list is empty until the node knows a membership. */
     List<String> all() {
         return node.members().stream()
@@ -43,6 +46,9 @@ record Voters(InfoFields node) {
         }
         if (node.text("membership_complete").equals("no")) {
             obstacles.add("a membership change is not complete");
+        }
+        if (node.reasons().contains(TLS_WILL_FAIL)) {
+            obstacles.add(self + " expects TLS to fail after a restart: correct the certificates or CA files");
         }
         for (String id : all()) {
             if (id.equals(self) || !isRelevant.test(id)) {

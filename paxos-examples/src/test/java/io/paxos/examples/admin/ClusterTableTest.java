@@ -65,6 +65,16 @@ class ClusterTableTest {
     }
 
     @Test
+    void tlsThatWillFailPreventsARestart() {
+        InfoFields node =
+                InfoFields.parse("node:n3\nreasons:TLS with n1 will fail after the next restart or reconnect");
+
+        assertEquals(
+                List.of("n3 expects TLS to fail after a restart: correct the certificates or CA files"),
+                new Voters(node).restartObstacles(voter -> true));
+    }
+
+    @Test
     void unreachableLearnersAndUnlistedVotersPreventNoRestart() {
         InfoAnswer second = answer("node:n2 member_n1:role=learner peer_n1:unreachable member_n3:role=voter");
 
