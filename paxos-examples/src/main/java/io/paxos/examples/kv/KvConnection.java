@@ -15,6 +15,7 @@ import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.kv.resp.RespRequest;
 import io.paxos.transport.netty.guard.MemoryAccount;
 import io.paxos.transport.netty.guard.MemoryBudget;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -45,6 +46,7 @@ import org.slf4j.LoggerFactory;
 final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
 
     private static final Logger LOG = LoggerFactory.getLogger(KvConnection.class);
+    private static final RateLimitedLog WARNINGS = new RateLimitedLog(LOG, System::nanoTime);
 
     /** Maximum number of requests of one connection that wait for their replies. */
     static final int WAITING_MAX = 512;
@@ -66,6 +68,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private final Refusals refusals;
     private final RespDecoder decoder;
     private final MemoryAccount memory;
+    private final BlockedClientWarning blocked;
     private final ClientOptions client = new ClientOptions();
     private final Transaction transaction = new Transaction(client);
     private final RequestLanes lanes = new RequestLanes();
@@ -92,6 +95,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         this.refusals = port.refusals();
         this.memory = port.memory().open(channel, new MemoryUse(), GRANT_BYTES);
         this.decoder = new RespDecoder(port.limits(), this::mayDecode);
+        this.blocked =
+                new BlockedClientWarning(channel, line -> WARNINGS.warn(RateLimitedLog.Kind.MISBEHAVING_PEER, line));
     }
 
     /** Serves the client of a new channel. */
@@ -210,6 +215,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         closing = true;
         replyQueue.clear();
         lanes.clear();
+        blocked.reset();
         ctx.fireChannelInactive();
     }
 
@@ -278,6 +284,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
                 startReady();
             }
             adjustReading();
+            blocked.update();
             memory.update();
         } catch (Throwable thrown) {
             // Close the connection: if a reply was lost, the client would match later replies to the wrong requests.
@@ -296,6 +303,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             wrote = true;
         }
         if (wrote) {
+            blocked.reset();
             channel.flush();
         }
         if (closing && replyQueue.isEmpty() && channel.isActive()) {
