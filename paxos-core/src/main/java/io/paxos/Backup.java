@@ -60,8 +60,8 @@ public final class Backup {
      * first wait for a {@linkplain ReadLevel#LINEARIZABLE linearizable} read on that node, and then for {@link
      * PaxosNode#snapshot()}. Votes with an unknown result are left out, with a warning.
      *
-     * @throws IOException if the directory holds no data or lacks a slot, or the target cannot be written or holds a
-     *     newer backup of the same cluster. The target then stays as it was
+     * @throws IOException if the directory holds no data or lacks a slot, or the target cannot be written, holds a
+     *     newer backup, or holds a backup of another cluster. The target then stays as it was
      */
     public static BackupInfo copy(Path nodeDirectory, Path target) throws IOException {
         return copy(nodeDirectory, target, LOGGING);

@@ -5,7 +5,7 @@ package io.paxos;
 public enum BackupOption {
     /**
      * If a slot is missing or damaged, copies the slots before it and reports a warning. Use it for the survivor of a
-     * lost majority. A newer backup is still never replaced.
+     * lost majority. A newer backup, or one of another cluster, is still never replaced.
      */
     ALLOW_STALE
 }

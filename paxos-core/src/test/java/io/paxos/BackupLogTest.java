@@ -181,7 +181,7 @@ final class BackupLogTest {
     }
 
     @Test
-    void newerBackupOfTheSameNameStaysUnlessItIsDamaged() throws IOException {
+    void backupOfAnotherClusterOfTheSameNameStaysUnlessItIsDamaged() throws IOException {
         Path file = home.resolve("file");
         try (PaxosNode node = start("lost", "shop", new Digest())) {
             write(node, 5, 10);
@@ -194,17 +194,33 @@ final class BackupLogTest {
         }
         String refusal = assertThrows(IOException.class, () -> copy("empty", BackupOption.ALLOW_STALE))
                 .getMessage();
-        assertTrue(refusal.contains("holds a newer backup"), refusal);
+        assertTrue(refusal.contains("another cluster that is also named shop"), refusal);
         assertArrayEquals(newer, Files.readAllBytes(file));
 
         Files.write(file, Arrays.copyOf(newer, newer.length - 1));
         assertEquals(copy("empty"), Backup.verify(file));
-        copy("lost");
+        assertEquals(List.of("replacing " + file + ", which holds no intact backup"), warnings);
+
+        refusal = assertThrows(IOException.class, () -> copy("lost")).getMessage();
+        assertTrue(refusal.contains("another cluster that is also named shop"), "a lower slot stays too: " + refusal);
+    }
+
+    @Test
+    void backupOfAClusterWithAnotherNameStays() throws IOException {
+        Path file = home.resolve("file");
+        for (String name : List.of("live", "trial")) {
+            try (PaxosNode node = start(name, name, new Digest())) {
+                write(node, 1, 10);
+            }
+        }
+        copy("live");
+        byte[] live = Files.readAllBytes(file);
+
         assertEquals(
-                List.of(
-                        "replacing " + file + ", which holds no intact backup",
-                        "replacing " + file + ", which holds a backup of another cluster, named shop"),
-                warnings);
+                file + " holds a backup of another cluster, named live; choose another file, or delete this one",
+                assertThrows(IOException.class, () -> copy("trial", BackupOption.ALLOW_STALE))
+                        .getMessage());
+        assertArrayEquals(live, Files.readAllBytes(file));
     }
 
     @Test

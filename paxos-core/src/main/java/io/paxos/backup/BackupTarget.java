@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 
-/** The file that a backup creates or replaces. An intact, newer backup of the same cluster is never replaced. */
+/** The file that a backup creates or replaces. An intact backup stays if it is newer, or of another cluster. */
 final class BackupTarget {
     private final Path name;
     private final Path directory;
@@ -43,26 +43,22 @@ final class BackupTarget {
         return directory;
     }
 
-    /**
-     * Throws if the present file is newer than the replacement, or cannot be compared with it. A cluster that was
-     * founded again under its old name counts as the same cluster, because its data may be lost.
-     */
+    /** Throws if the present file belongs to another cluster, is newer than the replacement, or is unreadable. */
     void requireReplaceable(SnapshotMeta replacement, BackupObserver observer) throws IOException {
         if (Files.notExists(file)) {
             return;
         }
         try (SnapshotSource present = BackupFile.openUnchecked(file)) {
             SnapshotMeta old = present.meta();
-            boolean isSameFounding = old.founding().equals(replacement.founding());
-            if (old.slot() > replacement.slot()
-                    && (isSameFounding || Objects.equals(old.cluster(), replacement.cluster()))) {
+            if (!old.founding().equals(replacement.founding())) {
+                present.verify(bytes -> {});
+                throw new IOException(name + " holds a backup of " + describeOtherCluster(old, replacement)
+                        + "; choose another file, or delete this one");
+            }
+            if (old.slot() > replacement.slot()) {
                 present.verify(bytes -> {});
                 throw new IOException(name + " holds a newer backup, of slot " + old.slot() + ", but this node is at"
                         + " slot " + replacement.slot() + "; back up another node, or choose another file");
-            }
-            if (!isSameFounding) {
-                observer.warning("replacing " + name + ", which holds a backup of another cluster"
-                        + (old.cluster() == null ? "" : ", named " + old.cluster()));
             }
         } catch (SnapshotException unusable) {
             if (unusable.kind() != SnapshotException.Kind.DAMAGED) {
@@ -74,6 +70,16 @@ final class BackupTarget {
                 observer.warning("replacing " + name + ", which holds no intact backup");
             }
         }
+    }
+
+    private static String describeOtherCluster(SnapshotMeta old, SnapshotMeta replacement) {
+        if (old.cluster() == null) {
+            return "another cluster";
+        }
+        return Objects.equals(old.cluster(), replacement.cluster())
+                ? "another cluster that is also named " + old.cluster()
+                        + ": this node's cluster was founded or restored separately"
+                : "another cluster, named " + old.cluster();
     }
 
     /** Checks again, because another job may have written the file meanwhile. Then replaces it atomically. */

@@ -37,7 +37,8 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--to",
             paramLabel = "FILE",
-            description = "The file to write, or - for standard output. A newer backup is never replaced. Required.")
+            description = "The file to write, or - for standard output. A newer backup, or one of another cluster,"
+                    + " is never replaced. Required.")
     private @Nullable Path target;
 
     @Option(
@@ -54,7 +55,8 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Option(
             names = "--allow-stale",
-            description = "Write the backup even if the node is cut off or lacks slots, as after a lost majority.")
+            description = "Write the backup even if the node is cut off or lacks slots, as after a lost majority."
+                    + " Undecided votes at the end of the log cause only a warning, even without this option.")
     private boolean allowsStale;
 
     @Option(
