@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import io.paxos.model.FoundingId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -56,13 +57,14 @@ final class ClusterTable {
     }
 
     /**
-     * Returns whether the nodes differ in the cluster's name, or ready nodes differ in the id that their cluster
-     * received at its bootstrap (founding).
+     * Returns whether the nodes differ in the cluster's name, or in the id that their cluster received at its
+     * bootstrap (founding). A node that has no such id yet may still join any cluster of its name.
      */
     boolean mixesClusters() {
         Stream<String> names = nodes.stream().map(node -> node.text("cluster"));
-        Stream<String> foundings =
-                nodes.stream().filter(node -> node.isYes("ready")).map(node -> node.text("founding"));
+        Stream<String> foundings = nodes.stream()
+                .map(node -> node.text("founding"))
+                .filter(id -> !id.equals(InfoFields.ABSENT) && !id.equals(FoundingId.NONE.toString()));
         return names.distinct().count() > 1 || foundings.distinct().count() > 1;
     }
 

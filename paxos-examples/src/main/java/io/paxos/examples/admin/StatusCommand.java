@@ -71,7 +71,7 @@ public final class StatusCommand implements Callable<Integer> {
         table.lines().forEach(out::println);
         out.flush();
         if (table.mixesClusters()) {
-            throw new IOException("these nodes belong to different clusters; check the addresses");
+            throw new IOException("these nodes belong to different clusters; check the addresses and the reasons");
         }
         return table.exitCode();
     }

@@ -98,5 +98,15 @@ class ClusterTableTest {
         assertTrue(new ClusterTable(List.of(first, answer("founding:1 cluster:b"))).mixesClusters());
         assertTrue(new ClusterTable(List.of(first, answer("founding:2"))).mixesClusters());
         assertFalse(new ClusterTable(List.of(first, answer("founding:none ready:no"))).mixesClusters());
+        assertFalse(new ClusterTable(List.of(first, answer("ready:no"))).mixesClusters());
+    }
+
+    @Test
+    void rivalsThatAreNotReadyAreDifferentClustersAndHaveNoLag() {
+        ClusterTable table = new ClusterTable(List.of(
+                answer("node:n1 founding:1 ready:no"), answer("node:n2 founding:2 ready:no known_chosen_slot:5000")));
+
+        assertTrue(table.mixesClusters());
+        assertEquals("n1    follower  no          90    -  no", table.lines().get(1));
     }
 }
