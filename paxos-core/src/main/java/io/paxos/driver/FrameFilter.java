@@ -106,7 +106,8 @@ final class FrameFilter {
                 + " same name, which lacks the commands applied here. If this node lost its directory, move the new"
                 + " one away, configure the current members, start with rejoin(true) or --rejoin, and run"
                 + " member replace. If it was restored separately, start it empty with join(true) or --join, and run"
-                + " member add. Otherwise give the two clusters different names";
+                + " member add, or member replace if the other cluster already lists it as a voter."
+                + " Otherwise give the two clusters different names";
     }
 
     /** Records whether membership changes are enabled, and stops tracking removed members. */

@@ -126,7 +126,7 @@ final class RivalClusters {
     private String describe() {
         return "this node is its cluster's only voter, and " + rivals.keySet()
                 + " belong to another cluster of the same name, so it refuses commands. The nodes were restored"
-                + " separately, or began alone. Restore once: start the others empty with --join or join(true), restart"
-                + " the node that you keep, and run `member add`";
+                + " separately, or began alone. Restore once: start the others empty with --join or join(true), and run"
+                + " `member add`";
     }
 }

@@ -58,6 +58,25 @@ class RivalClustersTest {
     }
 
     @Test
+    void bothOnlyVotersRefuseCommandsIfOnlyOneListsTheOther() {
+        TurnedNode asking = restartWithStrangerConfigured();
+        asking.turn(cluster.nowMillis);
+        Message question = asking.sent.get(0).frame().message();
+
+        TurnedCluster other = new TurnedCluster(1);
+        TurnedNode asked = other.settle();
+        asked.sent.clear();
+        asked.inbox.add(new Frame(OTHER, 0, STRANGER, 1, question));
+        asked.turn(other.nowMillis);
+        asking.inbox.add(
+                new Frame(OTHER, 0, STRANGER, 1, asked.sent.get(0).frame().message()));
+        asking.turn(cluster.nowMillis);
+
+        assertEquals(List.of(RivalClusters.REFUSED), asked.submit("lost", 1_000));
+        assertEquals(List.of(RivalClusters.REFUSED), asking.submit("lost", 1_000));
+    }
+
+    @Test
     void aConfiguredRivalCountsUntilItReturnsEmpty() {
         TurnedNode node = restartWithStrangerConfigured();
         cluster.settle();
