@@ -92,7 +92,10 @@ final class SessionMutants {
                                         + "aReturningMemberIsComparedBeforeTheIntervalEnds",
                                 "simulated members do not diverge"),
                 Mutant.of("digest-exception-stops", "C1", "an exception from digest() stops every member")
-                        .in("StateMachineAdapter", "Exception | AssertionError", "AssertionError")
+                        .in(
+                                "StateMachineAdapter",
+                                "Exception | AssertionError | LinkageError | StackOverflowError thrown) { digestFailures++;",
+                                "AssertionError thrown) { digestFailures++;")
                         .caughtBy(
                                 "io.paxos.StateMachineAdapterTest#aDigestThatFailsIsSkipped",
                                 "the supplied state machines do not throw"),
@@ -121,7 +124,7 @@ final class SessionMutants {
                                         + "aNodeWithAnotherPlanIsRefusedWithTheMembership",
                                 "simulated nodes have the same plan"),
                 Mutant.of("outvoted-goes-on", "C2", "a member continues although a majority has other hashes")
-                        .in(AGREEMENT, "if (voters >= majority &&", "if (voters < 0 &&")
+                        .in(AGREEMENT, "voters >= majority && (subject", "voters < 0 && (subject")
                         .caughtBy(
                                 AGREEMENT_TEST + "aMemberThatAMajorityContradictsStopsAndNamesTheRemedy",
                                 "the supplied state machines do not differ"),

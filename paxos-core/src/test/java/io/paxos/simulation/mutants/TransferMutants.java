@@ -36,7 +36,7 @@ final class TransferMutants {
                 Mutant.of("unfit-member-stands", "S17", "a member with an unhealthy disk starts an election")
                         .in(
                                 "protocol/Election",
-                                "if (!proposer.isIdle() || !health.canLead()) {\n            postpone(now);",
+                                "if (!proposer.isIdle() || !health.mayCanvass()) {\n            postpone(now);",
                                 "if (!proposer.isIdle()) {\n            postpone(now);")
                         .caughtBy(
                                 STEPS + "slowMemberDoesNotCanvassEvenWithoutALeader",
