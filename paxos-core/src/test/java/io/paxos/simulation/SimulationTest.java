@@ -138,7 +138,7 @@ class SimulationTest {
     @Test
     void slowDisksMakeLeadersHandOver() {
         long handOvers = 0;
-        for (SimulationResult result : runs(FaultClass.SLOW_DISK, 40)) {
+        for (SimulationResult result : runs(FaultClass.SLOW_DISK, 80)) {
             result.assertGood();
             handOvers += result.trace().events().stream()
                     .filter(event -> event instanceof TraceEvent.LeaderChanged change
@@ -146,7 +146,7 @@ class SimulationTest {
                             && change.leader().owner().node().equals(change.node()))
                     .count();
         }
-        assertTrue(handOvers >= 5, "leadership transfers: " + handOvers);
+        assertTrue(handOvers >= 10, "leadership transfers: " + handOvers);
     }
 
     /**
