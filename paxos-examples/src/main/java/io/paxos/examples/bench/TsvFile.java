@@ -21,7 +21,7 @@ final class TsvFile implements AutoCloseable {
     TsvFile(Path file) throws IOException {
         this.file = file;
         try {
-            parents.create(Objects.requireNonNullElse(file.getParent(), Path.of("")));
+            parents.create(Objects.requireNonNullElse(file.getParent(), Path.of(".")));
             out = Files.newBufferedWriter(file, StandardCharsets.UTF_8);
         } catch (IOException e) {
             parents.deleteEmpty();
