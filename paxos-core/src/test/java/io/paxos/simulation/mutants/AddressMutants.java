@@ -7,6 +7,9 @@ import java.util.List;
 final class AddressMutants {
 
     private static final String MEMBERS = "driver/KnownMembers";
+    private static final String MOVE_TEST =
+            "io.paxos.driver.PendingChangesTest#addressesEnterTheLogOnlyAfterTheFirstChangeAndFollowAMove";
+    private static final String EXCHANGED = "the members also exchange their addresses directly";
 
     private AddressMutants() {}
 
@@ -18,18 +21,13 @@ final class AddressMutants {
                         .thatStalls(),
                 Mutant.of("peers-compared-by-count", "M7", "the transport learns only of additional peers")
                         .in(MEMBERS, "if (!latest.equals(peers)) {", "if (latest.size() != peers.size()) {")
-                        .inRunsWithChanges()
-                        .thatStalls(),
+                        .caughtBy(MOVE_TEST, EXCHANGED),
                 Mutant.of("addresses-not-published", "M7", "the transport does not get the addresses in the log")
                         .in(MEMBERS, "table.addressOf(node).member(), false)", "\"\", false)")
-                        .inRunsWithChanges()
-                        .thatStalls(),
+                        .caughtBy(MOVE_TEST, EXCHANGED),
                 Mutant.of("address-not-announced", "M7", "a node that has moved does not write its address to the log")
                         .in(MEMBERS, "session.submitAddress(self.node(), ownAddress);", "")
-                        .caughtBy(
-                                "io.paxos.driver.PendingChangesTest"
-                                        + "#addressesEnterTheLogOnlyAfterTheFirstChangeAndFollowAMove",
-                                "the members also exchange their addresses directly"),
+                        .caughtBy(MOVE_TEST, EXCHANGED),
                 Mutant.of("reported-address-ignored", "M7", "a node ignores the addresses that other members report")
                         .in("driver/AddressExchange", "known.put(reported.node(), reported);", "")
                         .caughtBy(
