@@ -31,8 +31,7 @@ final class AddressMutants {
                 Mutant.of("reported-address-ignored", "M7", "a node ignores the addresses that other members report")
                         .in("driver/AddressExchange", "known.put(reported.node(), reported);", "")
                         .caughtBy(
-                                "io.paxos.simulation.MovingAddressesTest"
-                                        + "#votersThatMoveOneByOneFindEachOtherBeforeAnyChange",
+                                "io.paxos.driver.AddressExchangeTest#aLateReportDoesNotReplaceANewerAddress",
                                 "in most runs the leader reaches both moved nodes"));
     }
 }
