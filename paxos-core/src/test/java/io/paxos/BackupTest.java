@@ -241,6 +241,11 @@ final class BackupTest {
         assertEquals(newer, Backup.verify(home.resolve("file")).slot());
 
         Files.delete(old.resolve(SnapshotSource.fileOf(older)));
+        for (String name : new FileStorage(old).list()) {
+            if (name.startsWith("segment-")) { // a log that is not yet trimmed would give a complete backup
+                Files.delete(old.resolve(name));
+            }
+        }
         assertThrows(IOException.class, () -> Backup.copy(old, home.resolve("file")));
         assertArrayEquals(stream.toByteArray(), Files.readAllBytes(home.resolve("file")));
         assertEquals(List.of("file", "old"), new FileStorage(home).list());
