@@ -118,10 +118,7 @@
     <!-- Many tests wait for timeouts and disks, so four JVMs are needed to use two cores. -->
     <test.forks>4</test.forks>
     <it.forks>4</it.forks>
-    <!-- These tests only compute, and need the optimizing JIT. They run after the others, in two JVMs. -->
-    <test.computing>none</test.computing>
-    <test.computing.forks>2</test.computing.forks>
-    <!-- These tests measure cost or time. They run last, in one JVM. -->
+    <!-- These tests measure cost or time, or need the optimizing JIT. They run after the others, in one JVM. -->
     <test.exclusive>**/*CostTest.java</test.exclusive>
     <it.exclusive>none</it.exclusive>
     <!-- Each library module lists the classes of its test jar in test.shared. -->
@@ -585,25 +582,6 @@
                   <!-- The longest classes, PlantedBugsTest and TlsOperationsTest, must not start last. -->
                   <runOrder>reversealphabetical</runOrder>
                   <argLine>${test.jvm} ${test.jvm.jit} -XX:+EnableDynamicAgentLoading</argLine>
-                  <excludes>
-                    <exclude>**/*$*</exclude>
-                    <exclude>${test.computing}</exclude>
-                    <exclude>${test.exclusive}</exclude>
-                  </excludes>
-                </configuration>
-              </execution>
-              <execution>
-                <id>computing</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <forkCount>${test.computing.forks}</forkCount>
-                  <!-- SimulationTest, the longest class, must not start last. -->
-                  <runOrder>reversealphabetical</runOrder>
-                  <includes>
-                    <include>${test.computing}</include>
-                  </includes>
                   <excludes>
                     <exclude>**/*$*</exclude>
                     <exclude>${test.exclusive}</exclude>

@@ -29,7 +29,7 @@
       **/cost/Costs*,
       **/cost/CountedStorage*,
       **/cost/ThreadCosts*</test.shared>
-    <test.computing>**/simulation/*Test.java, **/explore/*Test.java</test.computing>
+    <test.exclusive>**/*CostTest.java, **/simulation/*Test.java, **/explore/*Test.java</test.exclusive>
   </properties>
 
   <dependencies>
