@@ -117,7 +117,7 @@
 
     <!-- Many tests wait for timeouts and disks, so four JVMs are needed to use two cores. -->
     <test.forks>4</test.forks>
-    <it.forks>4</it.forks>
+    <it.forks>2</it.forks>
     <!-- These tests measure cost or time, or need the optimizing JIT. They run after the others, in one JVM. -->
     <test.exclusive>**/*CostTest.java</test.exclusive>
     <it.exclusive>none</it.exclusive>
