@@ -90,7 +90,7 @@ final class CommandFeeder {
         session.deferProbeDuring(backlog, clock.iterationMillis());
         List<Command> chunk = session.nextChunk(clock.iterationMillis());
         while (!chunk.isEmpty() && !core.isStopped()) {
-            if (!isAdmitted(chunk)) {
+            if (!throttle.admit(chunk, clock.iterationMillis())) {
                 session.onChunkPostponed(chunk, clock.iterationMillis() + heartbeatMillis);
                 return;
             }
@@ -116,7 +116,7 @@ final class CommandFeeder {
                 to++;
             }
             List<Command> chunk = clientCommands.subList(from, to);
-            if (isAdmitted(chunk)) {
+            if (throttle.admit(chunk, clock.iterationMillis())) {
                 core.stepAndDrain(new Event.CommandsSubmitted(chunk));
             } else {
                 core.refuseAsOverloaded(chunk);
@@ -124,9 +124,5 @@ final class CommandFeeder {
             from = to;
         }
         clientCommands.clear();
-    }
-
-    private boolean isAdmitted(List<Command> chunk) {
-        return throttle.admit(chunk, clock.iterationMillis());
     }
 }

@@ -365,11 +365,11 @@ class NodeSessionTest {
     }
 
     private static AppliedReport report(long first, int results, long missingSequence) {
-        List<SessionResult> told = new ArrayList<>();
+        List<SessionResult> reported = new ArrayList<>();
         for (int i = 0; i < results; i++) {
-            told.add(result(first + i));
+            reported.add(result(first + i));
         }
-        return new AppliedReport(1, 0, told, missingSequence, false, 77, 0, Long.MAX_VALUE, List.of(), null, true);
+        return new AppliedReport(1, 0, reported, missingSequence, false, 77, 0, Long.MAX_VALUE, List.of(), null, true);
     }
 
     private static SessionResult result(long sequence) {

@@ -19,24 +19,24 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RivalClustersTest {
-    private static final MemberId STRANGER = new MemberId(new NodeId(7), new Incarnation(7));
+    private static final MemberId NON_MEMBER = new MemberId(new NodeId(7), new Incarnation(7));
     private static final FoundingId OTHER = new FoundingId(70, 70);
 
     private final TurnedCluster cluster = new TurnedCluster(1);
 
     private static void meet(TurnedNode node, FoundingId founding) {
-        node.inbox.add(new Frame(founding, 0, STRANGER, 1, new Message.FollowRequest(founding)));
+        node.inbox.add(new Frame(founding, 0, NON_MEMBER, 1, new Message.FollowRequest(founding)));
     }
 
-    private TurnedNode restartWithStrangerConfigured() {
+    private TurnedNode restartListingANonMember() {
         cluster.settle();
-        cluster.configuredNodes = Set.of(STRANGER.node());
+        cluster.configuredNodes = Set.of(NON_MEMBER.node());
         return cluster.restart(1, 2);
     }
 
     @Test
     void theOnlyVoterAsksConfiguredNodesBeforeItLeads() {
-        TurnedNode node = restartWithStrangerConfigured();
+        TurnedNode node = restartListingANonMember();
         node.turn(cluster.nowMillis);
         assertEquals(List.of("FollowRequest>n7"), node.takeSent());
         cluster.run(900);
@@ -46,30 +46,30 @@ class RivalClustersTest {
 
     @Test
     void aClusterThatDoesNotListTheAskingNodeAnswersIt() {
-        TurnedNode asking = restartWithStrangerConfigured();
+        TurnedNode asking = restartListingANonMember();
         asking.turn(cluster.nowMillis);
         Message question = asking.sent.get(0).frame().message();
 
         TurnedCluster three = new TurnedCluster(3);
         TurnedNode asked = three.settle();
-        asked.inbox.add(new Frame(OTHER, 0, STRANGER, 1, question));
+        asked.inbox.add(new Frame(OTHER, 0, NON_MEMBER, 1, question));
         asked.turn(three.nowMillis);
         assertTrue(asked.takeSent().contains("FollowAnswer>n7"));
     }
 
     @Test
     void bothOnlyVotersRefuseCommandsIfOnlyOneListsTheOther() {
-        TurnedNode asking = restartWithStrangerConfigured();
+        TurnedNode asking = restartListingANonMember();
         asking.turn(cluster.nowMillis);
         Message question = asking.sent.get(0).frame().message();
 
         TurnedCluster other = new TurnedCluster(1);
         TurnedNode asked = other.settle();
         asked.sent.clear();
-        asked.inbox.add(new Frame(OTHER, 0, STRANGER, 1, question));
+        asked.inbox.add(new Frame(OTHER, 0, NON_MEMBER, 1, question));
         asked.turn(other.nowMillis);
         asking.inbox.add(
-                new Frame(OTHER, 0, STRANGER, 1, asked.sent.get(0).frame().message()));
+                new Frame(OTHER, 0, NON_MEMBER, 1, asked.sent.get(0).frame().message()));
         asking.turn(cluster.nowMillis);
 
         assertEquals(List.of(RivalClusters.REFUSED), asked.submit("lost", 1_000));
@@ -78,7 +78,7 @@ class RivalClustersTest {
 
     @Test
     void aConfiguredRivalCountsUntilItReturnsEmpty() {
-        TurnedNode node = restartWithStrangerConfigured();
+        TurnedNode node = restartListingANonMember();
         cluster.settle();
         meet(node, OTHER);
         cluster.tick();

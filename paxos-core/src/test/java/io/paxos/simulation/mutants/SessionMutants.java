@@ -94,7 +94,8 @@ final class SessionMutants {
                 Mutant.of("digest-exception-stops", "C1", "an exception from digest() stops every member")
                         .in(
                                 "StateMachineAdapter",
-                                "Exception | AssertionError | LinkageError | StackOverflowError thrown) { digestFailures++;",
+                                "Exception | AssertionError | LinkageError | StackOverflowError thrown)"
+                                        + " { digestFailures++;",
                                 "AssertionError thrown) { digestFailures++;")
                         .caughtBy(
                                 "io.paxos.StateMachineAdapterTest#aDigestThatFailsIsSkipped",
