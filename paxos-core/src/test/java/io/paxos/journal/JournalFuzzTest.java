@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.paxos.FuzzSeeds;
+import io.paxos.build.GoldenFile;
 import io.paxos.model.DurableState;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
@@ -55,7 +56,7 @@ final class JournalFuzzTest {
         List<byte[]> seeds = new ArrayList<>(FuzzSeeds.of("identity"));
         for (String golden :
                 List.of("identity-fresh-v1.hex", "identity-activated-v1.hex", "identity-flexible-v1.hex")) {
-            seeds.add(GoldenFile.read(golden));
+            seeds.add(GoldenFile.read("journal", golden));
         }
         return seeds.stream();
     }
@@ -91,8 +92,8 @@ final class JournalFuzzTest {
 
     static Stream<byte[]> segmentHeaders() throws IOException {
         List<byte[]> seeds = new ArrayList<>(FuzzSeeds.of("segment-header"));
-        seeds.add(Arrays.copyOf(GoldenFile.read("segment-v1.hex"), 300));
-        seeds.add(Arrays.copyOf(GoldenFile.read("segment-restarted-v1.hex"), 300));
+        seeds.add(Arrays.copyOf(GoldenFile.read("journal", "segment-v1.hex"), 300));
+        seeds.add(Arrays.copyOf(GoldenFile.read("journal", "segment-restarted-v1.hex"), 300));
         return seeds.stream();
     }
 
@@ -118,7 +119,7 @@ final class JournalFuzzTest {
     static Stream<byte[]> records() throws IOException {
         List<byte[]> seeds = new ArrayList<>(FuzzSeeds.of("records"));
         for (String golden : List.of("segment-v1.hex", "segment-restarted-v1.hex")) {
-            byte[] segment = GoldenFile.read(golden);
+            byte[] segment = GoldenFile.read("journal", golden);
             for (byte flags = 0; flags < 4; flags++) {
                 byte[] seed = Arrays.copyOfRange(segment, SegmentHeader.BYTES - 1, segment.length);
                 seed[0] = flags;

@@ -14,6 +14,7 @@ import static io.paxos.journal.Samples.proposal;
 import static io.paxos.journal.Samples.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.build.GoldenFile;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.DurableRecord;
@@ -66,11 +67,11 @@ final class JournalGoldenTest {
         byte[] bytes = new byte[written.remaining()];
         written.get(bytes);
         assertBytes(golden, bytes);
-        assertEquals(identity, Identity.decode(ByteBuffer.wrap(GoldenFile.read(golden)), "identity"));
+        assertEquals(identity, Identity.decode(ByteBuffer.wrap(GoldenFile.read("journal", golden)), "identity"));
     }
 
     private static void assertBytes(String golden, byte[] written) throws IOException {
-        assertEquals(GoldenFile.print(GoldenFile.read(golden)), GoldenFile.print(written), golden);
+        assertEquals(GoldenFile.print(GoldenFile.read("journal", golden)), GoldenFile.print(written), golden);
     }
 
     /**
@@ -100,9 +101,9 @@ final class JournalGoldenTest {
     @Test
     void aDirectoryOfTheFirstVersionIsRecovered() throws IOException {
         MemoryStorage storage = new MemoryStorage();
-        storage.replace("identity", GoldenFile.read("identity-activated-v1.hex"));
-        storage.replace(SegmentHeader.fileName(1), GoldenFile.read("segment-v1.hex"));
-        storage.replace(SegmentHeader.fileName(2), GoldenFile.read("segment-restarted-v1.hex"));
+        storage.replace("identity", GoldenFile.read("journal", "identity-activated-v1.hex"));
+        storage.replace(SegmentHeader.fileName(1), GoldenFile.read("journal", "segment-v1.hex"));
+        storage.replace(SegmentHeader.fileName(2), GoldenFile.read("journal", "segment-restarted-v1.hex"));
         for (long boot = 4; boot <= 5; boot++) {
             try (SegmentedJournal journal = open(storage)) {
                 assertEquals(

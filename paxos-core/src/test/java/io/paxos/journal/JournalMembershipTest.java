@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.build.GoldenFile;
 import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
@@ -77,7 +78,7 @@ final class JournalMembershipTest {
 
     @Test
     void historyMatchesItsGoldenFile() throws IOException {
-        ByteBuffer golden = ByteBuffer.wrap(GoldenFile.read("identity-history-v1.hex"));
+        ByteBuffer golden = ByteBuffer.wrap(GoldenFile.read("journal", "identity-history-v1.hex"));
         assertEquals(golden, activated().withHistory(CHANGING).encode());
         assertEquals(activated().withHistory(CHANGING), Identity.decode(golden, "identity"));
     }

@@ -3,6 +3,7 @@ package io.paxos.message;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.build.GoldenFile;
 import io.paxos.model.Batch;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipCodec;
@@ -23,26 +24,26 @@ import org.junit.jupiter.api.Test;
 class GoldenFilesTest {
 
     @Test
-    void everyMessageIsWrittenAsInItsFileAndReadBack() {
+    void everyMessageIsWrittenAsInItsFileAndReadBack() throws IOException {
         for (Message message : SampleFrames.messages()) {
             String name = fileOf(MessageKind.of(message));
-            byte[] golden = GoldenFile.read(name);
-            assertEquals(GoldenFile.rows(golden), GoldenFile.rows(SampleFrames.encoded(message)), name);
+            byte[] golden = GoldenFile.read("wire", name);
+            assertEquals(GoldenFile.print(golden), GoldenFile.print(SampleFrames.encoded(message)), name);
             assertEquals(SampleFrames.frame(message), FrameCodec.decode(ByteBuffer.wrap(golden)), name);
         }
     }
 
     @Test
-    void theBatchIsWrittenAsInItsFileAndReadBack() {
-        byte[] golden = GoldenFile.read("batch.hex");
+    void theBatchIsWrittenAsInItsFileAndReadBack() throws IOException {
+        byte[] golden = GoldenFile.read("wire", "batch.hex");
         assertEquals(
-                GoldenFile.rows(golden),
-                GoldenFile.rows(SampleFrames.batch().encode().bytes()));
+                GoldenFile.print(golden),
+                GoldenFile.print(SampleFrames.batch().encode().bytes()));
         assertEquals(SampleFrames.batch(), Batch.decode(Value.of(golden)));
     }
 
     @Test
-    void membershipsAreWrittenAsInTheirFilesAndReadBack() {
+    void membershipsAreWrittenAsInTheirFilesAndReadBack() throws IOException {
         assertMembership("membership-flexible.hex", SampleFrames.MEMBERSHIP);
         assertMembership("membership-majority.hex", majority());
     }
@@ -54,14 +55,14 @@ class GoldenFilesTest {
         for (MessageKind kind : MessageKind.values()) {
             expected.add(fileOf(kind));
         }
-        assertEquals(List.copyOf(expected), GoldenFile.names());
+        assertEquals(List.copyOf(expected), GoldenFile.names("wire"));
     }
 
-    private static void assertMembership(String name, Membership membership) {
-        byte[] golden = GoldenFile.read(name);
+    private static void assertMembership(String name, Membership membership) throws IOException {
+        byte[] golden = GoldenFile.read("wire", name);
         ByteBuffer out = ByteBuffer.allocate(MembershipCodec.encodedLength(membership));
         MembershipCodec.encode(membership, out);
-        assertEquals(GoldenFile.rows(golden), GoldenFile.rows(out.array()), name);
+        assertEquals(GoldenFile.print(golden), GoldenFile.print(out.array()), name);
         assertEquals(membership, MembershipCodec.decode(ByteBuffer.wrap(golden)), name);
     }
 

@@ -4,7 +4,7 @@ package io.paxos.snapshot;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.journal.GoldenFile;
+import io.paxos.build.GoldenFile;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;

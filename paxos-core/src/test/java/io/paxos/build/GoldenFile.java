@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.journal;
+package io.paxos.build;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Reads and prints bytes as text, with two hexadecimal digits per byte. Whitespace between bytes is ignored,
@@ -14,10 +20,6 @@ public final class GoldenFile {
 
     private GoldenFile() {}
 
-    static byte[] read(String name) throws IOException {
-        return read("journal", name);
-    }
-
     /** Reads the resource {@code /golden/folder/name}. */
     public static byte[] read(String folder, String name) throws IOException {
         try (InputStream in = GoldenFile.class.getResourceAsStream("/golden/" + folder + "/" + name)) {
@@ -25,6 +27,17 @@ public final class GoldenFile {
                 throw new IOException("no golden file " + name);
             }
             return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Returns the sorted names of the golden files in a folder. */
+    public static List<String> names(String folder) throws IOException, URISyntaxException {
+        URL location = GoldenFile.class.getResource("/golden/" + folder);
+        if (location == null) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(Path.of(location.toURI()))) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
     }
 
