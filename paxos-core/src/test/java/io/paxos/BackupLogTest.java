@@ -103,6 +103,15 @@ final class BackupLogTest {
         return restored.value;
     }
 
+    private void assertOnlyAStaleBackupSucceeds(String directory, long slot, String shortfall, String detail)
+            throws IOException {
+        String refusal = assertThrows(IOException.class, () -> copy(directory)).getMessage();
+        assertTrue(refusal.startsWith(shortfall) && refusal.contains(detail), refusal);
+        assertFalse(Files.exists(home.resolve("file")));
+        assertEquals(slot, copy(directory, BackupOption.ALLOW_STALE).slot());
+        assertTrue(warnings.get(warnings.size() - 1).startsWith(shortfall), warnings::toString);
+    }
+
     @Test
     void backupOfARunningNodeHoldsItsLastWriteWithAndWithoutASnapshot() throws IOException {
         Instant begin = Instant.now().truncatedTo(ChronoUnit.MILLIS);
@@ -152,11 +161,7 @@ final class BackupLogTest {
             Files.delete(old.resolve(segment.file()));
         }
         String shortfall = "the backup lacks " + (newer - older) + " slots after slot " + older + " (the snapshot of";
-        String refusal = assertThrows(IOException.class, () -> copy("old")).getMessage();
-        assertTrue(refusal.startsWith(shortfall) && refusal.contains("--allow-stale"), refusal);
-        assertFalse(Files.exists(home.resolve("file")));
-        assertEquals(older, copy("old", BackupOption.ALLOW_STALE).slot());
-        assertTrue(warnings.get(warnings.size() - 1).startsWith(shortfall), warnings::toString);
+        assertOnlyAStaleBackupSucceeds("old", older, shortfall, "--allow-stale");
     }
 
     @Test
@@ -171,12 +176,8 @@ final class BackupLogTest {
             for (String name : List.of("identity", SnapshotSource.fileOf(slot))) {
                 Files.copy(old.resolve(name), crashed.resolve(name));
             }
-            String shortfall = "the backup may lack slots after slot " + slot;
-            String refusal =
-                    assertThrows(IOException.class, () -> copy("crashed")).getMessage();
-            assertTrue(refusal.startsWith(shortfall) && refusal.contains(" is missing"), refusal);
-            assertEquals(slot, copy("crashed", BackupOption.ALLOW_STALE).slot());
-            assertTrue(warnings.get(warnings.size() - 1).startsWith(shortfall), warnings::toString);
+            assertOnlyAStaleBackupSucceeds(
+                    "crashed", slot, "the backup may lack slots after slot " + slot, " is missing");
         }
     }
 
