@@ -58,12 +58,7 @@ public final class NodeStatus {
     private final long snapshotAgeMillis;
     private final Set<NodeId> reachable;
 
-    /** Combines the status of the core with the findings of the journal. */
-    NodeStatus(DriverStatus status, boolean live, List<JournalDamage> damage, List<SlotRange> unknownSlots) {
-        this(status, live, damage, unknownSlots, StallReport.NONE, 0, Set.of());
-    }
-
-    /** Adds the measurements of the runtime, and the members that the transport reaches. */
+    /** Combines the status of the core with the reports of the journal, the runtime and the transport. */
     NodeStatus(
             DriverStatus status,
             boolean live,

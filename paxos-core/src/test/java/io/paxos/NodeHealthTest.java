@@ -16,8 +16,10 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 import io.paxos.protocol.ReplicaStatus;
+import io.paxos.runtime.StallReport;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class NodeHealthTest {
@@ -29,84 +31,54 @@ class NodeHealthTest {
             new SnapshotStatus(0, 0, false, SnapshotId.NONE, NodeId.NONE, 0, 0, 0);
 
     private static NodeStatus follower(boolean ready, DiskStatus disk) {
+        return follower(ready, disk, 9, 0, NO_SNAPSHOTS);
+    }
+
+    /** Returns the status of a follower that has applied slot 9. */
+    private static NodeStatus follower(
+            boolean ready, DiskStatus disk, long knownChosen, long floor, SnapshotStatus snapshots) {
         ReplicaStatus replica = new ReplicaStatus(
                 ReplicaStatus.Role.FOLLOWER,
                 new FoundingId(1, 1),
                 List.of(),
                 OTHERS,
                 OTHERS,
-                9,
-                9,
+                knownChosen,
+                knownChosen,
                 0,
                 0,
                 0,
-                9,
+                knownChosen,
                 List.of());
-        return new NodeStatus(
-                new DriverStatus(
-                        replica,
-                        SELF,
-                        1,
-                        9,
-                        true,
-                        ready,
-                        812,
-                        disk,
-                        0,
-                        0,
-                        null,
-                        0,
-                        NO_SNAPSHOTS,
-                        null,
-                        0,
-                        0,
-                        Map.of(),
-                        ClusterView.EMPTY),
+        DriverStatus driver = new DriverStatus(
+                replica,
+                SELF,
+                1,
+                9,
                 true,
-                List.of(),
-                List.of());
+                ready,
+                812,
+                disk,
+                0,
+                0,
+                null,
+                floor,
+                snapshots,
+                null,
+                0,
+                0,
+                Map.of(),
+                ClusterView.EMPTY,
+                false,
+                0);
+        return new NodeStatus(driver, true, List.of(), List.of(), StallReport.NONE, 0, Set.of());
     }
 
     @Test
     void missingStateIsReportedWithTheSnapshotProgress() {
         SnapshotStatus fetching =
                 new SnapshotStatus(0, 0, false, new SnapshotId(40, 900, 7), new NodeId(2), 300, 1_000, 0);
-        ReplicaStatus replica = new ReplicaStatus(
-                ReplicaStatus.Role.FOLLOWER,
-                new FoundingId(1, 1),
-                List.of(),
-                OTHERS,
-                OTHERS,
-                40,
-                40,
-                0,
-                0,
-                0,
-                40,
-                List.of());
-        NodeStatus status = new NodeStatus(
-                new DriverStatus(
-                        replica,
-                        SELF,
-                        1,
-                        9,
-                        true,
-                        false,
-                        0,
-                        DiskStatus.HEALTHY,
-                        0,
-                        0,
-                        null,
-                        40,
-                        fetching,
-                        null,
-                        0,
-                        0,
-                        Map.of(),
-                        ClusterView.EMPTY),
-                true,
-                List.of(),
-                List.of());
+        NodeStatus status = follower(false, DiskStatus.HEALTHY, 40, 40, fetching);
         assertEquals(
                 List.of("the local log begins after slot 40, and the state machine is at slot 9: 300 of 900 bytes of a"
                         + " snapshot came from n2"),

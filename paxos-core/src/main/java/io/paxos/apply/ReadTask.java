@@ -12,11 +12,6 @@ package io.paxos.apply;
  * @param reader performs the read and receives the outcome
  */
 public record ReadTask(Kind kind, long slot, long ageMillisMax, long timeoutMillis, Reader reader) {
-    /** Creates a read whose {@code ageMillisMax} is 0, so that its consistency level is not relaxed. */
-    public ReadTask(Kind kind, long slot, long timeoutMillis, Reader reader) {
-        this(kind, slot, 0, timeoutMillis, reader);
-    }
-
     /** The consistency level of a read. */
     public enum Kind {
         /** Sees every command that completed before the read was requested. */

@@ -50,48 +50,4 @@ public record DriverStatus(
         Map<DropReason, Long> dropped,
         ClusterView cluster,
         boolean loading,
-        long divergences) {
-
-    /** Creates the status of a node that has loaded its state, and has never differed from the majority. */
-    public DriverStatus(
-            ReplicaStatus replica,
-            MemberId self,
-            long boot,
-            long applied,
-            boolean sessionOpen,
-            boolean ready,
-            long oldestUnforcedMillis,
-            DiskStatus disk,
-            int submittedCommands,
-            long submittedBytes,
-            @Nullable MemberId refusedBy,
-            long floor,
-            SnapshotStatus snapshots,
-            @Nullable Divergence divergence,
-            long heartbeatGapMillis,
-            long heartbeatsLate,
-            Map<DropReason, Long> dropped,
-            ClusterView cluster) {
-        this(
-                replica,
-                self,
-                boot,
-                applied,
-                sessionOpen,
-                ready,
-                oldestUnforcedMillis,
-                disk,
-                submittedCommands,
-                submittedBytes,
-                refusedBy,
-                floor,
-                snapshots,
-                divergence,
-                heartbeatGapMillis,
-                heartbeatsLate,
-                dropped,
-                cluster,
-                false,
-                0);
-    }
-}
+        long divergences) {}

@@ -25,11 +25,6 @@ final class ReleaseQueue {
         return ++submitted;
     }
 
-    /** Whether all submitted writes are forced. */
-    boolean isAllForced() {
-        return forced == submitted;
-    }
-
     /** Holds the messages of a step until all writes submitted so far are forced. */
     void hold(List<Envelope> messages) {
         held.addLast(new Held(submitted, messages));

@@ -12,13 +12,9 @@ import io.paxos.journal.RecoveryCase.Place;
 import io.paxos.journal.RecoveryCase.Proof;
 import io.paxos.journal.RecoveryCase.RecordState;
 import io.paxos.journal.RecoveryCase.SegmentState;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The decisions of {@link Recovery}. Every {@link RecoveryCase} matches exactly one row. Users see the names of the
@@ -217,7 +213,7 @@ enum RecoveryTable {
      * @param requiresForced whether the row matches only forced records. A record counts as forced if it has a proof,
      *     or if another segment follows its own
      */
-    private record Condition(
+    record Condition(
             Set<DirectoryState> directories,
             Set<SegmentState> segments,
             Set<Place> places,
@@ -286,6 +282,10 @@ enum RecoveryTable {
         return condition.matches(recoveryCase);
     }
 
+    Condition condition() {
+        return condition;
+    }
+
     Decision decision() {
         return decision;
     }
@@ -306,64 +306,5 @@ enum RecoveryTable {
             }
         }
         throw new IllegalStateException("the recovery table has no row for " + recoveryCase);
-    }
-
-    /** Returns the Markdown table for the documentation. It omits the conditions that nearly all rows share. */
-    static String toMarkdown() {
-        StringBuilder out = new StringBuilder("| case | found | decision |\n|---|---|---|\n");
-        for (RecoveryTable row : values()) {
-            out.append("| " + row.label() + " | " + row.conditionText() + " | " + row.decision.description + " |\n");
-        }
-        return out + "\n*Broken*: " + list(brokenStates(), each -> each.description) + ".\n\n*Absent*: "
-                + list(absentStates(), each -> each.description) + ".\n";
-    }
-
-    private static Set<RecordState> brokenStates() {
-        return TORN_TAIL.condition.records;
-    }
-
-    private static Set<RecordState> absentStates() {
-        return SEGMENT_BEFORE_ACTIVATION.condition.records;
-    }
-
-    private String conditionText() {
-        List<String> parts = new ArrayList<>();
-        if (!condition.directories.contains(ACTIVATED)) {
-            parts.add(list(condition.directories, each -> each.description));
-        }
-        if (condition.segments.size() == 1) {
-            parts.add("segment: " + list(condition.segments, each -> each.description));
-        }
-        if (condition.places.size() == 1) {
-            parts.add(list(condition.places, each -> each.description));
-        }
-        if (!condition.records.equals(all(RecordState.class))) {
-            parts.add("record: " + describeRecordStates());
-        }
-        if (condition.requiresForced) {
-            parts.add(FORCED.description);
-        } else if (condition.proofs.size() == 1) {
-            parts.add(list(condition.proofs, each -> each.description));
-        }
-        return String.join("; ", parts);
-    }
-
-    private String describeRecordStates() {
-        EnumSet<RecordState> states = EnumSet.copyOf(condition.records);
-        if (states.equals(brokenStates())) {
-            return "*broken*";
-        }
-        if (EnumSet.complementOf(states).equals(absentStates())) {
-            return "not *absent*";
-        }
-        if (!states.containsAll(absentStates())) {
-            return list(states, each -> each.description);
-        }
-        states.removeAll(absentStates());
-        return states.isEmpty() ? "*absent*" : "*absent* · " + list(states, each -> each.description);
-    }
-
-    private static <E> String list(Set<E> values, Function<E, String> description) {
-        return values.stream().map(description).collect(Collectors.joining(" · "));
     }
 }

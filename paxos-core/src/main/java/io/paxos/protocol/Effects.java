@@ -55,14 +55,6 @@ public record Effects(
         };
     }
 
-    public boolean isEmpty() {
-        return writes.isEmpty()
-                && sendNow.isEmpty()
-                && sendAfterWrites.isEmpty()
-                && chosen.isEmpty()
-                && notices.isEmpty();
-    }
-
     /**
      * A message with its address.
      *

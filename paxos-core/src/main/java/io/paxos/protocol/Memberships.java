@@ -47,12 +47,6 @@ final class Memberships {
         }
     }
 
-    /** Starts with one membership for all slots. */
-    Memberships(MemberId self, Membership membership) {
-        this.self = self;
-        onFounded(membership);
-    }
-
     /** Sets the founding membership, unless there is a history already. */
     void onFounded(Membership founding) {
         if (history == null) {

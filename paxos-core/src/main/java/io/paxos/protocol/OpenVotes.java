@@ -2,7 +2,6 @@
 package io.paxos.protocol;
 
 import io.paxos.model.Proposal;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -66,9 +65,5 @@ final class OpenVotes {
 
     SortedMap<Long, Proposal> from(long slot) {
         return Collections.unmodifiableSortedMap(votes.tailMap(slot));
-    }
-
-    Collection<Proposal> all() {
-        return Collections.unmodifiableCollection(votes.values());
     }
 }

@@ -55,29 +55,6 @@ public final class Replica {
     /** The slot of the last membership change that the roles were adjusted to. */
     private long adjustedChangeSlot;
 
-    /** A replica without leases. */
-    public Replica(
-            DurableState remembered,
-            FoundingPlan plan,
-            FoundingId idIfFounder,
-            Timing timing,
-            ProtocolLimits limits,
-            long seed) {
-        this(remembered, plan, idIfFounder, timing, limits, LeaseTerms.OFF, seed);
-    }
-
-    /** Creates a replica with {@code joining} set to false. */
-    public Replica(
-            DurableState remembered,
-            FoundingPlan plan,
-            FoundingId idIfFounder,
-            Timing timing,
-            ProtocolLimits limits,
-            LeaseTerms leases,
-            long seed) {
-        this(remembered, plan, idIfFounder, timing, limits, leases, seed, false);
-    }
-
     /**
      * @param remembered the state recovered from the journal
      * @param plan the configured initial membership

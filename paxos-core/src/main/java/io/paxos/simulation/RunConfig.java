@@ -53,10 +53,6 @@ final class RunConfig {
     private final LeaseTerms leases;
 
     /** @param separateRandom decides snapshot faults and membership changes, without affecting the other choices */
-    RunConfig(SimulationOptions options, SplittableRandom random, SplittableRandom separateRandom) {
-        this(options, random, separateRandom, RunOverrides.NONE);
-    }
-
     RunConfig(
             SimulationOptions options,
             SplittableRandom random,

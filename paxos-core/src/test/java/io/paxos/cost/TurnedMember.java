@@ -33,6 +33,7 @@ import io.paxos.protocol.Notice;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Replica;
 import io.paxos.protocol.ReplicaStatus;
+import io.paxos.protocol.Replicas;
 import io.paxos.protocol.Timing;
 import io.paxos.storage.FileStorage;
 import java.io.Closeable;
@@ -99,7 +100,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
         journal = SegmentedJournal.open(storage, CLUSTER, node, new JournalOptions(512 << 20));
         var remembered = journal.recovered();
         DriverOptions options = DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 28, 1 << 28, 30_000);
-        Replica replica = new Replica(
+        Replica replica = Replicas.create(
                 remembered, plan, new FoundingId(7, number), options.timing(), options.limits(), 31L * number);
         driver = new Driver(replica, remembered, RestorePoint.NOTHING, options, limiter, this, 31L * number);
         apply = new LogApplier(entry -> new byte[Long.BYTES], SessionId.ofNode(remembered.self()), remembered.boot());

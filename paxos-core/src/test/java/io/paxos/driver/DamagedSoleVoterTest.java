@@ -12,6 +12,7 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.SlotRange;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Replica;
+import io.paxos.protocol.Replicas;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,7 +68,7 @@ class DamagedSoleVoterTest {
                 false,
                 history);
         FoundingPlan plan = FoundingPlan.of(membership);
-        Replica replica = new Replica(damaged, plan, intact.founding().id(), OPTIONS.timing(), OPTIONS.limits(), 7);
+        Replica replica = Replicas.create(damaged, plan, intact.founding().id(), OPTIONS.timing(), OPTIONS.limits(), 7);
         RestorePoint restored = new RestorePoint(appliedSlot, 0, 0);
         Driver driver = new Driver(replica, damaged, restored, OPTIONS, node.limiter, node, 7);
         for (long nowMillis = 0; nowMillis < 2_000; nowMillis += TurnedCluster.TICK_MILLIS) {

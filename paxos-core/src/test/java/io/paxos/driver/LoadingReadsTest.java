@@ -40,7 +40,7 @@ class LoadingReadsTest {
     private String read(TurnedNode node, ReadTask.Kind kind, long timeoutMillis) {
         List<String> answers = new ArrayList<>();
         node.turn(cluster.nowMillis);
-        node.driver.read(new ReadTask(kind, 0, timeoutMillis, new ReadTask.Reader() {
+        node.driver.read(new ReadTask(kind, 0, 0, timeoutMillis, new ReadTask.Reader() {
             private int commands;
 
             @Override

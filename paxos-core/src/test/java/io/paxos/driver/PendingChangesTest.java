@@ -86,7 +86,7 @@ class PendingChangesTest {
     /** Returns the age of the state that the node reads, or the failure. */
     private Object read(int node, ReadTask.Kind kind) {
         List<Object> outcomes = new ArrayList<>();
-        cluster.node(node).driver.read(new ReadTask(kind, 0, 5_000, new ReadTask.Reader() {
+        cluster.node(node).driver.read(new ReadTask(kind, 0, 0, 5_000, new ReadTask.Reader() {
             @Override
             public void read() {}
 

@@ -28,7 +28,7 @@ class ReadSchedulerTest {
     private final List<ReadFailure.Kind> failures = new ArrayList<>();
 
     private ReadTask read(ReadTask.Kind kind, long slot) {
-        ReadTask read = new ReadTask(kind, slot, 1_000, new ReadTask.Reader() {
+        ReadTask read = new ReadTask(kind, slot, 0, 1_000, new ReadTask.Reader() {
             @Override
             public void read() {}
 

@@ -16,6 +16,7 @@ import io.paxos.model.QuorumSystem;
 import io.paxos.model.SlotRange;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Replica;
+import io.paxos.protocol.Replicas;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +75,6 @@ class RestoredStartTest {
     private static Replica replica(DurableState remembered) {
         List<NodeId> voters = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
         FoundingPlan plan = new FoundingPlan(voters, new QuorumSystem.Majority(), 1_024);
-        return new Replica(remembered, plan, new FoundingId(7, 1), OPTIONS.timing(), OPTIONS.limits(), 1);
+        return Replicas.create(remembered, plan, new FoundingId(7, 1), OPTIONS.timing(), OPTIONS.limits(), 1);
     }
 }

@@ -72,7 +72,7 @@ final class RecoveryTableTest {
     void theDocumentedTableIsThisOne() throws IOException {
         String page = Files.readString(Path.of("../docs/durability.md"));
         assertTrue(
-                page.contains(RecoveryTable.toMarkdown()),
-                () -> "docs/durability.md has to contain:\n" + RecoveryTable.toMarkdown());
+                page.contains(RecoveryTableMarkdown.render()),
+                () -> "docs/durability.md has to contain:\n" + RecoveryTableMarkdown.render());
     }
 }

@@ -157,7 +157,7 @@ class ChangeStepsTest {
 
     @Test
     void aBallotInheritsABoundedNumberOfSlots() {
-        BallotScope scope = new BallotScope(new Memberships(A, OLD));
+        BallotScope scope = new BallotScope(Given.memberships(A, OLD));
         scope.begin(11);
         long last = scope.limitInheritedSlots(10, 1L << 40);
         assertEquals(10 + BallotScope.INHERITED_SLOTS_MAX, last);

@@ -109,6 +109,10 @@ final class Given {
         return new SlotRange(first, Slots.MAX);
     }
 
+    static Memberships memberships(MemberId self, Membership membership) {
+        return new Memberships(memory(self, membership).state());
+    }
+
     static Memory memory(MemberId self, Membership membership) {
         return new Memory(self, membership);
     }

@@ -42,7 +42,7 @@ class InvariantsTest {
         Roles(Given.Memory memory) {
             DurableState state = memory.state();
             SplittableRandom random = new SplittableRandom(1);
-            Memberships memberships = new Memberships(A, members(3));
+            Memberships memberships = Given.memberships(A, members(3));
             MemberHealth health = new MemberHealth();
             FollowedLeader followed = new FollowedLeader(Timing.DEFAULT);
             votes = new OpenVotes(state.votes());

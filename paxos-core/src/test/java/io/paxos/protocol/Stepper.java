@@ -36,7 +36,7 @@ final class Stepper {
 
     Stepper(DurableState remembered, FoundingPlan plan, ProtocolLimits limits, long seed) {
         this.self = remembered.self();
-        this.replica = new Replica(remembered, plan, Given.FOUNDING, Timing.DEFAULT, limits, seed);
+        this.replica = Replicas.create(remembered, plan, Given.FOUNDING, Timing.DEFAULT, limits, seed);
     }
 
     static Stepper leased(Given.Memory memory, LeaseTerms terms) {
@@ -54,7 +54,7 @@ final class Stepper {
         }
         this.self = state.self();
         this.replica = new Replica(
-                state, Given.plan(founding.membership()), Given.FOUNDING, Timing.DEFAULT, limits, terms, SEED);
+                state, Given.plan(founding.membership()), Given.FOUNDING, Timing.DEFAULT, limits, terms, SEED, false);
     }
 
     static Stepper of(Given.Memory memory, ProtocolLimits limits) {

@@ -68,8 +68,8 @@ final class MembershipScene {
         long seed = LongStream.rangeClosed(1, 1_000_000)
                 .filter(each -> {
                     VirtualTimeScheduler scheduler = new VirtualTimeScheduler(each);
-                    RunConfig config =
-                            new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"));
+                    RunConfig config = new RunConfig(
+                            options, scheduler.newRandom(), scheduler.independentRandom("config"), RunOverrides.NONE);
                     return isSuitable(config) && condition.test(config);
                 })
                 .findFirst()

@@ -216,7 +216,8 @@ final class RestoreSimulationTest {
         VirtualTimeScheduler scheduler = new VirtualTimeScheduler(seed);
         SimulationOptions options =
                 SimulationOptions.DEFAULT.withNodes(1, 1).withFaults(FaultPlan.only(FaultClass.SNAPSHOTS));
-        RunConfig config = new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"));
+        RunConfig config =
+                new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), RunOverrides.NONE);
         EventRecorder recorder = new EventRecorder(scheduler, new Trace(0), new Judges(List.of(after)));
         SimulatedNode node = new SimulatedCluster(scheduler, recorder, config, WORKLOAD::newStateMachine).node(VOTER);
         // The quorum observer needs a membership, but cannot index the high slots. With another incarnation as

@@ -28,7 +28,8 @@ final class Scene {
         List<Property> properties = new ArrayList<>(Properties.all());
         properties.addAll(List.of(more));
         scheduler = new VirtualTimeScheduler(seed);
-        config = new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"));
+        config =
+                new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), RunOverrides.NONE);
         recorder = new EventRecorder(scheduler, new Trace(0), new Judges(properties));
         cluster = new SimulatedCluster(scheduler, recorder, config, workload::newStateMachine);
         clients = new SimulatedClients<>(cluster, workload);

@@ -10,6 +10,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.protocol.Effects;
 import io.paxos.protocol.Event;
+import io.paxos.protocol.LeaseTerms;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Replica;
 import io.paxos.protocol.ReplicaStatus;
@@ -41,7 +42,9 @@ final class PureMembers {
                     Sample.FOUNDING.id(),
                     Timing.DEFAULT,
                     ProtocolLimits.DEFAULT,
-                    31L * self.node().number()));
+                    LeaseTerms.OFF,
+                    31L * self.node().number(),
+                    false));
         }
         for (int tick = 1; leader < 0; tick++) {
             if (tick > TICKS_MAX) {

@@ -25,16 +25,8 @@ final class EventTimeline {
     private static final Set<TraceEvent.Kind> NOT_DRAWN =
             EnumSet.of(TraceEvent.Kind.MEASURED, TraceEvent.Kind.SESSION_COMMANDED, TraceEvent.Kind.SESSION_ANSWERED);
 
-    /**
-     * The interval in which a process ran.
-     *
-     * @param endEvent the event that ended it, or null if it still runs
-     */
-    record ProcessSpan(
-            NodeId node,
-            long fromMicros,
-            long untilMicros,
-            @Nullable TraceEvent endEvent) {}
+    /** The interval in which a process ran. */
+    record ProcessSpan(NodeId node, long fromMicros, long untilMicros) {}
 
     /** The interval in which a node led or followed at one ballot. */
     record LeadershipSpan(NodeId node, Ballot ballot, boolean leadsHere, long fromMicros, long untilMicros) {}
@@ -182,7 +174,7 @@ final class EventTimeline {
         addNodes(node);
         Long since = upSince.remove(node);
         if (since != null) {
-            processes.add(new ProcessSpan(node, since, end.atMicros(), end));
+            processes.add(new ProcessSpan(node, since, end.atMicros()));
         }
         endLeadership(node, end.atMicros());
     }
@@ -200,7 +192,7 @@ final class EventTimeline {
         for (NodeId node : nodes) {
             endLeadership(node, lastMicros);
         }
-        upSince.forEach((node, since) -> processes.add(new ProcessSpan(node, since, lastMicros, null)));
+        upSince.forEach((node, since) -> processes.add(new ProcessSpan(node, since, lastMicros)));
         openPartitions.values().forEach(began -> partitions.add(new PartitionSpan(began, lastMicros)));
         sentMessages.forEach((id, departure) -> {
             if (!endedMessages.contains(id)) {

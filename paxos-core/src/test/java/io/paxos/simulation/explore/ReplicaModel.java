@@ -34,6 +34,7 @@ import io.paxos.protocol.Notice;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Replica;
 import io.paxos.protocol.ReplicaStatus;
+import io.paxos.protocol.Replicas;
 import io.paxos.protocol.Timing;
 import io.paxos.simulation.explore.Move.Sent;
 import io.paxos.simulation.explore.ReplicaNode.History;
@@ -196,7 +197,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     /** Rebuilds a replica by replaying its events. */
     private Replica replica(int member, ReplicaDisk atStart, long boot, History history) {
         MemberId self = members.get(member);
-        Replica replica = new Replica(
+        Replica replica = Replicas.create(
                 atStart.remembered(self, founding, boot, 10L * (member + 1)),
                 plan,
                 founding.id(),
