@@ -6,7 +6,7 @@ import java.util.function.LongUnaryOperator;
 
 /**
  * A retry delay that doubles up to a maximum. Each delay is shortened by up to a half at random, so that several
- * sessions do not retry at the same moment. Not thread-safe.
+ * callers do not retry at the same moment. Not thread-safe.
  */
 public final class RetryBackoff {
 

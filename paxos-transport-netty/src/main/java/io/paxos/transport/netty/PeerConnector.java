@@ -9,11 +9,11 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
+import io.paxos.session.client.RetryBackoff;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.Connector;
 import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.connect.FailureText;
-import io.paxos.transport.netty.connect.ReconnectBackoff;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.TlsHandshakeLimit;
 import java.net.InetAddress;
@@ -83,7 +83,7 @@ final class PeerConnector implements OutboundConnection.Owner {
     private final Executor resolver;
     private final NameLookup nameLookup;
     private final Listener listener;
-    private final ReconnectBackoff backoff;
+    private final RetryBackoff backoff;
 
     /** Limits warnings per peer, so that one failing peer does not hide another. */
     private final RateLimitedLog warnings = new RateLimitedLog(LOG, System::nanoTime);
@@ -122,9 +122,10 @@ final class PeerConnector implements OutboundConnection.Owner {
         this.nameLookup = nameLookup;
         this.listener = listener;
         TransportLimits limits = local.limits();
-        this.backoff = new ReconnectBackoff(
-                limits.reconnectMillisMin(), limits.reconnectMillisMax(), bound -> ThreadLocalRandom.current()
-                        .nextLong(bound));
+        this.backoff = new RetryBackoff(
+                limits.reconnectMillisMin(),
+                limits.reconnectMillisMax(),
+                ThreadLocalRandom.current().nextLong());
     }
 
     /**

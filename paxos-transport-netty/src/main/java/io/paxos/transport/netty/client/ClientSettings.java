@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.session.client.RetryBackoff;
 import io.paxos.session.client.RetryBudget;
 import io.paxos.session.client.SessionSettings;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
-import io.paxos.transport.netty.connect.ReconnectBackoff;
 import io.paxos.transport.netty.connect.SettingRange;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -71,8 +71,9 @@ record ClientSettings(
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
-    ReconnectBackoff newReconnectBackoff() {
-        return new ReconnectBackoff(retryMillisMin, retryMillisMax, ClientSettings::randomBelow);
+    RetryBackoff newReconnectBackoff() {
+        return new RetryBackoff(
+                retryMillisMin, retryMillisMax, ThreadLocalRandom.current().nextLong());
     }
 
     static long randomBelow(long bound) {

@@ -15,6 +15,7 @@ import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.NodeLimits;
+import io.paxos.session.client.RetryBackoff;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
@@ -26,7 +27,6 @@ import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.Connector;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.connect.KeepAlive;
-import io.paxos.transport.netty.connect.ReconnectBackoff;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -92,7 +92,7 @@ final class NodeConnection {
     private final HandshakeExecutor handshakes;
     private final HostAddresses hostAddresses = new HostAddresses();
     private final Owner owner;
-    private final ReconnectBackoff backoff;
+    private final RetryBackoff backoff;
     private final OutgoingFrames frames = new OutgoingFrames();
 
     private State state = State.WAITING;

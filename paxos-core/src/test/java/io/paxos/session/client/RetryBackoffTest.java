@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.connect;
+package io.paxos.session.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class ReconnectBackoffTest {
+class RetryBackoffTest {
     @Test
     void delayDoublesUpToTheMaximumAndRestartsAfterAReset() {
-        ReconnectBackoff longest = new ReconnectBackoff(50, 2_000, bound -> bound - 1);
+        RetryBackoff longest = new RetryBackoff(50, 2_000, bound -> bound - 1);
         List<Long> waits = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
             waits.add(longest.nextMillis());
@@ -25,10 +25,10 @@ class ReconnectBackoffTest {
     @Test
     void delayNeverOverflowsOrLeavesItsRange() {
         SplittableRandom random = new SplittableRandom(1);
-        ReconnectBackoff backoff = new ReconnectBackoff(1, 3_600_000, random::nextLong);
+        RetryBackoff backoff = new RetryBackoff(1, 3_600_000, random::nextLong);
         for (int i = 0; i < 1_000_000; i++) {
             long millis = backoff.nextMillis();
-            assertTrue(millis >= 0 && millis <= 3_600_000, () -> millis + " ms");
+            assertTrue(millis >= 1 && millis <= 3_600_000, () -> millis + " ms");
         }
         assertTrue(backoff.nextMillis() >= 1_800_000);
     }
