@@ -7,6 +7,7 @@ import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
+import io.paxos.model.range.AllowedRange;
 import io.paxos.runtime.ClientSessions;
 import io.paxos.session.SessionReceiver;
 import java.time.Instant;
@@ -124,10 +125,7 @@ final class NodeClientGateway implements ClientGateway {
 
     @Override
     public void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver) {
-        if (queries.isEmpty() || queries.size() > readsMax()) {
-            throw new IllegalArgumentException(
-                    "queries: " + queries.size() + " is outside the allowed range 1.." + readsMax());
-        }
+        AllowedRange.require("queries", queries.size(), 1, readsMax());
         reader.read(level, List.copyOf(queries), timeoutMillis, receiver);
     }
 

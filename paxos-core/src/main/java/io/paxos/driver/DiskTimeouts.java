@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.model.range.AllowedRange;
 import io.paxos.protocol.Timing;
 
 /**
@@ -30,9 +31,9 @@ public record DiskTimeouts(long resignAfterMillis, long healthyAfterMillis, long
     private static final long DAY_MILLIS = 86_400_000;
 
     public DiskTimeouts {
-        require("stopAfterMillis", stopAfterMillis, 1, DAY_MILLIS);
-        require("resignAfterMillis", resignAfterMillis, 1, stopAfterMillis);
-        require("healthyAfterMillis", healthyAfterMillis, 1, DAY_MILLIS);
+        AllowedRange.require("stopAfterMillis", stopAfterMillis, 1, DAY_MILLIS);
+        AllowedRange.require("resignAfterMillis", resignAfterMillis, 1, stopAfterMillis);
+        AllowedRange.require("healthyAfterMillis", healthyAfterMillis, 1, DAY_MILLIS);
     }
 
     /** Returns the default limits for the given timing. */
@@ -53,12 +54,5 @@ public record DiskTimeouts(long resignAfterMillis, long healthyAfterMillis, long
     public static long healthyAfterMillis(Timing timing, long resignAfterMillis) {
         long electionsMillis = HEALTHY_AFTER_ELECTIONS * timing.electionTimeoutMaxMillis();
         return Math.min(DAY_MILLIS, Math.max(electionsMillis, 2 * resignAfterMillis));
-    }
-
-    private static void require(String field, long value, long min, long max) {
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(
-                    field + ": " + value + " is outside the allowed range " + min + ".." + max);
-        }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.model.range.AllowedRange;
 import io.paxos.protocol.LeaseTerms;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
@@ -31,10 +32,10 @@ public record DriverOptions(
         LeaseTerms leases) {
 
     public DriverOptions {
-        require("retryMillis", retryMillis, 1, 3_600_000);
-        require("retryMillisMax", retryMillisMax, retryMillis, 3_600_000);
-        require("applyBacklogBytesMax", applyBacklogBytesMax, 1, 1L << 40);
-        require("journalBacklogBytesMax", journalBacklogBytesMax, 1, 1L << 40);
+        AllowedRange.require("retryMillis", retryMillis, 1, 3_600_000);
+        AllowedRange.require("retryMillisMax", retryMillisMax, retryMillis, 3_600_000);
+        AllowedRange.require("applyBacklogBytesMax", applyBacklogBytesMax, 1, 1L << 40);
+        AllowedRange.require("journalBacklogBytesMax", journalBacklogBytesMax, 1, 1L << 40);
     }
 
     /** Derives the retry delays and the disk timeouts from the timing. */
@@ -94,12 +95,5 @@ public record DriverOptions(
                 disk,
                 snapshots,
                 other);
-    }
-
-    private static void require(String field, long value, long min, long max) {
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(
-                    field + ": " + value + " is outside the allowed range " + min + ".." + max);
-        }
     }
 }

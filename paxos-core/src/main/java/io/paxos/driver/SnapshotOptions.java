@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.model.range.AllowedRange;
+
 /**
  * Settings for taking and transferring snapshots.
  *
@@ -24,18 +26,11 @@ public record SnapshotOptions(
     public static final SnapshotOptions NEVER = new SnapshotOptions(0, 0, 1L << 30, 128 << 10, 32, 0);
 
     public SnapshotOptions {
-        require("everyBytes", everyBytes, 0, 1L << 50);
-        require("everySlots", everySlots, 0, 1L << 50);
-        require("retainedBytesMax", retainedBytesMax, 0, 1L << 50);
-        require("pieceBytes", pieceBytes, 1, 1 << 20);
-        require("piecesMax", piecesMax, 1, 1_024);
-        require("bytesPerSecond", bytesPerSecond, 0, 1L << 50);
-    }
-
-    private static void require(String field, long value, long min, long max) {
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(
-                    field + ": " + value + " is outside the allowed range " + min + ".." + max);
-        }
+        AllowedRange.require("everyBytes", everyBytes, 0, 1L << 50);
+        AllowedRange.require("everySlots", everySlots, 0, 1L << 50);
+        AllowedRange.require("retainedBytesMax", retainedBytesMax, 0, 1L << 50);
+        AllowedRange.require("pieceBytes", pieceBytes, 1, 1 << 20);
+        AllowedRange.require("piecesMax", piecesMax, 1, 1_024);
+        AllowedRange.require("bytesPerSecond", bytesPerSecond, 0, 1L << 50);
     }
 }

@@ -15,6 +15,7 @@ import io.paxos.model.SlotRange;
 import io.paxos.model.Slots;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
+import io.paxos.model.range.AllowedRange;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -329,10 +330,7 @@ public sealed interface Message {
      */
     record ReadPointRequest(int relays, NodeId origin, long nonce) implements Message {
         public ReadPointRequest {
-            if (relays < 0 || relays > 1) {
-                throw new IllegalArgumentException(
-                        "read point request relays: " + relays + " is outside the allowed range 0..1");
-            }
+            AllowedRange.require("read point request relays", relays, 0, 1);
         }
     }
 
@@ -487,9 +485,7 @@ public sealed interface Message {
      */
     record Forward(int relays, List<Command> commands) implements Message {
         public Forward {
-            if (relays < 0 || relays > 1) {
-                throw new IllegalArgumentException("forward relays: " + relays + " is outside the allowed range 0..1");
-            }
+            AllowedRange.require("forward relays", relays, 0, 1);
             commands = List.copyOf(commands);
             if (commands.isEmpty()) {
                 throw new IllegalArgumentException("forward: no commands");
@@ -590,10 +586,7 @@ public sealed interface Message {
      */
     record ChangeRequest(int relays, NodeId origin, long nonce, boolean force, Membership next) implements Message {
         public ChangeRequest {
-            if (relays < 0 || relays > 1) {
-                throw new IllegalArgumentException(
-                        "change request relays: " + relays + " is outside the allowed range 0..1");
-            }
+            AllowedRange.require("change request relays", relays, 0, 1);
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import io.paxos.model.range.AllowedRange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +21,7 @@ public record Ballot(long round, MemberId owner) implements Comparable<Ballot> {
     public static final long ROUND_MAX = Long.MAX_VALUE - 1;
 
     public Ballot {
-        if (round < 0 || round > ROUND_MAX) {
-            throw new IllegalArgumentException(
-                    "ballot round: " + round + " is outside the allowed range 0.." + ROUND_MAX);
-        }
+        AllowedRange.require("ballot round", round, 0, ROUND_MAX);
         if ((round == 0) != owner.isNone()) {
             throw new IllegalArgumentException("ballot: round " + round + " does not fit owner " + owner);
         }

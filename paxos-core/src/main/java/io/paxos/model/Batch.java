@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import io.paxos.model.range.AllowedRange;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -37,10 +38,7 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
 
     public Batch {
         commands = List.copyOf(commands);
-        if (commands.isEmpty() || commands.size() > COMMANDS_MAX) {
-            throw new IllegalArgumentException(
-                    "batch: " + commands.size() + " commands is outside the allowed range 1.." + COMMANDS_MAX);
-        }
+        AllowedRange.require("batch", commands.size(), "commands", 1, COMMANDS_MAX);
         if (agreedTimeMillis < 0 || group < 0 || featureLevel < 0 || featureLevel > 0xFFFF) {
             throw new IllegalArgumentException("batch: time " + agreedTimeMillis + ", group " + group
                     + " or feature level " + featureLevel + " is out of range");

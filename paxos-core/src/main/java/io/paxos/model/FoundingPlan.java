@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import io.paxos.model.range.AllowedRange;
 import java.util.List;
 
 /**
@@ -15,16 +16,10 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
 
     public FoundingPlan {
         voters = voters.stream().sorted().toList();
-        if (voters.isEmpty() || voters.size() > Membership.VOTERS_MAX) {
-            throw new IllegalArgumentException(
-                    "founding voters: " + voters.size() + " is outside the allowed range 1.." + Membership.VOTERS_MAX);
-        }
+        AllowedRange.require("founding voters", voters.size(), 1, Membership.VOTERS_MAX);
         requireDistinct("founding voters", voters);
         learners = learners.stream().sorted().toList();
-        if (learners.size() > Membership.LEARNERS_MAX) {
-            throw new IllegalArgumentException("founding learners: " + learners.size()
-                    + " is outside the allowed range 0.." + Membership.LEARNERS_MAX);
-        }
+        AllowedRange.require("founding learners", learners.size(), 0, Membership.LEARNERS_MAX);
         requireDistinct("founding learners", learners);
         for (NodeId learner : learners) {
             if (voters.contains(learner)) {
@@ -32,10 +27,7 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
                         "founding learners: " + learner + " is one of the founding voters " + voters);
             }
         }
-        if (alpha < 1 || alpha > Membership.ALPHA_MAX) {
-            throw new IllegalArgumentException(
-                    "founding alpha: " + alpha + " slots is outside the allowed range 1.." + Membership.ALPHA_MAX);
-        }
+        AllowedRange.require("founding alpha", alpha, "slots", 1, Membership.ALPHA_MAX);
         quorums.requireFits(voters.size());
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import io.paxos.model.range.AllowedRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,18 +36,9 @@ public record Membership(long version, List<MemberId> voters, List<NodeId> learn
         if (version < 1) {
             throw new IllegalArgumentException("membership version: " + version + " is below 1");
         }
-        if (voters.isEmpty() || voters.size() > VOTERS_MAX) {
-            throw new IllegalArgumentException(
-                    "membership voters: " + voters.size() + " is outside the allowed range 1.." + VOTERS_MAX);
-        }
-        if (learners.size() > LEARNERS_MAX) {
-            throw new IllegalArgumentException(
-                    "membership learners: " + learners.size() + " is outside the allowed range 0.." + LEARNERS_MAX);
-        }
-        if (alpha < 1 || alpha > ALPHA_MAX) {
-            throw new IllegalArgumentException(
-                    "membership alpha: " + alpha + " slots is outside the allowed range 1.." + ALPHA_MAX);
-        }
+        AllowedRange.require("membership voters", voters.size(), 1, VOTERS_MAX);
+        AllowedRange.require("membership learners", learners.size(), 0, LEARNERS_MAX);
+        AllowedRange.require("membership alpha", alpha, "slots", 1, ALPHA_MAX);
         requireDistinctNodes(voters, learners);
         quorums.requireFits(voters.size());
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import io.paxos.model.range.AllowedRange;
+
 /** Range checks for slots. A slot is a position in the log (Raft: index), numbered from 1. */
 public final class Slots {
 
@@ -15,10 +17,7 @@ public final class Slots {
      * @throws IllegalArgumentException if it is outside 1..{@link #MAX}
      */
     public static long requireSlot(long slot) {
-        if (slot < 1 || slot > MAX) {
-            throw new IllegalArgumentException("slot: " + slot + " is outside the allowed range 1.." + MAX);
-        }
-        return slot;
+        return AllowedRange.require("slot", slot, 1, MAX);
     }
 
     /**
@@ -27,9 +26,6 @@ public final class Slots {
      * @throws IllegalArgumentException if it is outside 0..{@link #MAX}
      */
     public static long requirePrefix(long prefix) {
-        if (prefix < 0 || prefix > MAX) {
-            throw new IllegalArgumentException("slot prefix: " + prefix + " is outside the allowed range 0.." + MAX);
-        }
-        return prefix;
+        return AllowedRange.require("slot prefix", prefix, 0, MAX);
     }
 }

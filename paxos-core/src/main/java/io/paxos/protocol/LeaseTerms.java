@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.protocol;
 
+import io.paxos.model.range.AllowedRange;
+
 /**
  * The durations of a lease, which lets a leader read without contacting other members. A member that grants a lease
  * refuses all other candidates until the lease expires. The leader relies on the lease for slightly less time.
@@ -41,10 +43,7 @@ public record LeaseTerms(long leaseMillis, long leaderMillis) {
      * @throws IllegalArgumentException if the drift is out of range or leaves the leader less than 1 ms
      */
     public static LeaseTerms of(long leaseMillis, int driftPartsPerMillion) {
-        if (driftPartsPerMillion < 0 || driftPartsPerMillion > DRIFT_PARTS_PER_MILLION_MAX) {
-            throw new IllegalArgumentException("clock drift: " + driftPartsPerMillion
-                    + " parts per million is outside the allowed range 0.." + DRIFT_PARTS_PER_MILLION_MAX);
-        }
+        AllowedRange.require("clock drift", driftPartsPerMillion, "parts per million", 0, DRIFT_PARTS_PER_MILLION_MAX);
         long shrunk = leaseMillis * (MILLION - driftPartsPerMillion) / (MILLION + driftPartsPerMillion);
         return new LeaseTerms(leaseMillis, shrunk - ROUNDING_MILLIS);
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.protocol;
 
+import io.paxos.model.range.AllowedRange;
+
 /**
  * The size limits of the core. Excess input is refused with a reason, or dropped if the protocol retransmits it.
  *
@@ -29,13 +31,13 @@ public record ProtocolLimits(
             new ProtocolLimits(64, 1 << 20, 4_096, 32L << 20, 2 << 20, 1_024, 8_192);
 
     public ProtocolLimits {
-        require("inFlightSlotsMax", inFlightSlotsMax, 1, 65_536);
-        require("batchBytesMax", batchBytesMax, 1_024, 64 << 20);
-        require("batchCommandsMax", batchCommandsMax, 1, 65_536);
-        require("pendingBytesMax", pendingBytesMax, batchBytesMax, 1L << 40);
-        require("pageBytesMax", pageBytesMax, batchBytesMax, 128 << 20);
-        require("pageSlotsMax", pageSlotsMax, 1, 65_536);
-        require("openVotesMax", openVotesMax, inFlightSlotsMax, 1 << 20);
+        AllowedRange.require("inFlightSlotsMax", inFlightSlotsMax, 1, 65_536);
+        AllowedRange.require("batchBytesMax", batchBytesMax, 1_024, 64 << 20);
+        AllowedRange.require("batchCommandsMax", batchCommandsMax, 1, 65_536);
+        AllowedRange.require("pendingBytesMax", pendingBytesMax, batchBytesMax, 1L << 40);
+        AllowedRange.require("pageBytesMax", pageBytesMax, batchBytesMax, 128 << 20);
+        AllowedRange.require("pageSlotsMax", pageSlotsMax, 1, 65_536);
+        AllowedRange.require("openVotesMax", openVotesMax, inFlightSlotsMax, 1 << 20);
     }
 
     /**
@@ -53,12 +55,5 @@ public record ProtocolLimits(
      */
     long openVotesBytesMax() {
         return 128L * batchBytesMax;
-    }
-
-    private static void require(String field, long value, long min, long max) {
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(
-                    field + ": " + value + " is outside the allowed range " + min + ".." + max);
-        }
     }
 }

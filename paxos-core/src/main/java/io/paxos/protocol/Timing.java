@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.protocol;
 
+import io.paxos.model.range.AllowedRange;
+
 /**
  * The protocol's intervals and timeouts, measured by {@link Event.TimeIsNow}. Each is at most one hour.
  *
@@ -25,11 +27,13 @@ public record Timing(
     private static final long DEFAULT_NOTICE_MILLIS = 3;
 
     public Timing {
-        require("heartbeatMillis", heartbeatMillis, 1);
-        require("electionTimeoutMinMillis", electionTimeoutMinMillis, 3 * heartbeatMillis);
-        require("electionTimeoutMaxMillis", electionTimeoutMaxMillis, electionTimeoutMinMillis + 1);
-        require("retransmitMillis", retransmitMillis, 1);
-        require("noticeMillis", noticeMillis, 0);
+        AllowedRange.require("heartbeatMillis", heartbeatMillis, "ms", 1, MILLIS_MAX);
+        AllowedRange.require(
+                "electionTimeoutMinMillis", electionTimeoutMinMillis, "ms", 3 * heartbeatMillis, MILLIS_MAX);
+        AllowedRange.require(
+                "electionTimeoutMaxMillis", electionTimeoutMaxMillis, "ms", electionTimeoutMinMillis + 1, MILLIS_MAX);
+        AllowedRange.require("retransmitMillis", retransmitMillis, "ms", 1, MILLIS_MAX);
+        AllowedRange.require("noticeMillis", noticeMillis, "ms", 0, MILLIS_MAX);
     }
 
     /** Uses a notice delay of 3 ms. */
@@ -41,12 +45,5 @@ public record Timing(
                 electionTimeoutMaxMillis,
                 retransmitMillis,
                 DEFAULT_NOTICE_MILLIS);
-    }
-
-    private static void require(String field, long value, long min) {
-        if (value < min || value > MILLIS_MAX) {
-            throw new IllegalArgumentException(
-                    field + ": " + value + " ms is outside the allowed range " + min + ".." + MILLIS_MAX);
-        }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.model.range.AllowedRange;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -105,9 +106,7 @@ public final class FaultPlan {
      * @throws IllegalArgumentException if it is out of range
      */
     public FaultPlan withLoss(int perMille) {
-        if (perMille < 0 || perMille > 1_000) {
-            throw new IllegalArgumentException("lossPerMille: " + perMille + " is outside the allowed range 0..1000");
-        }
+        AllowedRange.require("lossPerMille", perMille, 0, 1_000);
         return new FaultPlan(without(FaultClass.LOSS).choices, perMille, splits);
     }
 

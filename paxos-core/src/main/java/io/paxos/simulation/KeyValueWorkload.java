@@ -4,6 +4,7 @@ package io.paxos.simulation;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.range.AllowedRange;
 import io.paxos.simulation.check.CasRegister;
 import io.paxos.simulation.check.KeyValue;
 import io.paxos.simulation.check.Model;
@@ -37,9 +38,7 @@ public final class KeyValueWorkload
      * @throws IllegalArgumentException if it is out of range
      */
     public KeyValueWorkload(int keys) {
-        if (keys < 1 || keys > 1_000) {
-            throw new IllegalArgumentException("keys: " + keys + " is outside the allowed range 1..1000");
-        }
+        AllowedRange.require("keys", keys, 1, 1_000);
         this.keys = keys;
     }
 

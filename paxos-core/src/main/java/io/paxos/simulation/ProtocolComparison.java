@@ -3,6 +3,7 @@ package io.paxos.simulation;
 
 import io.paxos.figures.FigureWindows;
 import io.paxos.model.QuorumSystem;
+import io.paxos.model.range.AllowedRange;
 import io.paxos.synod.FastVotes;
 import java.util.EnumSet;
 import java.util.List;
@@ -38,10 +39,7 @@ public record ProtocolComparison(
         if (quorums != null) {
             quorums.requireFits(regions.nodes());
         }
-        if (clients < 1 || clients > CLIENTS_MAX) {
-            throw new IllegalArgumentException(
-                    "clients: " + clients + " is outside the allowed range 1.." + CLIENTS_MAX);
-        }
+        AllowedRange.require("clients", clients, 1, CLIENTS_MAX);
         if (!(ratePerSecond >= 0)) {
             throw new IllegalArgumentException("rate: " + ratePerSecond + " must be at least 0");
         }

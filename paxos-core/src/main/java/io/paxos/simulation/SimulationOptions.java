@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.model.range.AllowedRange;
+
 /**
  * The ranges for a run's random settings. The run's seed decides the cluster size, quorums, limits and faults. A value
  * outside its range causes an {@link IllegalArgumentException}.
@@ -48,24 +50,18 @@ public record SimulationOptions(
             1, NODES_MOST, true, 200, 3_000, 50, 300, 450, 100, FaultPlan.drawn(), 10, CHECK_STEPS_DEFAULT, 0);
 
     public SimulationOptions {
-        requireInRange("nodesMin", nodesMin, 1, NODES_MOST);
-        requireInRange("nodesMax", nodesMax, nodesMin, NODES_MOST);
-        requireInRange("operations", operations, 1, OPERATIONS_MAX);
-        requireInRange("safetyMillis", safetyMillis, 0, DAY_MILLIS);
-        requireInRange("heartbeatMillis", heartbeatMillis, 1, DAY_MILLIS);
-        requireInRange("electionTimeoutMinMillis", electionTimeoutMinMillis, 3 * heartbeatMillis, DAY_MILLIS);
-        requireInRange("electionTimeoutMaxMillis", electionTimeoutMaxMillis, electionTimeoutMinMillis + 1, DAY_MILLIS);
-        requireInRange("retransmitMillis", retransmitMillis, 1, DAY_MILLIS);
-        requireInRange("encodedFramesPercent", encodedFramesPercent, 0, 100);
-        requireInRange("checkStepsMax", checkStepsMax, 1, CHECK_STEPS_MAX);
-        requireInRange("traceEventsMax", traceEventsMax, 0, Integer.MAX_VALUE);
-    }
-
-    private static void requireInRange(String field, long value, long min, long max) {
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(
-                    field + ": " + value + " is outside the allowed range " + min + ".." + max);
-        }
+        AllowedRange.require("nodesMin", nodesMin, 1, NODES_MOST);
+        AllowedRange.require("nodesMax", nodesMax, nodesMin, NODES_MOST);
+        AllowedRange.require("operations", operations, 1, OPERATIONS_MAX);
+        AllowedRange.require("safetyMillis", safetyMillis, 0, DAY_MILLIS);
+        AllowedRange.require("heartbeatMillis", heartbeatMillis, 1, DAY_MILLIS);
+        AllowedRange.require("electionTimeoutMinMillis", electionTimeoutMinMillis, 3 * heartbeatMillis, DAY_MILLIS);
+        AllowedRange.require(
+                "electionTimeoutMaxMillis", electionTimeoutMaxMillis, electionTimeoutMinMillis + 1, DAY_MILLIS);
+        AllowedRange.require("retransmitMillis", retransmitMillis, 1, DAY_MILLIS);
+        AllowedRange.require("encodedFramesPercent", encodedFramesPercent, 0, 100);
+        AllowedRange.require("checkStepsMax", checkStepsMax, 1, CHECK_STEPS_MAX);
+        AllowedRange.require("traceEventsMax", traceEventsMax, 0, Integer.MAX_VALUE);
     }
 
     /** Returns a copy with another range for the number of voters. */

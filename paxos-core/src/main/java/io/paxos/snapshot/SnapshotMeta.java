@@ -5,6 +5,7 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Membership;
 import io.paxos.model.Slots;
+import io.paxos.model.range.AllowedRange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,14 +38,8 @@ public record SnapshotMeta(
         if (founding.isNone()) {
             throw new IllegalArgumentException("snapshot founding: a founding id is required");
         }
-        if (slot < 1 || slot > Slots.MAX) {
-            throw new IllegalArgumentException(
-                    "snapshot slot: " + slot + " is outside the allowed range 1.." + Slots.MAX);
-        }
-        if (stateSlot < 0 || stateSlot > slot) {
-            throw new IllegalArgumentException(
-                    "snapshot state slot: " + stateSlot + " is outside the allowed range 0.." + slot);
-        }
+        AllowedRange.require("snapshot slot", slot, 1, Slots.MAX);
+        AllowedRange.require("snapshot state slot", stateSlot, 0, slot);
     }
 
     /** Creates metadata without the date of a backup. */

@@ -2,6 +2,7 @@
 package io.paxos.snapshot;
 
 import io.paxos.model.SnapshotId;
+import io.paxos.model.range.AllowedRange;
 import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
 import java.io.IOException;
@@ -379,10 +380,7 @@ public final class SnapshotStore {
      * @throws SnapshotException of kind {@code GONE} if the snapshot is not kept; see {@link #hold}
      */
     public byte[] bytes(SnapshotId id, long offset, int length) throws SnapshotException {
-        if (offset < 0 || offset > id.bytes()) {
-            throw new IllegalArgumentException(
-                    "snapshot offset: " + offset + " is outside the allowed range 0.." + id.bytes());
-        }
+        AllowedRange.require("snapshot offset", offset, 0, id.bytes());
         if (length < 0 || length > READ_BYTES_MAX) {
             throw new IllegalArgumentException(
                     "snapshot length: " + length + " bytes are outside the allowed range 0.." + READ_BYTES_MAX);

@@ -2,6 +2,7 @@
 package io.paxos.simulation.report;
 
 import io.paxos.model.NodeId;
+import io.paxos.model.range.AllowedRange;
 import io.paxos.simulation.property.Property;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayDeque;
@@ -44,9 +45,7 @@ public final class Recording implements Property {
      * @throws IllegalArgumentException if it is out of range
      */
     public Recording(int eventsMax) {
-        if (eventsMax < 1 || eventsMax > 1_000_000) {
-            throw new IllegalArgumentException("eventsMax: " + eventsMax + " is outside the allowed range 1..1000000");
-        }
+        AllowedRange.require("eventsMax", eventsMax, 1, 1_000_000);
         this.eventsMax = eventsMax;
     }
 

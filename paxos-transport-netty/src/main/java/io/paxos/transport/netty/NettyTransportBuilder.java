@@ -6,6 +6,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.SettingRange;
 import io.paxos.transport.netty.tls.CertificateReloader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -288,12 +289,7 @@ public final class NettyTransportBuilder {
     }
 
     private static int millisOf(String setting, Duration value, int millisMin) {
-        Duration min = Duration.ofMillis(millisMin);
-        Duration max = Duration.ofMillis(TransportLimits.HOUR_MILLIS);
-        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw new IllegalArgumentException(
-                    setting + ": " + value + " is outside the allowed range " + min + ".." + max);
-        }
-        return (int) value.toMillis();
+        return SettingRange.requireMillis(
+                setting, value, Duration.ofMillis(millisMin), Duration.ofMillis(TransportLimits.HOUR_MILLIS));
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty;
 
 import io.paxos.transport.netty.connect.KeepAlive;
+import io.paxos.transport.netty.connect.SettingRange;
 
 /** The limits and timeouts of a transport. {@link NettyTransportBuilder} describes each. */
 record TransportLimits(
@@ -41,28 +42,22 @@ record TransportLimits(
     private static final int KEEPALIVE_PROBES_MAX = 127;
 
     TransportLimits {
-        require("frameBytesMax", frameBytesMax, 4_096, 256 << 20);
-        require("peerBudgetBytesMax", peerBudgetBytesMax, (long) frameBytesMax + URGENT_RESERVE_BYTES, 1L << 40);
-        require("sendBufferBytes", sendBufferBytes, 16 << 10, 64 << 20);
-        require("unidentifiedConnectionsMax", unidentifiedConnectionsMax, 1, 65_536);
-        require("ioThreads", ioThreads, 1, 64);
-        require("connectTimeoutMillis", connectTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
-        require("helloTimeoutMillis", helloTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
-        require("deadPeerMillis", deadPeerMillis, DEAD_PEER_MILLIS_MIN, HOUR_MILLIS);
-        require("reconnectMillisMin", reconnectMillisMin, 1, HOUR_MILLIS);
-        require("reconnectMillisMax", reconnectMillisMax, reconnectMillisMin, HOUR_MILLIS);
+        SettingRange.require("frameBytesMax", frameBytesMax, 4_096, 256 << 20);
+        SettingRange.require(
+                "peerBudgetBytesMax", peerBudgetBytesMax, (long) frameBytesMax + URGENT_RESERVE_BYTES, 1L << 40);
+        SettingRange.require("sendBufferBytes", sendBufferBytes, 16 << 10, 64 << 20);
+        SettingRange.require("unidentifiedConnectionsMax", unidentifiedConnectionsMax, 1, 65_536);
+        SettingRange.require("ioThreads", ioThreads, 1, 64);
+        SettingRange.require("connectTimeoutMillis", connectTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
+        SettingRange.require("helloTimeoutMillis", helloTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
+        SettingRange.require("deadPeerMillis", deadPeerMillis, DEAD_PEER_MILLIS_MIN, HOUR_MILLIS);
+        SettingRange.require("reconnectMillisMin", reconnectMillisMin, 1, HOUR_MILLIS);
+        SettingRange.require("reconnectMillisMax", reconnectMillisMax, reconnectMillisMin, HOUR_MILLIS);
     }
 
     /** Probes an idle connection each second, and closes it after about {@link #deadPeerMillis} without an answer. */
     KeepAlive keepAlive() {
         int probes = Math.max(KEEPALIVE_PROBES_MIN, Math.min(KEEPALIVE_PROBES_MAX, deadPeerMillis / 1_000));
         return new KeepAlive(1, 1, probes);
-    }
-
-    private static void require(String field, long value, long min, long max) {
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(
-                    field + ": " + value + " is outside the allowed range " + min + ".." + max);
-        }
     }
 }
