@@ -6,13 +6,9 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.DevelopmentCa;
 import io.paxos.transport.netty.TlsFiles;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,6 +42,7 @@ import picocli.CommandLine.Spec;
 final class DemoCommand implements Callable<Integer> {
 
     private static final int PEER_PORT_OFFSET = 100;
+    private static final int ADMIN_PORT_OFFSET = 1_000;
     private static final int READY_TIMEOUT_SECONDS = 60;
     private static final String CERTIFICATES = "demo-certificates";
 
@@ -57,7 +54,9 @@ final class DemoCommand implements Callable<Integer> {
 
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final LinkedBlockingQueue<DemoNode> exitedNodes = new LinkedBlockingQueue<>();
-    private final Set<Integer> usedPorts = new HashSet<>();
+
+    /** The port of each node's status page. Empty if the pages are disabled. */
+    private final Map<NodeId, Integer> adminPorts = new TreeMap<>();
 
     @Option(
             names = "--dir",
@@ -84,8 +83,8 @@ final class DemoCommand implements Callable<Integer> {
             names = "--admin-port",
             paramLabel = "PORT",
             description = "HTTP port of n1 for metrics and a status page. The other nodes use the next ports"
-                    + " (default: 0, disabled).")
-    private int adminPort;
+                    + " (default: 1000 above the client ports, or else free ports; 0: disabled).")
+    private @Nullable Integer adminPort;
 
     @Option(
             names = "--tls",
@@ -105,13 +104,7 @@ final class DemoCommand implements Callable<Integer> {
         DemoDirectory home = DemoDirectory.open(dir);
         try {
             ClusterOption cluster = cluster(chooseNodes(home));
-            for (NodeId id : cluster.voters()) {
-                requireFree("--base-port", portOf(id));
-                requireFree("--base-port", portOf(id) + PEER_PORT_OFFSET);
-                if (adminPort != 0) {
-                    requireFree("--admin-port", adminPortOf(id));
-                }
-            }
+            choosePorts(cluster.voters());
             run(home.path(), prepareNodes(cluster, home.path()));
         } finally {
             home.deleteIfEmpty();
@@ -168,12 +161,18 @@ final class DemoCommand implements Callable<Integer> {
             home.requireNodes(ids);
         }
         nodes = ids.size();
-        requireInRange("--admin-port", adminPort, 0, 65_535 - ids.get(nodes - 1).number() + 1);
+        if (adminPort != null) {
+            requireInRange(
+                    "--admin-port",
+                    adminPort,
+                    0,
+                    DemoPorts.PORT_MAX - ids.get(nodes - 1).number() + 1);
+        }
         requireInRange(
                 "--base-port",
                 basePort,
                 1,
-                65_535 - PEER_PORT_OFFSET - ids.get(nodes - 1).number() + 1);
+                DemoPorts.PORT_MAX - PEER_PORT_OFFSET - ids.get(nodes - 1).number() + 1);
         try {
             protocol.validate(nodes);
         } catch (IllegalArgumentException invalid) {
@@ -182,8 +181,20 @@ final class DemoCommand implements Callable<Integer> {
         return ids;
     }
 
-    private int adminPortOf(NodeId id) {
-        return adminPort + id.number() - 1;
+    /** Fails if a port of an option is in use. A default port for a status page is replaced instead. */
+    private void choosePorts(List<NodeId> ids) throws IOException, OperatorException {
+        DemoPorts ports = new DemoPorts();
+        for (NodeId id : ids) {
+            ports.require("--base-port", portOf(id));
+            ports.require("--base-port", portOf(id) + PEER_PORT_OFFSET);
+        }
+        for (NodeId id : ids) {
+            if (adminPort == null) {
+                adminPorts.put(id, ports.prefer(portOf(id) + ADMIN_PORT_OFFSET));
+            } else if (adminPort != 0) {
+                adminPorts.put(id, ports.require("--admin-port", adminPort + id.number() - 1));
+            }
+        }
     }
 
     private int portOf(NodeId id) {
@@ -204,25 +215,12 @@ final class DemoCommand implements Callable<Integer> {
         for (NodeId id : cluster.voters()) {
             TlsFiles files = ca == null ? null : ca.issue(home.resolve(CERTIFICATES), DemoNode.CLUSTER_NAME, id);
             List<String> options = new ArrayList<>(protocol.arguments());
-            if (adminPort != 0) {
-                options.addAll(List.of("--admin-port", Integer.toString(adminPortOf(id))));
+            if (adminPorts.containsKey(id)) {
+                options.addAll(List.of("--admin-port", String.valueOf(adminPorts.get(id))));
             }
             members.add(DemoNode.of(id.toString(), cluster, options, home, portOf(id), files));
         }
         return members;
-    }
-
-    private void requireFree(String option, int port) throws OperatorException {
-        if (!usedPorts.add(port)) {
-            throw new OperatorException("the demo would use port " + port + " twice; choose others with " + option);
-        }
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        } catch (IOException e) {
-            throw new OperatorException("port " + port + " on 127.0.0.1 cannot be used (" + e.getMessage()
-                    + "); choose others with " + option);
-        }
     }
 
     /** Waits until every member answers a read. Returns the leader, or null if the demo stops first. */
@@ -286,9 +284,9 @@ final class DemoCommand implements Callable<Integer> {
         if (tls) {
             print("  %-36s # the TLS state of each peer%n", "redis-cli -p " + firstPort + " info | grep tls");
         }
-        if (adminPort != 0) {
+        if (!adminPorts.isEmpty()) {
             NodeId exampleNode = NodeId.parse(followersFirst.get(0).id());
-            print("%nThe status page of %s is at http://127.0.0.1:%d/%n", exampleNode, adminPortOf(exampleNode));
+            print("%nThe status page of %s is at http://127.0.0.1:%d/%n", exampleNode, adminPorts.get(exampleNode));
         }
         print("%nCtrl-C stops the nodes.%n");
     }

@@ -4,6 +4,8 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.admin.HttpAnswer;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,7 +17,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code demo} as a process, kills a node, and restarts that node with the command that the demo prints. */
+/** Runs the demo as the README does, kills a node, and restarts that node with the command that the demo prints. */
 class DemoIT {
 
     @TempDir
@@ -26,13 +28,13 @@ class DemoIT {
         int port = basePort();
         Path data = home.resolve("the data");
         Path out = home.resolve("demo.out");
-        List<String> command = new ArrayList<>(
-                KvCluster.java(List.of("demo", "--tls", "--base-port", "" + port, "--dir", data.toString())));
-        // This locale has digits that a shell cannot read.
-        command.addAll(1, List.of("-Duser.language=ar", "-Duser.country=EG"));
-        ProcessBuilder builder = new ProcessBuilder(command);
-        // The nodes inherit these options, and need less processor time to start.
-        builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+        ProcessBuilder builder = readmeCommand("--tls", "--base-port", "" + port, "--dir", data.toString());
+        // The nodes inherit these options. The first ones save processor time at the start. The locale has digits that
+        // a shell cannot read.
+        builder.environment()
+                .put(
+                        "JAVA_TOOL_OPTIONS",
+                        "-Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Duser.language=ar -Duser.country=EG");
         Process demo =
                 builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();
         List<ProcessHandle> nodes = new ArrayList<>();
@@ -45,6 +47,8 @@ class DemoIT {
                 nodes.add(ProcessHandle.of(Long.parseLong(pids.group(1))).orElseThrow());
             }
             assertEquals(3, nodes.size(), welcome);
+            assertTrue(welcome.contains("pom.xml package -DskipTests"), welcome);
+            assertStatusPageAnswers(welcome);
             assertEquals("+OK\r\n", RespProbe.ask(port, "SET greeting hello"));
             assertTrue(welcome.contains("Starting 3 nodes") && welcome.contains("redis-cli -p " + port), welcome);
             KvCluster.await("TLS", () -> RespProbe.ask(port, "INFO").contains("tls_n2:yes"));
@@ -68,6 +72,26 @@ class DemoIT {
         }
     }
 
+    /** Prepares the script of the README. The jar is already built, so a stub of Maven prints its arguments. */
+    private ProcessBuilder readmeCommand(String... options) throws IOException {
+        String script = "paxos-examples/demo";
+        assertTrue(text(Path.of("../README.md")).contains("\n" + script + " "));
+        Path maven = Files.writeString(home.resolve("mvn"), "#!/bin/sh\necho \"$@\"\n");
+        assertTrue(maven.toFile().setExecutable(true));
+        ProcessBuilder builder = new ProcessBuilder("../" + script);
+        builder.command().addAll(List.of(options));
+        builder.environment().put("PATH", home + File.pathSeparator + System.getenv("PATH"));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        return builder;
+    }
+
+    private static void assertStatusPageAnswers(String welcome) {
+        Matcher page = Pattern.compile("status page of (n\\d) is at http://127.0.0.1:(\\d+)/")
+                .matcher(welcome);
+        assertTrue(page.find(), welcome);
+        assertTrue(HttpAnswer.get(Integer.parseInt(page.group(2)), "/").is(200, "<h1>" + page.group(1)));
+    }
+
     private ProcessHandle restart(String printed) throws IOException {
         String command = printed.lines()
                 .dropWhile(line -> !line.equals("Start it again with:"))
@@ -83,8 +107,9 @@ class DemoIT {
     }
 
     private static int basePort() {
-        // The demo also needs the next two ports, and three ports that are 100 higher. It reports any that is in use.
-        return KvCluster.freePorts(1)[0];
+        // The demo also needs the next two ports, and those 100 and 1,000 higher. Tests reserve every seventh port, and
+        // with this offset the demo uses none of those.
+        return KvCluster.freePorts(1)[0] + 2;
     }
 
     private static String text(Path file) {
