@@ -8,7 +8,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paxos.PaxosNode;
-import io.paxos.examples.kv.ClusterOption;
+import io.paxos.examples.cli.ClusterOption;
 import io.paxos.micrometer.PaxosMetrics;
 import java.io.IOException;
 import java.net.InetAddress;

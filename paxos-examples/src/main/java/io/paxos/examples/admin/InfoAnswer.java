@@ -3,7 +3,7 @@ package io.paxos.examples.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paxos.examples.kv.ClusterOption.Address;
+import io.paxos.examples.cli.ClusterOption.Address;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -2,7 +2,7 @@
 package io.paxos.examples.admin;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.paxos.examples.kv.ClusterOption.Address;
+import io.paxos.examples.cli.ClusterOption.Address;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
-import io.paxos.examples.kv.ProtocolOptions;
+import io.paxos.examples.cli.ProtocolOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
-import io.paxos.examples.kv.ProtocolOptions;
-import io.paxos.examples.kv.ThisProgram;
+import io.paxos.examples.cli.ProtocolOptions;
+import io.paxos.examples.cli.ThisProgram;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.DevelopmentCa;

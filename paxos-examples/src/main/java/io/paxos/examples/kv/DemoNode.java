@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.ThisProgram;
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.TlsFiles;
 import java.io.File;

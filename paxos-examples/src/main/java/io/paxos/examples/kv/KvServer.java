@@ -6,6 +6,8 @@ import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.admin.AdminServer;
+import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.model.ClusterId;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.kv.ClusterOption.Address;
+import io.paxos.examples.cli.ClusterOption.Address;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.kv.ClusterOption.Address;
+import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.examples.kv.MemberClient.ChangeEnd;
 import io.paxos.examples.kv.MemberClient.ChangeReport;
 import java.io.IOException;

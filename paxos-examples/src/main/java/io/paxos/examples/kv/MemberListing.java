@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.NodeStatus;
+import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.resp.Decimal;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.Incarnation;

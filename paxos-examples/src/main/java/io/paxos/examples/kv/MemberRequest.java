@@ -3,6 +3,8 @@ package io.paxos.examples.kv;
 
 import io.paxos.MembershipChange;
 import io.paxos.MembershipStatus;
+import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.resp.Decimal;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

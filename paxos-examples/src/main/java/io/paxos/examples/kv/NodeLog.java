@@ -6,6 +6,7 @@ import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
+import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;

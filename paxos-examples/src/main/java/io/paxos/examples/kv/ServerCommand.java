@@ -2,6 +2,8 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.admin.AdminOptions;
+import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;

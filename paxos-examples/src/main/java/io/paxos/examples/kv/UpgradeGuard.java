@@ -4,6 +4,8 @@ package io.paxos.examples.kv;
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.PaxosNode;
+import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;

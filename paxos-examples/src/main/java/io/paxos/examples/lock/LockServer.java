@@ -3,7 +3,7 @@ package io.paxos.examples.lock;
 
 import io.paxos.NodeListener;
 import io.paxos.PaxosNode;
-import io.paxos.examples.kv.ClusterOption;
+import io.paxos.examples.cli.ClusterOption;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
-import io.paxos.examples.kv.ClusterOption;
+import io.paxos.examples.cli.ClusterOption;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
-import io.paxos.examples.kv.ClusterOption.Address;
+import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import java.util.ArrayList;

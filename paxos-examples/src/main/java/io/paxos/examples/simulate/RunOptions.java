@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
-import io.paxos.examples.kv.ProtocolOptions;
+import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Timing;
 import io.paxos.simulation.CounterWorkload;

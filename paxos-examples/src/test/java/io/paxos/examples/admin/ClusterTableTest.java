@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.kv.ClusterOption.Address;
+import io.paxos.examples.cli.ClusterOption.Address;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;

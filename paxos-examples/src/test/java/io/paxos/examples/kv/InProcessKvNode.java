@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.model.QuorumSystem;
 import io.paxos.protocol.Timing;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Backup;
-import io.paxos.examples.kv.ClusterOption;
+import io.paxos.examples.cli.ClusterOption;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Ports;

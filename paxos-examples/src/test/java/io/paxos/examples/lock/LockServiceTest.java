@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.NodeStartException;
-import io.paxos.examples.kv.ClusterOption;
+import io.paxos.examples.cli.ClusterOption;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.client.PaxosClient;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.kv;
+package io.paxos.examples.cli;
 
 import java.io.File;
 import java.io.IOException;
@@ -11,6 +11,9 @@ import java.util.List;
 
 /** Builds the command line that starts this program in another process, with {@code -jar} or a class path. */
 public final class ThisProgram {
+
+    /** A name instead of a class literal, because the main class depends on all commands. */
+    private static final String MAIN_CLASS = "io.paxos.examples.kv.Main";
 
     private ThisProgram() {}
 
@@ -30,13 +33,13 @@ public final class ThisProgram {
             throw new IOException("cannot read " + code + ", from which this program was started");
         }
         boolean isJar = !classPath.contains(File.pathSeparator) && Files.isRegularFile(code);
-        command.addAll(isJar ? List.of("-jar", code.toString()) : List.of("-cp", classPath, Main.class.getName()));
+        command.addAll(isJar ? List.of("-jar", code.toString()) : List.of("-cp", classPath, MAIN_CLASS));
         return command;
     }
 
     private static Path codeSource() throws IOException {
         try {
-            return Path.of(Main.class
+            return Path.of(ThisProgram.class
                     .getProtectionDomain()
                     .getCodeSource()
                     .getLocation()

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.kv;
+package io.paxos.examples.cli;
 
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners) {
 
     /** Maximum number of voters, and of learners, of a new cluster. */
-    static final int MEMBERS_MAX = 7;
+    public static final int MEMBERS_MAX = 7;
 
     /**
      * A host name or address and a port.
@@ -85,7 +85,7 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
      * @param added the learners, or null for none
      * @throws IllegalArgumentException if a learner has the id or the address of a voter
      */
-    ClusterOption withLearners(@Nullable ClusterOption added) {
+    public ClusterOption withLearners(@Nullable ClusterOption added) {
         if (added == null) {
             return this;
         }
@@ -99,7 +99,7 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
     }
 
     /** Checks the limits of a new cluster. Membership changes may exceed them. */
-    void requireFoundingSize() {
+    public void requireFoundingSize() {
         requireSize(voters().size(), learners.size(), MEMBERS_MAX);
     }
 

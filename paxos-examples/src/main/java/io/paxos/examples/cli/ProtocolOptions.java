@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.kv;
+package io.paxos.examples.cli;
 
 import io.paxos.NodeBuilder;
 import io.paxos.model.QuorumSystem;
@@ -65,7 +65,7 @@ public final class ProtocolOptions {
     }
 
     /** Checks the options of a joining node, which need not know the number of voters. */
-    void validateForJoin() {
+    public void validateForJoin() {
         checkedQuorums(system -> {});
         timing(Timing.DEFAULT);
     }
@@ -91,14 +91,14 @@ public final class ProtocolOptions {
     }
 
     /** Returns whether the available voters can elect a leader and choose values. */
-    static boolean hasBothQuorums(QuorumSystem system, long available, int voters) {
+    public static boolean hasBothQuorums(QuorumSystem system, long available, int voters) {
         return system instanceof QuorumSystem.FlexibleSizes sizes
                 ? available >= Math.max(sizes.phase1(), sizes.phase2())
                 : available > voters / 2;
     }
 
     /** Parses {@code majority}, {@code 4,2} or {@code 4/2}. */
-    static QuorumSystem parseQuorums(String text) {
+    public static QuorumSystem parseQuorums(String text) {
         if (text.equalsIgnoreCase("majority")) {
             return new QuorumSystem.Majority();
         }
