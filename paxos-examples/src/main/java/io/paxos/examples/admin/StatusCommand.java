@@ -3,6 +3,7 @@ package io.paxos.examples.admin;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paxos.examples.cli.ClusterOption.Address;
+import io.paxos.examples.cli.HelpOption;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -51,11 +53,8 @@ public final class StatusCommand implements Callable<Integer> {
             description = "Time limit for the answers (default: ${DEFAULT-VALUE}).")
     private int timeoutMillis;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help message and exit.")
-    boolean help;
+    @Mixin
+    HelpOption help = new HelpOption();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();

@@ -4,6 +4,7 @@ package io.paxos.examples.backup;
 import io.paxos.Backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupOption;
+import io.paxos.examples.cli.HelpOption;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.AddressList;
 import java.io.FileDescriptor;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -59,12 +61,8 @@ public final class BackupCommand implements Callable<Integer> {
                     + " Undecided votes at the end of the log cause only a warning, even without this option.")
     private boolean allowsStale;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help message and exit.")
-    @SuppressWarnings("UnusedVariable") // read by picocli
-    private boolean help;
+    @Mixin
+    HelpOption help = new HelpOption();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();

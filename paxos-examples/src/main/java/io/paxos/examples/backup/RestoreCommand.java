@@ -3,12 +3,14 @@ package io.paxos.examples.backup;
 
 import io.paxos.Backup;
 import io.paxos.RestoreReport;
+import io.paxos.examples.cli.HelpOption;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -44,12 +46,8 @@ public final class RestoreCommand implements Callable<Integer> {
             description = "The name of the new cluster. Choose one that was never used.")
     private String clusterName = "";
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help message and exit.")
-    @SuppressWarnings("UnusedVariable") // read by picocli
-    private boolean help;
+    @Mixin
+    HelpOption help = new HelpOption();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.journal;
 
+import io.paxos.examples.cli.HelpOption;
 import io.paxos.journal.JournalInspection;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -33,12 +34,8 @@ final class VerifyCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", description = "The node's directory.")
     private Path directory = Path.of("");
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help message and exit.")
-    @SuppressWarnings("UnusedVariable") // read by picocli
-    private boolean help;
+    @Mixin
+    HelpOption help = new HelpOption();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();

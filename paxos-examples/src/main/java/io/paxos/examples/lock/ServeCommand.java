@@ -2,11 +2,13 @@
 package io.paxos.examples.lock;
 
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.HelpOption;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -52,12 +54,8 @@ final class ServeCommand implements Callable<Integer> {
             description = "Address for clients (default: ${DEFAULT-VALUE}). There is no authentication.")
     private String host = "127.0.0.1";
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help message and exit.")
-    @SuppressWarnings("UnusedVariable") // picocli acts on it
-    private boolean help;
+    @Mixin
+    HelpOption help = new HelpOption();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();

@@ -2,10 +2,12 @@
 package io.paxos.examples.lock;
 
 import io.paxos.examples.cli.ClusterOption.Address;
+import io.paxos.examples.cli.HelpOption;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that all client commands share. */
@@ -18,12 +20,8 @@ final class Servers {
             description = "Client addresses of one or more nodes, separated by commas.")
     private List<String> servers = new ArrayList<>();
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help message and exit.")
-    @SuppressWarnings("UnusedVariable") // picocli acts on it
-    private boolean help;
+    @Mixin
+    HelpOption help = new HelpOption();
 
     /**
      * Connects a client.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
+import io.paxos.examples.cli.HelpOption;
 import io.paxos.simulation.report.Recording;
 import io.paxos.simulation.report.RunReport;
 import java.io.UncheckedIOException;
@@ -72,12 +73,8 @@ public final class SimulateCommand implements Callable<Integer> {
                     + " failure, the beginning of a good run).")
     private @Nullable String part;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help message and exit.")
-    @SuppressWarnings("UnusedVariable") // picocli acts on it
-    private boolean help;
+    @Mixin
+    HelpOption help = new HelpOption();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
