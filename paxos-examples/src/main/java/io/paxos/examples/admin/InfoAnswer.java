@@ -4,6 +4,7 @@ package io.paxos.examples.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.examples.cli.ClusterOption.Address;
+import io.paxos.examples.kv.resp.RespProbe;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -26,11 +27,7 @@ record InfoAnswer(Address address, InfoFields info, String failure) {
 
     /** Asks a server. The timeout applies to connecting, and to each read. */
     static InfoAnswer fetch(Address address, int timeoutMillis) {
-        try (Socket socket = connect(address, timeoutMillis)) {
-            socket.setSoTimeout(timeoutMillis);
-            // A Redis port ignores the extra empty line. If the user named an HTTP port by mistake, that line makes the
-            // port answer at once.
-            socket.getOutputStream().write("INFO\r\n\r\n".getBytes(UTF_8));
+        try (Socket socket = sendInfo(address, timeoutMillis)) {
             InfoFields info = InfoFields.parse(readReply(new BufferedInputStream(socket.getInputStream())));
             return info.has("paxos_kv_version")
                     ? new InfoAnswer(address, info, "")
@@ -51,15 +48,14 @@ record InfoAnswer(Address address, InfoFields info, String failure) {
     }
 
     /** Tries each address of the host, because the server may listen on only one of them. */
-    private static Socket connect(Address address, int timeoutMillis) throws IOException {
+    private static Socket sendInfo(Address address, int timeoutMillis) throws IOException {
         IOException failure = new UnknownHostException(address.host());
         for (InetAddress host : InetAddress.getAllByName(address.host())) {
-            Socket socket = new Socket();
             try {
-                socket.connect(new InetSocketAddress(host, address.port()), timeoutMillis);
-                return socket;
+                // A Redis port ignores the extra empty line. If the user named an HTTP port by mistake, that line makes
+                // the port answer at once.
+                return RespProbe.send(new InetSocketAddress(host, address.port()), "INFO\r\n", timeoutMillis);
             } catch (IOException e) {
-                socket.close();
                 failure = e;
             }
         }

@@ -2,11 +2,10 @@
 package io.paxos.examples.admin;
 
 import io.paxos.examples.kv.resp.Decimal;
-import java.util.LinkedHashMap;
+import io.paxos.examples.kv.resp.InfoParser;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /**
  * The parsed fields of an {@code INFO} reply. Any field can be absent, because the node may still be starting or may
@@ -17,14 +16,11 @@ record InfoFields(Map<String, String> values) {
     static final String ABSENT = "-";
 
     static InfoFields parse(String info) {
-        return of(info.lines(), ":");
+        return of(InfoParser.fields(info));
     }
 
-    private static InfoFields of(Stream<String> entries, String separator) {
-        Map<String, String> values = new LinkedHashMap<>();
-        entries.map(entry -> entry.split(separator, 2))
-                .filter(pair -> pair.length == 2 && !pair[1].equals("none"))
-                .forEach(pair -> values.put(pair[0], pair[1]));
+    private static InfoFields of(Map<String, String> values) {
+        values.values().removeIf("none"::equals);
         return new InfoFields(values);
     }
 
@@ -46,7 +42,7 @@ record InfoFields(Map<String, String> values) {
 
     /** Parses a field of the form {@code a=1,b=2}. */
     InfoFields parts(String name) {
-        return of(Stream.of(text(name).split(",")), "=");
+        return of(InfoParser.parts(text(name)));
     }
 
     /** Returns the ids of all members, including the reporting node. */

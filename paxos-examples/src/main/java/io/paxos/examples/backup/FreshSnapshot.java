@@ -2,18 +2,19 @@
 package io.paxos.examples.backup;
 
 import io.paxos.examples.kv.resp.Decimal;
+import io.paxos.examples.kv.resp.InfoParser;
+import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.journal.JournalInspection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 
 /** Asks a running server for a snapshot, and waits until the server has a snapshot that includes all earlier writes. */
 final class FreshSnapshot {
     private static final int REPLY_MILLIS = 30_000;
-    private static final int REPLY_BYTES_MAX = 1 << 20;
     private static final long POLL_MILLIS = 100;
 
     /**
@@ -44,7 +45,7 @@ final class FreshSnapshot {
      * @param allowsStale whether to continue if the server cannot confirm that it is up to date
      */
     void requestAndAwait(Path directory, boolean allowsStale) throws IOException, InterruptedException {
-        requireOwner(ask("INFO"), directory);
+        requireOwner(info(), directory);
         // After this linearizable read, even a follower has applied every acknowledged write.
         String reply = ask("DBSIZE");
         if (!reply.startsWith(":")) {
@@ -56,10 +57,10 @@ final class FreshSnapshot {
             }
             console.warning(doubt + "; the backup may lack recent writes");
         }
-        long wanted = lastAppliedSlot(ask("INFO"));
+        long wanted = lastAppliedSlot(info());
         int idlePolls = 0;
         while (true) {
-            String info = ask("INFO");
+            Map<String, String> info = info();
             if (number(info, "snapshot_in_progress") == 0) {
                 if (idlePolls > 0 && number(info, "snapshot_slot") >= Math.max(1, wanted)) {
                     return;
@@ -81,8 +82,8 @@ final class FreshSnapshot {
     }
 
     /** The field {@code applied_slot} can lag behind a read. {@code store_slot} cannot, but older servers lack it. */
-    private long lastAppliedSlot(String info) throws IOException {
-        long storeSlot = info.contains("\nstore_slot:") ? number(info, "store_slot") : 0;
+    private long lastAppliedSlot(Map<String, String> info) throws IOException {
+        long storeSlot = info.containsKey("store_slot") ? number(info, "store_slot") : 0;
         return Math.max(storeSlot, number(info, "applied_slot"));
     }
 
@@ -97,7 +98,7 @@ final class FreshSnapshot {
         }
     }
 
-    private void requireOwner(String info, Path directory) throws IOException {
+    private void requireOwner(Map<String, String> info, Path directory) throws IOException {
         String node = field(info, "node") + " of cluster " + field(info, "cluster");
         JournalInspection journal = JournalInspection.of(directory);
         JournalInspection.Owner owner = journal.owner();
@@ -108,16 +109,12 @@ final class FreshSnapshot {
         }
     }
 
-    private long number(String info, String field) throws IOException {
+    private long number(Map<String, String> info, String field) throws IOException {
         return Decimal.parse(field(info, field)).orElseThrow(() -> notReady(field));
     }
 
-    private String field(String info, String field) throws IOException {
-        return info.lines()
-                .filter(line -> line.startsWith(field + ":"))
-                .findFirst()
-                .orElseThrow(() -> notReady(field))
-                .substring(field.length() + 1);
+    private String field(Map<String, String> info, String field) throws IOException {
+        return Optional.ofNullable(info.get(field)).orElseThrow(() -> notReady(field));
     }
 
     private IOException notReady(String field) {
@@ -125,14 +122,14 @@ final class FreshSnapshot {
                 name + " reports no " + field + "; it is still starting, or is no Redis port of paxos-kv");
     }
 
+    private Map<String, String> info() throws IOException {
+        return InfoParser.fields(ask("INFO"));
+    }
+
     private String ask(String command) throws IOException {
         int millis = (int) Math.min(REPLY_MILLIS, timeout.toMillis());
-        try (Socket socket = new Socket()) {
-            socket.connect(server, millis);
-            socket.setSoTimeout(millis);
-            socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.UTF_8));
-            socket.shutdownOutput(); // the server answers, then closes
-            return new String(socket.getInputStream().readNBytes(REPLY_BYTES_MAX), StandardCharsets.UTF_8);
+        try {
+            return RespProbe.exchange(server, command, millis);
         } catch (IOException failed) {
             throw new IOException(name + " does not answer: " + failed, failed);
         }

@@ -4,6 +4,8 @@ package io.paxos.examples.kv;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.examples.kv.resp.InfoParser;
+import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.DevelopmentCa;
 import io.paxos.transport.netty.TlsFiles;
@@ -245,7 +247,7 @@ final class DemoCommand implements Callable<Integer> {
                 }
             }
             if (!member.isRemoved()) {
-                leader = RespProbe.field(RespProbe.ask(member.clientPort(), "INFO"), "leader");
+                leader = InfoParser.field(RespProbe.ask(member.clientPort(), "INFO"), "leader");
             }
         }
         return leader;

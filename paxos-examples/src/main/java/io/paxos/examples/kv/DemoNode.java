@@ -3,6 +3,8 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.ThisProgram;
+import io.paxos.examples.kv.resp.InfoParser;
+import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.TlsFiles;
 import java.io.File;
@@ -131,7 +133,7 @@ final class DemoNode {
 
     /** Queries the node. Returns true if the node either serves reads or was removed from the cluster. */
     boolean probe() {
-        removed = RespProbe.field(RespProbe.ask(clientPort, "INFO"), "role").equals("removed");
+        removed = InfoParser.field(RespProbe.ask(clientPort, "INFO"), "role").equals("removed");
         return removed || RespProbe.ask(clientPort, "DBSIZE").startsWith(":");
     }
 

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.ClusterOption.Address;
+import io.paxos.examples.kv.resp.RespProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;

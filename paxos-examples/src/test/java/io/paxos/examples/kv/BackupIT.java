@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Outcome;
+import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.admin.HttpAnswer;
+import io.paxos.examples.kv.resp.InfoParser;
+import io.paxos.examples.kv.resp.RespProbe;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +54,7 @@ class DemoIT {
             assertEquals("+OK\r\n", RespProbe.ask(port, "SET greeting hello"));
             assertTrue(welcome.contains("Starting 3 nodes") && welcome.contains("redis-cli -p " + port), welcome);
             KvCluster.await("TLS", () -> RespProbe.ask(port, "INFO").contains("tls_n2:yes"));
-            assertEquals("required", RespProbe.field(RespProbe.ask(port, "INFO"), "member_tls"));
+            assertEquals("required", InfoParser.field(RespProbe.ask(port, "INFO"), "member_tls"));
 
             nodes.get(2).destroyForcibly();
             KvCluster.await("the exit of n3", () -> text(out).contains("Start it again with:"));

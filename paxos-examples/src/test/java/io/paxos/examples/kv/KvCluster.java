@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.kv.resp.InfoParser;
+import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.Ports;
 import java.io.File;
 import java.io.IOException;
@@ -322,7 +324,7 @@ final class KvCluster implements AutoCloseable {
     /** Returns a field of {@code INFO}, or an empty string if the node does not answer. */
     String info(int node, String field) {
         try (KvClient client = new KvClient()) {
-            return RespProbe.field(client.call(clientPorts[node], "INFO").reply(), field);
+            return InfoParser.field(client.call(clientPorts[node], "INFO").reply(), field);
         }
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.admin.OpenFiles;
+import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.admin.HttpAnswer;
+import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.Ports;
 import java.io.File;
 import java.io.IOException;

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.KvClient.Outcome;
+import io.paxos.examples.kv.resp.RespProbe;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The server side of the Redis protocol, RESP2 and RESP3.
+ * The server side of the Redis protocol, RESP2 and RESP3. The commands that query a server use {@code RespProbe} and
+ * {@code InfoParser}.
  * <pre>
  *   bytes of a socket ──▶ RespDecoder ──▶ RespRequest     a call, a refusal, or the end of the connection
  *   reply bytes       ◀── RespReply   ◀── the command

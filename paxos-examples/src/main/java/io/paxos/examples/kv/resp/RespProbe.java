@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.kv;
+package io.paxos.examples.kv.resp;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /** Sends one command to a node, over a new connection. */
-final class RespProbe {
+public final class RespProbe {
 
     private static final int TIMEOUT_MILLIS = 2_000;
     private static final int REPLY_BYTES_MAX = 1 << 20;
@@ -16,7 +16,7 @@ final class RespProbe {
     private RespProbe() {}
 
     /** Returns a local node's reply to an inline command, or an empty string if none arrives within two seconds. */
-    static String ask(int port, String command) {
+    public static String ask(int port, String command) {
         try {
             return exchange(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), command, TIMEOUT_MILLIS);
         } catch (IOException e) {
@@ -25,22 +25,24 @@ final class RespProbe {
     }
 
     /** Returns the reply to an inline command. The timeout applies to connecting and to each read. */
-    static String exchange(InetSocketAddress server, String command, int timeoutMillis) throws IOException {
-        try (Socket socket = new Socket()) {
-            socket.connect(server, timeoutMillis);
-            socket.setSoTimeout(timeoutMillis);
-            socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.UTF_8));
+    public static String exchange(InetSocketAddress server, String command, int timeoutMillis) throws IOException {
+        try (Socket socket = send(server, command, timeoutMillis)) {
             socket.shutdownOutput(); // the server answers, then closes
             return new String(socket.getInputStream().readNBytes(REPLY_BYTES_MAX), StandardCharsets.UTF_8);
         }
     }
 
-    /** Returns the value of an {@code INFO} field, or an empty string. */
-    static String field(String page, String name) {
-        return page.lines()
-                .filter(line -> line.startsWith(name + ":"))
-                .findFirst()
-                .map(line -> line.substring(name.length() + 1))
-                .orElse("");
+    /** Sends an inline command. The caller reads the reply from the returned socket, and closes it. */
+    public static Socket send(InetSocketAddress server, String command, int timeoutMillis) throws IOException {
+        Socket socket = new Socket();
+        try {
+            socket.connect(server, timeoutMillis);
+            socket.setSoTimeout(timeoutMillis);
+            socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.UTF_8));
+            return socket;
+        } catch (IOException | RuntimeException e) {
+            socket.close();
+            throw e;
+        }
     }
 }
