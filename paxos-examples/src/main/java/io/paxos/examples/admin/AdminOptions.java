@@ -2,6 +2,7 @@
 package io.paxos.examples.admin;
 
 import ch.qos.logback.classic.LoggerContext;
+import io.paxos.examples.cli.OptionRange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -38,9 +39,7 @@ public final class AdminOptions {
      * @param otherPorts the ports that this server uses for members and clients
      */
     public void apply(CommandLine command, List<Integer> otherPorts) {
-        if (port < 0 || port > 65_535) {
-            throw new ParameterException(command, "--admin-port: " + port + " is outside the allowed range 0..65535");
-        }
+        OptionRange.require(command, "--admin-port", port, 0, 65_535);
         if (port != 0 && otherPorts.contains(port)) {
             throw new ParameterException(
                     command, "--admin-port: " + port + " is already a port for members or clients");

@@ -4,6 +4,7 @@ package io.paxos.examples.admin;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.OptionRange;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -61,10 +62,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (timeoutMillis < 1 || timeoutMillis > TIMEOUT_MILLIS_MAX) {
-            throw usageError(
-                    "--timeout-millis: " + timeoutMillis + " is outside the allowed range 1.." + TIMEOUT_MILLIS_MAX);
-        }
+        OptionRange.require(spec.commandLine(), "--timeout-millis", timeoutMillis, 1, TIMEOUT_MILLIS_MAX);
         ClusterTable table = new ClusterTable(askAll(addresses()));
         PrintWriter out = spec.commandLine().getOut();
         table.lines().forEach(out::println);

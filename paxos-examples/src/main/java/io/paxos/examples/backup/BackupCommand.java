@@ -5,6 +5,7 @@ import io.paxos.Backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupOption;
 import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.OptionRange;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.AddressList;
 import java.io.FileDescriptor;
@@ -75,11 +76,7 @@ public final class BackupCommand implements Callable<Integer> {
         if (data == null || target == null) {
             throw new ParameterException(spec.commandLine(), "--data and --to are required");
         }
-        if (waitSeconds < 1 || waitSeconds > WAIT_SECONDS_MAX) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--wait-seconds: " + waitSeconds + " is outside the allowed range 1.." + WAIT_SECONDS_MAX);
-        }
+        OptionRange.require(spec.commandLine(), "--wait-seconds", waitSeconds, 1, WAIT_SECONDS_MAX);
         BackupConsole console = new BackupConsole(spec, System::nanoTime);
         BackupOption[] options = allowsStale ? new BackupOption[] {BackupOption.ALLOW_STALE} : new BackupOption[0];
         try {

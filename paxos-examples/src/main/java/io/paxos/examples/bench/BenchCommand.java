@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.HelpOption;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -95,7 +96,7 @@ public final class BenchCommand implements Callable<Integer> {
     private BenchOptions checkedOptions() {
         try {
             return flags.check();
-        } catch (BenchFlags.BadFlagException e) {
+        } catch (BadFlagException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
     }

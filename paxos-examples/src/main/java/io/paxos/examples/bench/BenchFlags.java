@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.cli.BadFlagException;
+import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -22,15 +24,6 @@ final class BenchFlags {
     private static final int SINGLE_LOAD_BYTES = 256;
     private static final int VALUES_PER_FLAG_MAX = 100;
     private static final long SNAPSHOT_EVERY_BYTES_MAX = 1L << 50;
-
-    /** An invalid flag. The message names the flag, its value and the allowed values. */
-    static final class BadFlagException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        BadFlagException(String message) {
-            super(message);
-        }
-    }
 
     @Option(
             names = "--nodes",
@@ -157,9 +150,9 @@ final class BenchFlags {
     private ProtocolOptions protocol = new ProtocolOptions();
 
     BenchOptions check() throws BadFlagException {
-        requireInRange("--nodes", nodes, 1, NODES_MAX);
-        requireInRange("--seconds", seconds, 1, 3_600);
-        requireInRange("--warm-up", warmUp, 0, 600);
+        OptionRange.require("--nodes", nodes, 1, NODES_MAX);
+        OptionRange.require("--seconds", seconds, 1, 3_600);
+        OptionRange.require("--warm-up", warmUp, 0, 600);
         try {
             protocol.validate(nodes);
         } catch (IllegalArgumentException invalid) {
@@ -283,7 +276,7 @@ final class BenchFlags {
 
     private long snapshotEveryBytes() throws BadFlagException {
         if (snapshotEvery != null) {
-            requireInRange("--snapshot-every", snapshotEvery, 0, SNAPSHOT_EVERY_BYTES_MAX);
+            OptionRange.require("--snapshot-every", snapshotEvery, 0, SNAPSHOT_EVERY_BYTES_MAX);
             return snapshotEvery;
         }
         return prefills.isEmpty() ? 64L << 20 : 0;
@@ -299,7 +292,7 @@ final class BenchFlags {
         if (value == null) {
             return fallback;
         }
-        requireInRange(flag, value, 1, max);
+        OptionRange.require(flag, value, 1, max);
         return value;
     }
 
@@ -309,13 +302,7 @@ final class BenchFlags {
             throw new BadFlagException(flag + ": " + values.size() + " values are more than " + VALUES_PER_FLAG_MAX);
         }
         for (Number value : values) {
-            requireInRange(flag, value.longValue(), 1, max);
-        }
-    }
-
-    private static void requireInRange(String flag, long value, long min, long max) throws BadFlagException {
-        if (value < min || value > max) {
-            throw new BadFlagException(flag + ": " + value + " is outside the allowed range " + min + ".." + max);
+            OptionRange.require(flag, value.longValue(), 1, max);
         }
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.examples.journal;
 
 import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.OptionRange;
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.JournalInspection.Damage;
 import io.paxos.journal.JournalInspection.Line;
@@ -49,9 +50,8 @@ final class InspectCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (segment != null && segment < 1) {
-            throw new ParameterException(
-                    spec.commandLine(), "--segment: " + segment + " is outside the allowed range 1.." + Long.MAX_VALUE);
+        if (segment != null) {
+            OptionRange.require(spec.commandLine(), "--segment", segment, 1, Long.MAX_VALUE);
         }
         DirectoryInspection directoryInspection = new DirectoryInspection(
                 directory, spec.commandLine().getOut(), spec.commandLine().getErr(), spec.qualifiedName());

@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.model.ClusterId;
@@ -235,7 +236,7 @@ final class ServerCommand implements Callable<Integer> {
     KvServer start() throws IOException, OperatorException {
         checkRanges();
         StoreBound store = storeBytesMax == null ? StoreBound.ofThisHeap() : new StoreBound(storeBytesMax);
-        requireInRange("--store-bytes-max", store.bytesMax(), 1, BYTES_LIMIT);
+        OptionRange.require(spec.commandLine(), "--store-bytes-max", store.bytesMax(), 1, BYTES_LIMIT);
         ClusterOption members = withLearners();
         // A member that was added later is not listed in --cluster. For such a node, --rejoin implies --join.
         join |= rejoin && advertise != null && !members.addresses().containsKey(id);
@@ -266,22 +267,23 @@ final class ServerCommand implements Callable<Integer> {
 
     private void checkRanges() {
         tls.validate(spec.commandLine());
-        requireInRange("--port", port, 1, 65_535);
-        requireInRange("--client-port", clientPort, 0, 65_535);
-        requireInRange(
+        OptionRange.require(spec.commandLine(), "--port", port, 1, 65_535);
+        OptionRange.require(spec.commandLine(), "--client-port", clientPort, 0, 65_535);
+        OptionRange.require(
+                spec.commandLine(),
                 "--once-timeout-millis",
                 onceTimeoutMillis,
                 SessionOpening.TIMEOUT_MILLIS_MIN,
                 SessionOpening.TIMEOUT_MILLIS_MAX);
-        requireInRange("--timeout-millis", timeoutMillis, 1, 86_400_000);
-        requireInRange("--value-bytes-max", valueBytesMax, 1, VALUE_BYTES_LIMIT);
+        OptionRange.require(spec.commandLine(), "--timeout-millis", timeoutMillis, 1, 86_400_000);
+        OptionRange.require(spec.commandLine(), "--value-bytes-max", valueBytesMax, 1, VALUE_BYTES_LIMIT);
         if (clientBufferBytes != null) {
-            requireInRange("--client-buffer-bytes", clientBufferBytes, 1 << 20, 1L << 40);
+            OptionRange.require(spec.commandLine(), "--client-buffer-bytes", clientBufferBytes, 1 << 20, 1L << 40);
         }
-        requireInRange("--snapshot-every", snapshotEvery, 0, BYTES_LIMIT);
-        requireInRange("--snapshot-rate", snapshotRate, 0, BYTES_LIMIT);
-        requireInRange("--snapshot-write-percent", snapshotWritePercent, 1, 100);
-        requireInRange("--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);
+        OptionRange.require(spec.commandLine(), "--snapshot-every", snapshotEvery, 0, BYTES_LIMIT);
+        OptionRange.require(spec.commandLine(), "--snapshot-rate", snapshotRate, 0, BYTES_LIMIT);
+        OptionRange.require(spec.commandLine(), "--snapshot-write-percent", snapshotWritePercent, 1, 100);
+        OptionRange.require(spec.commandLine(), "--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);
     }
 
     private void checkProtocol(ClusterOption members, boolean founding) {
@@ -344,12 +346,6 @@ final class ServerCommand implements Callable<Integer> {
                     .map(ProcessHandle::onExit)
                     .orElseGet(() -> CompletableFuture.completedFuture(null))
                     .thenRun(server::stop);
-        }
-    }
-
-    private void requireInRange(String option, long value, long min, long max) {
-        if (value < min || value > max) {
-            throw invalidOption(option, value + " is outside the allowed range " + min + ".." + max);
         }
     }
 

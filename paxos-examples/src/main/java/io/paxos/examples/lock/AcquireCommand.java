@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
+import io.paxos.examples.cli.OptionRange;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -55,12 +56,12 @@ final class AcquireCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (leaseMillis < LockCommand.LEASE_MILLIS_MIN || leaseMillis > LockCommand.LEASE_MILLIS_MAX) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--lease-millis: " + leaseMillis + " is outside the allowed range " + LockCommand.LEASE_MILLIS_MIN
-                            + ".." + LockCommand.LEASE_MILLIS_MAX);
-        }
+        OptionRange.require(
+                spec.commandLine(),
+                "--lease-millis",
+                leaseMillis,
+                LockCommand.LEASE_MILLIS_MIN,
+                LockCommand.LEASE_MILLIS_MAX);
         try (LockClient client = servers.connect(owner)) {
             Optional<Lease> lease =
                     client.acquire(name, Duration.ofMillis(leaseMillis), Duration.ofMillis(Math.max(0, waitMillis)));

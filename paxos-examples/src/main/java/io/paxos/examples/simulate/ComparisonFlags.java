@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
-import io.paxos.examples.simulate.RunOptions.BadFlagException;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.simulation.PaxosVariant;
 import io.paxos.simulation.ProtocolComparison;
 import io.paxos.simulation.Regions;

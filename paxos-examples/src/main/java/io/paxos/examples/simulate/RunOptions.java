@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
+import io.paxos.examples.cli.BadFlagException;
+import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Timing;
@@ -113,15 +115,6 @@ final class RunOptions {
         }
     }
 
-    /** An invalid flag. The message names the flag, its value and the allowed values. */
-    static final class BadFlagException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        BadFlagException(@Nullable String message) {
-            super(message);
-        }
-    }
-
     ProtocolOptions protocol() {
         return protocol;
     }
@@ -158,10 +151,7 @@ final class RunOptions {
                 throw new BadFlagException("--duration: " + duration + " is outside the allowed range 0ms..24h");
             }
             if (checkSteps != null) {
-                if (checkSteps < 1 || checkSteps > CHECK_STEPS_MAX) {
-                    throw new BadFlagException(
-                            "--check-steps: " + checkSteps + " is outside the allowed range 1.." + CHECK_STEPS_MAX);
-                }
+                OptionRange.require("--check-steps", checkSteps, 1, CHECK_STEPS_MAX);
                 options = options.withCheckStepsMax(checkSteps);
             }
             return options.withLoad(operationCount(options.operations(), millis), millis);
@@ -190,9 +180,7 @@ final class RunOptions {
             throw new BadFlagException("--rate and --operations: use only one of them");
         }
         if (rate != null) {
-            if (rate < 1 || rate > 1_000_000) {
-                throw new BadFlagException("--rate: " + rate + " is outside the allowed range 1..1000000");
-            }
+            OptionRange.require("--rate", rate, 1, 1_000_000);
             long count = Math.max(1, rate * millis / 1_000);
             if (count > 1_000_000) {
                 throw new BadFlagException(
@@ -200,8 +188,8 @@ final class RunOptions {
             }
             return (int) count;
         }
-        if (operations != null && (operations < 1 || operations > 1_000_000)) {
-            throw new BadFlagException("--operations: " + operations + " is outside the allowed range 1..1000000");
+        if (operations != null) {
+            OptionRange.require("--operations", operations, 1, 1_000_000);
         }
         return operations == null ? defaultCount : operations;
     }
@@ -292,9 +280,7 @@ final class RunOptions {
             throw new BadFlagException(flag + ": '" + text + "' is not a number");
         }
         int number = Integer.parseInt(text);
-        if (number < min || number > max) {
-            throw new BadFlagException(flag + ": " + number + " is outside the allowed range " + min + ".." + max);
-        }
+        OptionRange.require(flag, number, min, max);
         return number;
     }
 
@@ -343,8 +329,8 @@ final class RunOptions {
     }
 
     private int keys() throws BadFlagException {
-        if (keys != null && (keys < 1 || keys > 1_000)) {
-            throw new BadFlagException("--keys: " + keys + " is outside the allowed range 1..1000");
+        if (keys != null) {
+            OptionRange.require("--keys", keys, 1, 1_000);
         }
         return keys == null ? KEYS_DEFAULT : keys;
     }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.OptionRange;
 import io.paxos.simulation.report.Recording;
 import io.paxos.simulation.report.RunReport;
 import java.io.UncheckedIOException;
@@ -93,7 +95,7 @@ public final class SimulateCommand implements Callable<Integer> {
         try {
             Finding finding = seeds == null ? runOne(output) : runMany(output);
             return finding.exitCode();
-        } catch (RunOptions.BadFlagException e) {
+        } catch (BadFlagException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         } catch (UncheckedIOException e) {
             spec.commandLine().getErr().println("paxos-kv simulate: " + e.getMessage());
@@ -102,7 +104,7 @@ public final class SimulateCommand implements Callable<Integer> {
         }
     }
 
-    private Finding runOne(Output output) throws RunOptions.BadFlagException {
+    private Finding runOne(Output output) throws BadFlagException {
         rejectWithoutSeeds("--from", from);
         rejectWithoutSeeds("--threads", threads);
         if (comparison.isRequested()) {
@@ -111,27 +113,27 @@ public final class SimulateCommand implements Callable<Integer> {
         return new OneSeed(run, run.simulation(), run.toOptions(), output).run(seed == null ? 1 : seed);
     }
 
-    private Finding runMany(Output output) throws RunOptions.BadFlagException, InterruptedException {
+    private Finding runMany(Output output) throws BadFlagException, InterruptedException {
         if (seed != null) {
             throw new ParameterException(spec.commandLine(), "--seed and --seeds: use only one of them");
         }
         long count = seeds == null ? 0 : seeds;
-        requireInRange("--seeds", count, 1, Long.MAX_VALUE / 2);
+        OptionRange.require(spec.commandLine(), "--seeds", count, 1, Long.MAX_VALUE / 2);
         long firstSeed = from == null ? 1 : from;
-        requireInRange("--from", firstSeed, Long.MIN_VALUE / 2, Long.MAX_VALUE / 2);
+        OptionRange.require(spec.commandLine(), "--from", firstSeed, Long.MIN_VALUE / 2, Long.MAX_VALUE / 2);
         if (comparison.isRequested()) {
             return compare(output, firstSeed, count);
         }
         int workers =
                 threads == null ? Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()) : threads;
-        requireInRange("--threads", workers, 1, THREADS_MAX);
+        OptionRange.require(spec.commandLine(), "--threads", workers, 1, THREADS_MAX);
         return new ManySeeds(run, run.simulation(), run.toOptions(), output, firstSeed, count, workers).run();
     }
 
-    private Finding compare(Output output, long firstSeed, long count) throws RunOptions.BadFlagException {
+    private Finding compare(Output output, long firstSeed, long count) throws BadFlagException {
         for (String flag : List.of("--workload", "--keys", "--check-steps", "--events", "--part", "--threads")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(flag)) {
-                throw new RunOptions.BadFlagException(flag + ": not with --protocol or --regions");
+                throw new BadFlagException(flag + ": not with --protocol or --regions");
             }
         }
         return new ComparedSeeds(comparison, run, output).run(firstSeed, count);
@@ -144,7 +146,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private int checkedEvents() {
-        requireInRange("--events", events, 1, 1_000_000);
+        OptionRange.require(spec.commandLine(), "--events", events, 1, 1_000_000);
         return events;
     }
 
@@ -158,12 +160,5 @@ public final class SimulateCommand implements Callable<Integer> {
             default ->
                 throw new ParameterException(spec.commandLine(), "--part: '" + part + "' is none of beginning, end");
         };
-    }
-
-    private void requireInRange(String flag, long value, long min, long max) {
-        if (value < min || value > max) {
-            throw new ParameterException(
-                    spec.commandLine(), flag + ": " + value + " is outside the allowed range " + min + ".." + max);
-        }
     }
 }

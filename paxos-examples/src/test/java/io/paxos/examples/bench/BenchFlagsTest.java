@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.cli.BadFlagException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -130,8 +131,7 @@ class BenchFlagsTest {
                         + " flight, more than 67108864",
             })
     void whatCannotBeIsNamedWithItsRange(String flags, String message) {
-        BenchFlags.BadFlagException refused =
-                assertThrows(BenchFlags.BadFlagException.class, () -> options(flags.split(" ", -1)));
+        BadFlagException refused = assertThrows(BadFlagException.class, () -> options(flags.split(" ", -1)));
         assertEquals(message, refused.getMessage());
     }
 
@@ -163,7 +163,7 @@ class BenchFlagsTest {
                 List.of(true), options("--member-tls", "on", "--kills", "1").memberTls());
         assertEquals(List.of(false, true), options("--member-tls", "both").memberTls());
         for (String flags : List.of("yes", "both --soak 1", "on --nodes 1")) {
-            assertThrows(BenchFlags.BadFlagException.class, () -> options(("--member-tls " + flags).split(" ", -1)));
+            assertThrows(BadFlagException.class, () -> options(("--member-tls " + flags).split(" ", -1)));
         }
     }
 }
