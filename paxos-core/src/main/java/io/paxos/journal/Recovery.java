@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>The tail.</b> After a failed force (fsync), intact records may exist only in the page cache. Reading cannot
  * detect this. A record is <i>proven</i> if a later header or the identity file states that it was forced. The
- * remaining records at the end of the log are the tail. {@link SegmentedJournal} writes them again, into a new log file
+ * remaining records at the end of the log are the tail. {@link SegmentAppender} writes them again, into a new log file
  * (segment) that supersedes their old copies. It copies a small last segment completely, so repeated starts do not fill
  * the directory with files.
  *

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
-import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
@@ -14,19 +13,14 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import io.paxos.storage.Storage;
-import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Journal} in a directory of segment files. Internal: applications must not depend on this class. See
- * {@code docs/log-format.md} for the format, and {@link Recovery} for startup.
+ * {@code docs/log-format.md} for the format, {@link Recovery} for startup, and {@link SegmentAppender} for writes.
  * <pre>
  * formatted ── FoundingAdopted ──▶ adopted ── FoundingActivated ──▶ activated: accepts all records
  * any state ── a write or force fails, or the directory is lost ──▶ failed ── close ──▶ closed
@@ -40,63 +34,35 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentedJournal implements Journal {
 
-    private static final int BUFFER_BYTES = 256 << 10;
-
     private final JournalDirectory directory;
-    private final JournalOptions options;
-    private final LogSummary summary;
     private final UnknownSlots unknownSlots;
     private final SegmentAllocator allocator;
-    private final SlotIndex index;
     private final JournalReadView readView;
-
-    /** Maps the sequence of each segment to the sequence of its first record. */
-    private final NavigableMap<Long, Long> segments;
-
-    private final ByteBuffer buffer = StorageIo.allocateAligned(BUFFER_BYTES);
-    private final UnforcedRecords unforced;
+    private final SegmentTrimmer trimmer;
+    private final SegmentAppender appender;
     private final DurableState recovered;
-    private @Nullable SegmentWriter writer;
-    private long lastSegment;
-    private long lastRecord;
-    private long forcedRecord;
-
-    /** The last record that a header on disk confirms as forced. See {@link #markIdle}. */
-    private long provenRecord;
-
-    private boolean isTrimDeferred;
     private volatile @Nullable Throwable failure;
     private volatile boolean isClosed;
 
     SegmentedJournal(JournalDirectory directory, JournalOptions options) throws IOException {
         this.directory = directory;
-        this.options = options;
         Recovery.Log log = Recovery.run(directory);
         Identity identity = directory.identity();
-        summary = log.stateBuilder().summary();
+        LogSummary summary = log.stateBuilder().summary();
         unknownSlots = log.stateBuilder().unknownSlots();
         directory.writeIdentity(identity.withBoot(identity.boot() + 1, summary.watermarkAt(log.provenRecord())));
         allocator = new SegmentAllocator(directory, options);
-        index = log.index();
-        unforced = new UnforcedRecords(index, unknownSlots, summary.knownChosen());
-        segments = log.segments();
         ChosenValueReader reader =
-                new ChosenValueReader(directory.storage(), identity.self().incarnation(), index);
+                new ChosenValueReader(directory.storage(), identity.self().incarnation(), log.index());
         readView = new JournalReadView(reader, unknownSlots, log.damage());
-        lastSegment = log.lastSegment();
-        lastRecord = log.lastRecord() - log.tail().size();
-        forcedRecord = lastRecord;
+        trimmer = new SegmentTrimmer(directory, allocator, log);
+        appender = new SegmentAppender(directory, options, allocator, trimmer, readView, log);
         boolean opened = false;
         try {
             if (identity.activated()) {
-                beginSegment(
-                        allocator.takeAtStartup(nextTemporaryName()),
-                        log.beforeTail(),
-                        log.tail().size() + 1,
-                        newSegment -> writeStartupRecords(newSegment, log));
+                appender.beginAtStartup(log);
             }
-            directory.deleteSegments(log.superseded());
-            log.superseded().forEach(segments::remove);
+            trimmer.deleteSuperseded(log.superseded());
             MembershipHistory missingHistory = log.stateBuilder().missingHistory(directory, reader);
             if (missingHistory != null) {
                 directory.writeIdentity(directory.identity().withHistory(missingHistory));
@@ -112,7 +78,7 @@ public final class SegmentedJournal implements Journal {
         } finally {
             if (!opened) {
                 try (allocator) {
-                    closeWriter();
+                    appender.closeWriter();
                 }
             }
         }
@@ -180,35 +146,6 @@ public final class SegmentedJournal implements Journal {
         }
     }
 
-    /**
-     * Writes the first batch after a start. It holds copies of the last records, which may not have been forced yet
-     * (see {@link Recovery}), and a record with the new boot number.
-     */
-    private void writeStartupRecords(SegmentWriter newSegment, Recovery.Log log) throws IOException {
-        if (!log.tail().isEmpty()) {
-            try (SegmentReader old = SegmentReader.open(
-                    directory.storage(),
-                    directory.identity().self().incarnation(),
-                    log.tailSegment(),
-                    Long.MAX_VALUE,
-                    null)) {
-                for (RecoveredLog.RecordLocation location : log.tail()) {
-                    RecordHeader header = old.headerAt(location.offset());
-                    if (header == null) {
-                        throw JournalException.damaged(
-                                old.name(), location.offset(), "the record changed during startup");
-                    }
-                    EncodedRecord record = old.recordAt(location.offset(), header);
-                    add(newSegment, record, header.promised(), header.highestSlot());
-                }
-            }
-        }
-        DurableRecord.Booted booted =
-                new DurableRecord.Booted(directory.identity().boot());
-        summary.apply(booted);
-        add(newSegment, EncodedRecord.of(booted), summary.promised(), summary.highestSlot());
-    }
-
     @Override
     public DurableState recovered() {
         return recovered;
@@ -240,7 +177,7 @@ public final class SegmentedJournal implements Journal {
             while (count < records.size() && tryAdd(records.get(count))) {
                 count++;
             }
-            flushAndForce();
+            appender.flushAndForce();
             return count;
         } catch (IOException failed) {
             throw fail(failed);
@@ -252,15 +189,7 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public void markIdle() throws IOException {
-        runOrFail(() -> {
-            SegmentWriter current = writer;
-            allocator.beginBatch();
-            if (current != null && provenRecord < forcedRecord && allocator.tryReserve(current, RecordHeader.BYTES)) {
-                add(current, EncodedRecord.IDLE_MARK, summary.promised(), summary.highestSlot());
-                flushAndForce();
-                provenRecord = lastRecord; // this record holds no state, so it needs no confirmation itself
-            }
-        });
+        runOrFail(appender::markIdle);
     }
 
     @Override
@@ -317,60 +246,21 @@ public final class SegmentedJournal implements Journal {
     /** Returns false, and leaves the record out, if a resource is missing. */
     private boolean tryAdd(DurableRecord record) throws IOException {
         if (record instanceof DurableRecord.FoundingAdopted adopted) {
-            flushAndForce();
+            appender.flushAndForce();
             return adopt(adopted.founding());
         }
         if (record instanceof DurableRecord.FoundingActivated activated) {
-            flushAndForce();
+            appender.flushAndForce();
             return activate(activated.id());
         }
-        if (writer == null) {
+        if (appender.writer() == null) {
             throw new IllegalStateException("journal: " + record + " before a founding was activated");
         }
         if (record instanceof DurableRecord.MembershipUpdated updated) {
-            flushAndForce();
+            appender.flushAndForce();
             return storeHistory(updated.history());
         }
-        EncodedRecord encoded = EncodedRecord.of(record);
-        SegmentWriter segment = writerFor(encoded);
-        if (segment == null) {
-            return false;
-        }
-        summary.apply(record);
-        add(segment, encoded, summary.promised(), summary.highestSlot());
-        unforced.record(record);
-        return true;
-    }
-
-    /**
-     * Releases the oldest segments that hold only trimmed slots. The identity file records this first. All segments
-     * stay while any slot is {@linkplain UnknownSlots unknown}. Otherwise the next start would not see the damage, and
-     * would assume that the node never voted in that slot.
-     */
-    private void trim() throws IOException {
-        isTrimDeferred = false;
-        unknownSlots.onTrimmed(summary.floor());
-        if (!unknownSlots.isEmpty()) {
-            return;
-        }
-        List<Long> obsolete = new ArrayList<>();
-        long keptFrom = 1;
-        for (Map.Entry<Long, Long> each : segments.entrySet()) {
-            keptFrom = each.getValue();
-            if (each.getKey() == lastSegment || !index.isAtOrBelow(each.getKey(), summary.floor())) {
-                break;
-            }
-            obsolete.add(each.getKey());
-        }
-        isTrimDeferred = !obsolete.isEmpty() && !allocator.tryReserveIdentity();
-        if (!obsolete.isEmpty() && !isTrimDeferred) {
-            directory.writeIdentity(directory.identity().withKeptFrom(keptFrom));
-            for (long segment : obsolete) {
-                segments.remove(segment);
-                index.remove(segment);
-            }
-            allocator.recycle(obsolete.stream().map(SegmentHeader::fileName).toList());
-        }
+        return appender.tryAdd(record);
     }
 
     @Override
@@ -378,15 +268,15 @@ public final class SegmentedJournal implements Journal {
         if (failure != null || isClosed) {
             return;
         }
-        if (isTrimDeferred) {
+        if (trimmer.isDeferred()) {
             try {
                 allocator.beginBatch();
-                runOrFail(this::trim);
+                runOrFail(trimmer::trim);
             } catch (IOException failed) {
                 return; // the next append or ownership check reports it
             }
         }
-        allocator.prepare(writer);
+        allocator.prepare(appender.writer());
     }
 
     @Override
@@ -430,108 +320,12 @@ public final class SegmentedJournal implements Journal {
             throw new IllegalStateException("journal: activation of founding " + id + ", which was not adopted");
         }
         if (!directory.identity().activated()) {
-            if (tryBeginSegment(Checkpoint.EMPTY) == null) {
+            if (appender.tryBeginSegment(Checkpoint.EMPTY) == null) {
                 return false;
             }
-            directory.writeIdentity(directory.identity().withActivation(lastSegment));
+            directory.writeIdentity(directory.identity().withActivation(appender.lastSegment()));
         }
         return true;
-    }
-
-    /** Returns the segment with space for the record, which may be a new one. Returns null if a resource is missing. */
-    private @Nullable SegmentWriter writerFor(EncodedRecord record) throws IOException {
-        SegmentWriter current = Objects.requireNonNull(writer);
-        // During a shortage, the small records without a value may exceed the segment's size limit. This lets the node
-        // write a trim record, after which old segments can be released.
-        boolean mayUseReserve = allocator.space().isShort() && !record.type().holdsValue();
-        long sizeLimit = options.segmentBytesMax() + (mayUseReserve ? SegmentAllocator.RESERVE_BYTES : 0L);
-        long bytesWithIdleMark = record.length() + RecordHeader.BYTES;
-        if (current.size() + record.length() <= sizeLimit || current.size() == SegmentHeader.BYTES) {
-            if (allocator.tryReserve(current, bytesWithIdleMark)) {
-                return current;
-            }
-            if (!allocator.hasSpareFor(bytesWithIdleMark)) {
-                return null;
-            }
-        }
-        flushAndForce();
-        SegmentWriter newWriter = tryBeginSegment(summary.checkpoint());
-        return newWriter != null && allocator.tryReserve(newWriter, bytesWithIdleMark) ? newWriter : null;
-    }
-
-    private @Nullable SegmentWriter tryBeginSegment(Checkpoint before) throws IOException {
-        directory.checkOwnership(); // another process may have written a segment of the same name
-        SegmentAllocator.AllocatedFile allocated = allocator.tryTake(nextTemporaryName());
-        return allocated == null ? null : beginSegment(allocated, before, 0, newSegment -> {});
-    }
-
-    private String nextTemporaryName() {
-        return JournalDirectory.temporaryName(SegmentHeader.fileName(lastSegment + 1));
-    }
-
-    private void add(SegmentWriter segment, EncodedRecord record, Ballot promised, long highestSlot)
-            throws IOException {
-        long offset = segment.add(record, lastRecord + 1, promised, highestSlot, forcedRecord);
-        provenRecord = forcedRecord;
-        lastRecord++;
-        unforced.add(offset, record.length(), record.valueSlot());
-    }
-
-    /** Adds records to a new segment before it gets its final name. */
-    private interface FirstRecords {
-        void addTo(SegmentWriter newSegment) throws IOException;
-    }
-
-    private SegmentWriter beginSegment(
-            SegmentAllocator.AllocatedFile allocated, Checkpoint before, int recordCount, FirstRecords records)
-            throws IOException {
-        Identity identity = directory.identity();
-        FoundingId founding = Objects.requireNonNull(identity.founding()).id();
-        String name = SegmentHeader.fileName(lastSegment + 1);
-        SegmentHeader header = new SegmentHeader(
-                founding,
-                identity.cluster(),
-                identity.self(),
-                lastSegment + 1,
-                allocated.generation(),
-                lastRecord + 1,
-                summary.watermarkAt(lastRecord + recordCount),
-                before);
-        segments.put(header.sequence(), header.firstRecord());
-        SegmentWriter newWriter = directory.publish(name, allocated.file(), file -> {
-            closeWriter();
-            SegmentWriter newSegment = new SegmentWriter(file, header, buffer);
-            records.addTo(newSegment);
-            newSegment.flush();
-            return newSegment;
-        });
-        writer = newWriter;
-        lastSegment++;
-        publishForced(newWriter);
-        provenRecord = forcedRecord;
-        if (identity.activated()) {
-            directory.writeIdentity(directory.identity().withSegment(lastSegment, summary.watermarkAt(forcedRecord)));
-        }
-        return newWriter;
-    }
-
-    /** Writes and forces the records that were added since the last commit. */
-    private void flushAndForce() throws IOException {
-        SegmentWriter current = writer;
-        if (current != null && !unforced.isEmpty()) {
-            current.flush();
-            current.force();
-            publishForced(current);
-        }
-    }
-
-    private void publishForced(SegmentWriter segment) throws IOException {
-        boolean hasTrimRecord = unforced.forced(segment.header().sequence());
-        forcedRecord = lastRecord;
-        readView.raiseTo(summary);
-        if (hasTrimRecord) {
-            trim();
-        }
     }
 
     @Override
@@ -562,15 +356,7 @@ public final class SegmentedJournal implements Journal {
         isClosed = true;
         try (directory;
                 allocator) {
-            closeWriter();
-        }
-    }
-
-    private void closeWriter() throws IOException {
-        SegmentWriter current = writer;
-        writer = null;
-        if (current != null) {
-            current.close();
+            appender.closeWriter();
         }
     }
 }

@@ -9,6 +9,7 @@ final class JournalMutants {
     private static final String LOG = "journal/RecoveredLog";
     private static final String SCAN = "journal/SegmentScan";
     private static final String JOURNAL = "journal/SegmentedJournal";
+    private static final String APPENDER = "journal/SegmentAppender";
     private static final String MARKS = "journal/LogSummary";
 
     private JournalMutants() {}
@@ -21,15 +22,17 @@ final class JournalMutants {
                                 "raiseTo(accepted.proposal().ballot(), accepted.proposal().slot());",
                                 "raiseTo(Ballot.NONE, accepted.proposal().slot());"),
                 Mutant.of("nothing-forced", "S24", "a batch is written and reported forced, without a force")
-                        .in(JOURNAL, "current.force();", ""),
+                        .in(APPENDER, "current.force();", ""),
                 Mutant.of("failed-append-ignored", "S2", "a write or force that failed is reported as done")
                         .in(
                                 JOURNAL,
                                 "return count; } catch (IOException failed) { throw fail(failed);",
-                                "return count; } catch (IOException failed) { unforced.clear(); return records.size();"),
+                                "return count; } catch (IOException failed) {"
+                                        + " appender.unforced.clear(); return records.size();")
+                        .in(APPENDER, "private final UnforcedRecords", "final UnforcedRecords"),
                 Mutant.of("force-retried", "S12", "a force that failed is tried again, and succeeds")
                         .in(
-                                JOURNAL,
+                                APPENDER,
                                 "current.force();",
                                 "try { current.force(); } catch (IOException failed) { current.force(); }"),
                 Mutant.of("space-given-up", "S13", "a failed preallocation is not retried early in a segment")
@@ -41,7 +44,10 @@ final class JournalMutants {
                                 "io.paxos.journal.JournalSpaceTest#whatCouldNotBeHadOnceIsTriedAgainThoughTheSegmentIsYoungNow",
                                 "preallocation must fail just before the segment fills: one run in tens of thousands"),
                 Mutant.of("damage-trimmed-away", "S8", "trimming deletes the only evidence of an unknown slot")
-                        .in(JOURNAL, "if (!unknownSlots.isEmpty()) {", "if (unknownSlots.contains(-1)) {")
+                        .in(
+                                "journal/SegmentTrimmer",
+                                "if (!unknownSlots.isEmpty()) {",
+                                "if (unknownSlots.contains(-1)) {")
                         .caughtBy(
                                 "io.paxos.journal.JournalDamageTest#whatIsUnknownAboveTheFloorStaysUnknownWhenTheLogIsTrimmed",
                                 "the highest vote of a segment must be damaged, the floor must rise to just below it,"
@@ -150,7 +156,7 @@ final class JournalMutants {
                 Mutant.of("history-before-earlier-records", "S16", "the membership history overtakes earlier records")
                         .in(
                                 "journal/SegmentedJournal",
-                                "flushAndForce();\n            return storeHistory",
+                                "appender.flushAndForce();\n            return storeHistory",
                                 "return storeHistory")
                         .caughtBy(
                                 "io.paxos.journal.JournalMembershipTest#powerLossKeepsTheOrderOfHistoryAndRecords",

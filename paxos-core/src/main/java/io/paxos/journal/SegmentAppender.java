@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.journal;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.FoundingId;
+import io.paxos.storage.StorageIo;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds records to the last segment of a journal, forces them, and begins a new segment when that one is full. The
+ * caller must stop using it after an exception. Not thread-safe.
+ */
+final class SegmentAppender {
+
+    private static final int BUFFER_BYTES = 256 << 10;
+
+    private final JournalDirectory directory;
+    private final JournalOptions options;
+    private final SegmentAllocator allocator;
+    private final SegmentTrimmer trimmer;
+    private final JournalReadView readView;
+    private final LogSummary summary;
+    private final ByteBuffer buffer = StorageIo.allocateAligned(BUFFER_BYTES);
+    private final UnforcedRecords unforced;
+    private @Nullable SegmentWriter writer;
+    private long lastSegment;
+    private long lastRecord;
+    private long forcedRecord;
+
+    /** The last record that a header on disk confirms as forced. See {@link #markIdle}. */
+    private long provenRecord;
+
+    SegmentAppender(
+            JournalDirectory directory,
+            JournalOptions options,
+            SegmentAllocator allocator,
+            SegmentTrimmer trimmer,
+            JournalReadView readView,
+            Recovery.Log log) {
+        this.directory = directory;
+        this.options = options;
+        this.allocator = allocator;
+        this.trimmer = trimmer;
+        this.readView = readView;
+        summary = log.stateBuilder().summary();
+        unforced = new UnforcedRecords(log.index(), log.stateBuilder().unknownSlots(), summary.knownChosen());
+        lastSegment = log.lastSegment();
+        lastRecord = log.lastRecord() - log.tail().size();
+        forcedRecord = lastRecord;
+    }
+
+    /** Returns the writer of the last segment, or null if no segment is open. */
+    @Nullable
+    SegmentWriter writer() {
+        return writer;
+    }
+
+    long lastSegment() {
+        return lastSegment;
+    }
+
+    /** Begins the first segment after a start. */
+    void beginAtStartup(Recovery.Log log) throws IOException {
+        beginSegment(
+                allocator.takeAtStartup(nextTemporaryName()),
+                log.beforeTail(),
+                log.tail().size() + 1,
+                newSegment -> writeStartupRecords(newSegment, log));
+    }
+
+    /**
+     * Writes the first batch after a start. It holds copies of the last records, which may not have been forced yet
+     * (see {@link Recovery}), and a record with the new boot number.
+     */
+    private void writeStartupRecords(SegmentWriter newSegment, Recovery.Log log) throws IOException {
+        if (!log.tail().isEmpty()) {
+            try (SegmentReader old = SegmentReader.open(
+                    directory.storage(),
+                    directory.identity().self().incarnation(),
+                    log.tailSegment(),
+                    Long.MAX_VALUE,
+                    null)) {
+                for (RecoveredLog.RecordLocation location : log.tail()) {
+                    RecordHeader header = old.headerAt(location.offset());
+                    if (header == null) {
+                        throw JournalException.damaged(
+                                old.name(), location.offset(), "the record changed during startup");
+                    }
+                    EncodedRecord record = old.recordAt(location.offset(), header);
+                    add(newSegment, record, header.promised(), header.highestSlot());
+                }
+            }
+        }
+        DurableRecord.Booted booted =
+                new DurableRecord.Booted(directory.identity().boot());
+        summary.apply(booted);
+        add(newSegment, EncodedRecord.of(booted), summary.promised(), summary.highestSlot());
+    }
+
+    /** Returns false, and leaves the record out, if a resource is missing. */
+    boolean tryAdd(DurableRecord record) throws IOException {
+        EncodedRecord encoded = EncodedRecord.of(record);
+        SegmentWriter segment = writerFor(encoded);
+        if (segment == null) {
+            return false;
+        }
+        summary.apply(record);
+        add(segment, encoded, summary.promised(), summary.highestSlot());
+        unforced.record(record);
+        return true;
+    }
+
+    /** Implements {@link Journal#markIdle}. */
+    void markIdle() throws IOException {
+        SegmentWriter current = writer;
+        allocator.beginBatch();
+        if (current != null && provenRecord < forcedRecord && allocator.tryReserve(current, RecordHeader.BYTES)) {
+            add(current, EncodedRecord.IDLE_MARK, summary.promised(), summary.highestSlot());
+            flushAndForce();
+            provenRecord = lastRecord; // this record holds no state, so it needs no confirmation itself
+        }
+    }
+
+    /** Returns the segment with space for the record, which may be a new one. Returns null if a resource is missing. */
+    private @Nullable SegmentWriter writerFor(EncodedRecord record) throws IOException {
+        SegmentWriter current = Objects.requireNonNull(writer);
+        // During a shortage, the small records without a value may exceed the segment's size limit. This lets the node
+        // write a trim record, after which old segments can be released.
+        boolean mayUseReserve = allocator.space().isShort() && !record.type().holdsValue();
+        long sizeLimit = options.segmentBytesMax() + (mayUseReserve ? SegmentAllocator.RESERVE_BYTES : 0L);
+        long bytesWithIdleMark = record.length() + RecordHeader.BYTES;
+        if (current.size() + record.length() <= sizeLimit || current.size() == SegmentHeader.BYTES) {
+            if (allocator.tryReserve(current, bytesWithIdleMark)) {
+                return current;
+            }
+            if (!allocator.hasSpareFor(bytesWithIdleMark)) {
+                return null;
+            }
+        }
+        flushAndForce();
+        SegmentWriter newWriter = tryBeginSegment(summary.checkpoint());
+        return newWriter != null && allocator.tryReserve(newWriter, bytesWithIdleMark) ? newWriter : null;
+    }
+
+    @Nullable
+    SegmentWriter tryBeginSegment(Checkpoint before) throws IOException {
+        directory.checkOwnership(); // another process may have written a segment of the same name
+        SegmentAllocator.AllocatedFile allocated = allocator.tryTake(nextTemporaryName());
+        return allocated == null ? null : beginSegment(allocated, before, 0, newSegment -> {});
+    }
+
+    private String nextTemporaryName() {
+        return JournalDirectory.temporaryName(SegmentHeader.fileName(lastSegment + 1));
+    }
+
+    private void add(SegmentWriter segment, EncodedRecord record, Ballot promised, long highestSlot)
+            throws IOException {
+        long offset = segment.add(record, lastRecord + 1, promised, highestSlot, forcedRecord);
+        provenRecord = forcedRecord;
+        lastRecord++;
+        unforced.add(offset, record.length(), record.valueSlot());
+    }
+
+    /** Adds records to a new segment before it gets its final name. */
+    private interface FirstRecords {
+        void addTo(SegmentWriter newSegment) throws IOException;
+    }
+
+    private SegmentWriter beginSegment(
+            SegmentAllocator.AllocatedFile allocated, Checkpoint before, int recordCount, FirstRecords records)
+            throws IOException {
+        Identity identity = directory.identity();
+        FoundingId founding = Objects.requireNonNull(identity.founding()).id();
+        String name = SegmentHeader.fileName(lastSegment + 1);
+        SegmentHeader header = new SegmentHeader(
+                founding,
+                identity.cluster(),
+                identity.self(),
+                lastSegment + 1,
+                allocated.generation(),
+                lastRecord + 1,
+                summary.watermarkAt(lastRecord + recordCount),
+                before);
+        trimmer.add(header);
+        SegmentWriter newWriter = directory.publish(name, allocated.file(), file -> {
+            closeWriter();
+            SegmentWriter newSegment = new SegmentWriter(file, header, buffer);
+            records.addTo(newSegment);
+            newSegment.flush();
+            return newSegment;
+        });
+        writer = newWriter;
+        lastSegment++;
+        publishForced(newWriter);
+        provenRecord = forcedRecord;
+        if (identity.activated()) {
+            directory.writeIdentity(directory.identity().withSegment(lastSegment, summary.watermarkAt(forcedRecord)));
+        }
+        return newWriter;
+    }
+
+    /** Writes and forces the records that were added since the last commit. */
+    void flushAndForce() throws IOException {
+        SegmentWriter current = writer;
+        if (current != null && !unforced.isEmpty()) {
+            current.flush();
+            current.force();
+            publishForced(current);
+        }
+    }
+
+    private void publishForced(SegmentWriter segment) throws IOException {
+        boolean hasTrimRecord = unforced.forced(segment.header().sequence());
+        forcedRecord = lastRecord;
+        readView.raiseTo(summary);
+        if (hasTrimRecord) {
+            trimmer.trim();
+        }
+    }
+
+    void closeWriter() throws IOException {
+        SegmentWriter current = writer;
+        writer = null;
+        if (current != null) {
+            current.close();
+        }
+    }
+}
