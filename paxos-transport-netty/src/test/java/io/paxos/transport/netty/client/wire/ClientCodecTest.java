@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.ReadLevel;
+import io.paxos.build.GoldenFile;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.SessionId;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -23,39 +23,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 public class ClientCodecTest {
-    private static final Path GOLDEN = Path.of("src", "test", "resources", "golden", "client");
-
     /**
      * Each message kind has one golden file. The script {@code write.py} in their directory generates them. It follows
      * {@code docs/client-protocol.md} and is independent of the Java code.
      */
     @Test
-    void encodingAndDecodingMatchTheGoldenFiles() throws IOException {
+    void encodingAndDecodingMatchTheGoldenFiles() throws IOException, URISyntaxException {
         Map<String, ClientMessage> expected = ClientSamples.goldens();
-        try (Stream<Path> files = Files.list(GOLDEN)) {
-            Set<String> names = files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(".hex"))
-                    .map(name -> name.substring(0, name.length() - 4))
-                    .collect(Collectors.toSet());
-            assertEquals(expected.keySet(), names);
-        }
+        Set<String> names = GoldenFile.names("client").stream()
+                .filter(name -> name.endsWith(".hex"))
+                .map(name -> name.substring(0, name.length() - 4))
+                .collect(Collectors.toSet());
+        assertEquals(expected.keySet(), names);
         for (Map.Entry<String, ClientMessage> each : expected.entrySet()) {
-            byte[] golden = golden(each.getKey());
+            byte[] golden = GoldenFile.read("client", each.getKey() + ".hex");
             assertEquals(hex(golden), hex(ClientCodec.encode(each.getValue())), each.getKey());
             assertEquals(hex(golden), hex(ClientCodec.encode(ClientCodec.decode(ByteBuffer.wrap(golden)))));
         }
-    }
-
-    private static byte[] golden(String name) throws IOException {
-        String digits = Files.readAllLines(GOLDEN.resolve(name + ".hex")).stream()
-                .map(line -> line.replaceFirst("#.*", "").replace(" ", ""))
-                .collect(Collectors.joining());
-        return HexFormat.of().parseHex(digits);
     }
 
     private static String hex(byte[] bytes) {
