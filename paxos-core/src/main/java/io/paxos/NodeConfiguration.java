@@ -10,6 +10,7 @@ import io.paxos.model.Command;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
+import io.paxos.model.range.AllowedRange;
 import io.paxos.protocol.LeaseTerms;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
@@ -92,10 +93,11 @@ public final class NodeConfiguration {
         timing = timing(builder);
         limits = limits(builder);
         requirePageFitsFrame(limits, transport.frameBytesMax());
-        submittedCommandsMax = (int) requireInRange("submittedCommandsMax", builder.submittedCommandsMax, 1, 1 << 20);
+        submittedCommandsMax =
+                (int) AllowedRange.require("submittedCommandsMax", builder.submittedCommandsMax, 1, 1 << 20);
         submittedBytesMax = requireBufferSize(
                 "submittedBytesMax", builder.submittedBytesMax, "batchBytesMax", limits.batchBytesMax());
-        readsMax = (int) requireInRange("readsMax", builder.readsMax, 1, 1 << 24);
+        readsMax = (int) AllowedRange.require("readsMax", builder.readsMax, 1, 1 << 24);
         Integer drift = builder.clockDriftPartsPerMillion;
         leases = drift == null ? LeaseTerms.OFF : leases(timing, drift);
         inboxBytesMax =
@@ -106,16 +108,17 @@ public final class NodeConfiguration {
                 "journalBacklogBytesMax", builder.journalBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
         diskTimeouts = diskTimeouts(builder, timing);
         snapshotWritePercentMax =
-                (int) requireInRange("snapshotWritePercentMax", builder.snapshotWritePercentMax, 1, 100);
+                (int) AllowedRange.require("snapshotWritePercentMax", builder.snapshotWritePercentMax, 1, 100);
         long snapshotLimit = 1L << 50;
         snapshots = new SnapshotOptions(
-                requireInRange("snapshotEveryBytes", builder.snapshotEveryBytes, 0, snapshotLimit),
-                requireInRange("snapshotEverySlots", builder.snapshotEverySlots, 0, snapshotLimit),
-                requireInRange("snapshotRetainedBytesMax", builder.snapshotRetainedBytesMax, 0, snapshotLimit),
+                AllowedRange.require("snapshotEveryBytes", builder.snapshotEveryBytes, 0, snapshotLimit),
+                AllowedRange.require("snapshotEverySlots", builder.snapshotEverySlots, 0, snapshotLimit),
+                AllowedRange.require("snapshotRetainedBytesMax", builder.snapshotRetainedBytesMax, 0, snapshotLimit),
                 // Snapshots are sent in pieces. A piece no larger than a page is certain to fit into a frame.
                 Math.min(SnapshotOptions.DEFAULT.pieceBytes(), limits.pageBytesMax()),
                 SnapshotOptions.DEFAULT.piecesMax(),
-                requireInRange("snapshotFetchBytesPerSecond", builder.snapshotFetchBytesPerSecond, 0, snapshotLimit));
+                AllowedRange.require(
+                        "snapshotFetchBytesPerSecond", builder.snapshotFetchBytesPerSecond, 0, snapshotLimit));
     }
 
     /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */
@@ -148,8 +151,8 @@ public final class NodeConfiguration {
 
     /** Checks the limits that depend on each other first, so that the messages name both settings. */
     private static ProtocolLimits limits(NodeBuilder builder) {
-        long batchBytes = requireInRange("batchBytesMax", builder.batchBytesMax, 1_024, 64 << 20);
-        long inFlightSlots = requireInRange("inFlightSlotsMax", builder.inFlightSlotsMax, 1, 65_536);
+        long batchBytes = AllowedRange.require("batchBytesMax", builder.batchBytesMax, 1_024, 64 << 20);
+        long inFlightSlots = AllowedRange.require("inFlightSlotsMax", builder.inFlightSlotsMax, 1, 65_536);
         requireAtLeast("pageBytesMax", builder.pageBytesMax, "batchBytesMax", batchBytes);
         requireBufferSize("leaderPendingBytesMax", builder.leaderPendingBytesMax, "batchBytesMax", batchBytes);
         requireAtLeast("openVotesMax", builder.openVotesMax, "inFlightSlotsMax", inFlightSlots);
@@ -176,7 +179,7 @@ public final class NodeConfiguration {
 
     private static long requireBufferSize(String field, long bytes, String otherField, long otherBytes) {
         requireAtLeast(field, bytes, otherField, otherBytes);
-        return requireInRange(field, bytes, otherBytes, 1L << 40);
+        return AllowedRange.require(field, bytes, otherBytes, 1L << 40);
     }
 
     private static void requireAtLeast(String field, long value, String otherField, long otherValue) {
@@ -225,14 +228,6 @@ public final class NodeConfiguration {
     private static <T> T requirePresent(String field, @Nullable T value) {
         if (value == null) {
             throw new IllegalArgumentException(field + ": missing; call " + field + "(…) on the builder");
-        }
-        return value;
-    }
-
-    private static long requireInRange(String field, long value, long min, long max) {
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(
-                    field + ": " + value + " is outside the allowed range " + min + ".." + max);
         }
         return value;
     }
