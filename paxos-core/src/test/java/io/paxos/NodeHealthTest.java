@@ -55,7 +55,6 @@ class NodeHealthTest {
                 SELF,
                 1,
                 9,
-                true,
                 ready,
                 812,
                 disk,

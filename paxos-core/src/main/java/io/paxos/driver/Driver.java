@@ -624,7 +624,6 @@ public final class Driver {
                 self,
                 boot,
                 feed.applied(),
-                session.isOpen(),
                 isReady(),
                 disk.oldestMillis(),
                 disk.report(),
@@ -643,8 +642,7 @@ public final class Driver {
     }
 
     private ClusterView clusterView() {
-        MembersView view =
-                outbox.founding() == null ? null : members.view(changes.progress(), replica.memberProgress());
+        MembersView view = outbox.founding() == null ? null : members.view(replica.memberProgress());
         Membership membership = view == null ? null : view.history().current();
         List<NodeId> replaced =
                 membership == null || leaderMonitor.isKnown() ? List.of() : filter.replacedVoters(membership);

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param self this member
  * @param boot how often this node has started on its data directory
  * @param applied the last applied slot
- * @param sessionOpen whether this node has applied the command that opens its own session
  * @param ready see {@link Driver#isReady}
  * @param oldestUnforcedMillis age of the oldest unforced write, or 0
  * @param disk the disk's health
@@ -35,7 +34,6 @@ public record DriverStatus(
         MemberId self,
         long boot,
         long applied,
-        boolean sessionOpen,
         boolean ready,
         long oldestUnforcedMillis,
         DiskStatus disk,

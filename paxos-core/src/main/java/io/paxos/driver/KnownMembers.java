@@ -287,13 +287,12 @@ final class KnownMembers {
     }
 
     @Nullable
-    MembersView view(List<ChangeOutcome.Open> openChanges, List<MemberProgress> progress) {
+    MembersView view(List<MemberProgress> progress) {
         return history == null || table == null
                 ? null
                 : new MembersView(
                         history,
                         addressesOf(table),
-                        openChanges,
                         reports.mergeWith(progress),
                         reports.snapshotPercent(),
                         wipedVoters);

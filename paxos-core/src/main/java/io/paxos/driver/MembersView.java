@@ -13,7 +13,6 @@ import java.util.Map;
  *
  * @param history the latest chosen membership, and the change in progress
  * @param addresses the addresses in the applied log, or else the newest known ones; may include recently removed nodes
- * @param openChanges the progress of the requests that wait on this node
  * @param progress the last reports of other members; omits members that have not reported to this node
  * @param snapshotPercent how much of a snapshot each fetching member has received; known only during a change
  * @param wipedVoters the voters whose node is known to run on another data directory, and has therefore lost its vote
@@ -21,7 +20,6 @@ import java.util.Map;
 public record MembersView(
         MembershipHistory history,
         Map<NodeId, NodeAddress> addresses,
-        List<ChangeOutcome.Open> openChanges,
         List<MemberProgress> progress,
         Map<NodeId, Integer> snapshotPercent,
         List<NodeId> wipedVoters) {}

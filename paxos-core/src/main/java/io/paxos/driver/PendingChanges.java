@@ -47,7 +47,6 @@ final class PendingChanges {
         private final long timeoutMillis;
         private final Consumer<ChangeOutcome> completion;
         private final Set<NodeId> correctedAddresses = new TreeSet<>();
-        private Open progress = ChangeMessages.NO_LEADER;
         /** The membership that the leader was last asked for. Each one has its own nonce. */
         private @Nullable Membership requestedMembership;
 
@@ -137,7 +136,6 @@ final class PendingChanges {
             ChangeOutcome outcome = advance(each);
             // Open with STALE_VERSION means that the outcome is no longer stored, so waiting would not help.
             if (outcome instanceof Open open && open.reason() != Reason.STALE_VERSION) {
-                each.progress = open;
                 if (removed) {
                     outcome = ChangeMessages.NODE_REMOVED;
                 } else if (nowMillis - each.startMillis < each.timeoutMillis) {
@@ -278,12 +276,6 @@ final class PendingChanges {
 
     private Open incomplete(MemberTable table) {
         return ChangeMessages.incomplete(table.history(), reports, members.wipedVoters(), feed.knownChosen());
-    }
-
-    List<Open> progress() {
-        return waiting.isEmpty()
-                ? List.of()
-                : waiting.stream().map(each -> each.progress).toList();
     }
 
     void close() {

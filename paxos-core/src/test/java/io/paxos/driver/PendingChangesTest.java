@@ -71,6 +71,11 @@ class PendingChangesTest {
         return assertInstanceOf(Done.class, outcome, outcome::toString);
     }
 
+    /** Repeats a request on n1 with a short timeout, so that the outcome reports its progress. */
+    private Open progressOf(MembershipEdits request) {
+        return assertInstanceOf(Open.class, await(begin(1, request, 1_000)));
+    }
+
     private MembersView view(int node) {
         return cluster.node(node).driver.status().cluster().members();
     }
@@ -256,7 +261,8 @@ class PendingChangesTest {
         List<ChangeOutcome> outcomes = begin(1, ADD_N4, 60_000);
         cluster.run(4_000);
         long lag = cluster.leader().driver.status().applied();
-        assertEquals(List.of(new Open(Reason.NOT_CAUGHT_UP, "n4 is " + lag + " slots behind")), view(1).openChanges());
+        assertEquals(new Open(Reason.NOT_CAUGHT_UP, "n4 is " + lag + " slots behind"), progressOf(ADD_N4));
+        assertEquals(List.of(), outcomes);
         cluster.lost = sent -> false;
         assertInstanceOf(Done.class, await(outcomes));
     }
@@ -284,7 +290,7 @@ class PendingChangesTest {
         snapshots.onStored(id, 43);
         cluster.run(300);
         assertEquals(Map.of(n(4), 43), view(1).snapshotPercent());
-        assertTrue(view(1).openChanges().get(0).detail().endsWith("slots behind, snapshot 43 %"));
+        assertTrue(progressOf(ADD_N4).detail().endsWith("slots behind, snapshot 43 %"));
     }
 
     @Test
