@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.kv.resp.InfoParser;
@@ -104,7 +105,7 @@ final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        requireInRange("--nodes", nodes, 1, ClusterOption.MEMBERS_MAX);
+        OptionRange.require(spec.commandLine(), "--nodes", nodes, 1, ClusterOption.MEMBERS_MAX);
         DemoDirectory home = DemoDirectory.open(dir);
         try {
             ClusterOption cluster = cluster(chooseNodes(home));
@@ -166,13 +167,15 @@ final class DemoCommand implements Callable<Integer> {
         }
         nodes = ids.size();
         if (adminPort != null) {
-            requireInRange(
+            OptionRange.require(
+                    spec.commandLine(),
                     "--admin-port",
                     adminPort,
                     0,
                     DemoPorts.PORT_MAX - ids.get(nodes - 1).number() + 1);
         }
-        requireInRange(
+        OptionRange.require(
+                spec.commandLine(),
                 "--base-port",
                 basePort,
                 1,
@@ -299,12 +302,5 @@ final class DemoCommand implements Callable<Integer> {
     @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a new dependency
     private void print(String format, Object... arguments) {
         spec.commandLine().getOut().printf(Locale.ROOT, format, arguments).flush();
-    }
-
-    private void requireInRange(String option, int value, int min, int max) {
-        if (value < min || value > max) {
-            throw new ParameterException(
-                    spec.commandLine(), option + ": " + value + " is outside the allowed range " + min + ".." + max);
-        }
     }
 }
