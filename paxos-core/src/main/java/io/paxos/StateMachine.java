@@ -66,14 +66,8 @@ public interface StateMachine {
      * difference, but stays ready and answers reads, because an undeclared upgrade looks the same. New applications
      * should therefore begin with release 1.
      *
-     * <p>A new release must follow these rules:
-     * <ol>
-     *   <li>Old commands lead to the same state, because a restart applies them again. Their results may change.
-     *   <li>A new effect needs a new command, or a switch in the state that a command sets. Send that command when all
-     *       nodes run the new release.
-     *   <li>{@link #restore} reads the snapshots of the previous release. {@link #snapshot} writes the previous format
-     *       until all nodes are upgraded, because a slow node may fetch a snapshot.
-     * </ol>
+     * <p>A new release must reach the same state from old commands, and read old snapshots. See
+     * {@code docs/operations.md#changing-a-state-machine} for the rules.
      *
      * @return 0 or more; the default is 0
      */

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Explores every reachable state of small Fast Paxos groups. docs/testing.md lists the numbers of states. */
+/** Explores every reachable state of small Fast Paxos groups. */
 class FastExplorationTest {
 
     private static final QuorumSystem MAJORITY = new QuorumSystem.Majority();

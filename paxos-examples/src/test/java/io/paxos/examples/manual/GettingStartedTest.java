@@ -5,35 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.transport.netty.Ports;
-import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the Java code of the README and of {@code docs/getting-started.md}, and replays the console session. */
 class GettingStartedTest {
-    /** Only the library and its dependencies, as in the reader's project. */
-    private static final String CLASS_PATH = Arrays.stream(
-                    System.getProperty("java.class.path").split(File.pathSeparator, -1))
-            .filter(entry ->
-                    entry.matches(".*/(paxos-[^/]*/target/classes|(paxos|netty|slf4j-api)-[^/]*(?<!tests)\\.jar)"))
-            .collect(Collectors.joining(File.pathSeparator));
-
     private static final Pattern JAVA_COMMAND = Pattern.compile("java (.+?)(?: 2>> \\S+)?( &)?");
     private static final String KILL_COMMAND = "kill -9 %";
 
@@ -54,7 +42,7 @@ class GettingStartedTest {
     @Test
     void consoleSessionPrintsWhatTheGuideShows() throws Exception {
         MarkdownPage page = withFreePorts(guide);
-        compile(page.codeBlocks("java"));
+        SnippetCompiler.compile(page.codeBlocks("java"), project);
         String session = page.codeBlocks("console").get(0);
         StringBuilder replay = new StringBuilder();
         for (String command : MarkdownPage.findAll("(?m)^\\$ (.*)$", session)) {
@@ -65,7 +53,7 @@ class GettingStartedTest {
 
     @Test
     void readmeSnippetsCompile() throws IOException {
-        compile(List.of("""
+        SnippetCompiler.compile(List.of("""
                 import io.paxos.*;
                 import io.paxos.model.Entry;
                 import io.paxos.transport.netty.NettyTransport;
@@ -75,7 +63,7 @@ class GettingStartedTest {
                 import java.time.Duration;
 
                 final class Readme { void run() { %s } }
-                """.formatted(String.join("", readme.codeBlocks("java")))));
+                """.formatted(String.join("", readme.codeBlocks("java")))), project);
     }
 
     @Test
@@ -86,8 +74,8 @@ class GettingStartedTest {
         String versions = "(?s)<dependency>.*?<version>(.*?)<";
         assertEquals(List.of(library), MarkdownPage.findAll(versions, readme.text()));
         assertEquals(List.of(library, slf4j), MarkdownPage.findAll(versions, guide.text()));
-        MarkdownPage testing = MarkdownPage.read("docs/testing.md");
-        assertEquals(List.of(library), MarkdownPage.findAll(versions, testing.text()));
+        MarkdownPage api = MarkdownPage.read("docs/api.md");
+        assertEquals(List.of(library), MarkdownPage.findAll(versions, api.text()));
     }
 
     private static MarkdownPage withFreePorts(MarkdownPage page) {
@@ -96,18 +84,6 @@ class GettingStartedTest {
             text = text.replaceAll("\\b" + port + "\\b", Integer.toString(Ports.free()));
         }
         return new MarkdownPage(page.file(), text);
-    }
-
-    private void compile(List<String> sources) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", CLASS_PATH, "-d", project.toString()));
-        for (String source : sources) {
-            String name = MarkdownPage.findAll("final class (\\w+)", source).get(0);
-            arguments.add(
-                    Files.writeString(project.resolve(name + ".java"), source).toString());
-        }
-        var errors = new ByteArrayOutputStream();
-        int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(String[]::new));
-        assertEquals(0, status, () -> errors.toString(StandardCharsets.UTF_8));
     }
 
     /** Runs one line of the session as a shell would, and returns its standard output. */
@@ -141,7 +117,7 @@ class GettingStartedTest {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-cp",
-                project + File.pathSeparator + CLASS_PATH));
+                project + File.pathSeparator + SnippetCompiler.CLASS_PATH));
         command.addAll(List.of(arguments.split(" ", -1)));
         return new ProcessBuilder(command)
                 .directory(project.toFile())

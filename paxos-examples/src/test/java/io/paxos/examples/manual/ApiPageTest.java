@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the names in {@code docs/api.md}, its custom transport, and the Java code of {@code docs/backup.md}. */
+class ApiPageTest {
+    /** Starts three nodes on the example transport, applies seven commands, and counts them in a restored backup. */
+    private static final String PROGRAM = """
+            import io.paxos.*;
+            import io.paxos.message.*;
+            import io.paxos.model.*;
+            import io.paxos.transport.*;
+            import java.io.*;
+            import java.nio.ByteBuffer;
+            import java.nio.file.Path;
+            import java.time.Duration;
+            import java.util.*;
+            import java.util.concurrent.ConcurrentHashMap;
+            import java.util.function.Consumer;
+
+            public final class Examples implements StateMachine, BusTransport.Bus {
+                static final Map<NodeId, Consumer<byte[]>> LISTENERS = new ConcurrentHashMap<>();
+                static final Duration DEADLINE = Duration.ofMinutes(1);
+                byte count;
+
+                public byte[] apply(Entry entry) { return new byte[] {++count}; }
+                public Snapshot snapshot() { byte captured = count; return out -> out.writeByte(captured); }
+                public void restore(DataInput in) throws IOException { count = in.readByte(); }
+
+                public void subscribe(NodeId self, Consumer<byte[]> listener) { LISTENERS.put(self, listener); }
+                public void offer(NodeId to, byte[] bytes) { LISTENERS.getOrDefault(to, lost -> {}).accept(bytes); }
+                public void close() {}
+
+                static PaxosNode start(Path home, String cluster, String id, String... voters) {
+                    return PaxosNode.builder().cluster(cluster).node(id).voters(voters)
+                            .directory(home.resolve(cluster + id)).formatIfEmpty(true)
+                            .transport(new BusTransport(new Examples())).stateMachine(new Examples()).start();
+                }
+
+                public static int countAfterRestore(Path home) throws Exception {
+                    Path directory = home.resolve("oldn3");
+                    Path file = home.resolve("backup");
+                    try (PaxosNode first = start(home, "old", "n1", "n1", "n2", "n3");
+                            PaxosNode second = start(home, "old", "n2", "n1", "n2", "n3");
+                            PaxosNode node = start(home, "old", "n3", "n1", "n2", "n3")) {
+                        node.awaitReady(DEADLINE);
+                        for (int i = 0; i < 7; i++) first.submitAndWait(new byte[0], DEADLINE);
+                        %s
+                    }
+                    Backup.restore(file, home.resolve("newn1"), new ClusterId("new"), new NodeId(1));
+                    try (PaxosNode restored = start(home, "new", "n1", "n1")) {
+                        return restored.submitAndWait(new byte[0], DEADLINE)[0] - 1;
+                    }
+                }
+            }
+            %s
+            """;
+
+    private static final List<String> PACKAGES = List.of(
+            "",
+            "model.",
+            "journal.",
+            "snapshot.",
+            "transport.",
+            "micrometer.",
+            "simulation.",
+            "simulation.check.",
+            "transport.netty.",
+            "transport.netty.client.");
+
+    private final MarkdownPage page = MarkdownPage.read("docs/api.md");
+
+    @TempDir
+    Path project;
+
+    @Test
+    void mapNamesOnlyExistingTypesAndMethods() {
+        String rows = String.join("", MarkdownPage.findAll("(?m)^(\\| \\[.*)$", page.text()));
+        List<String> names = MarkdownPage.findAll("`([^`]+)`", rows);
+        assertFalse(names.isEmpty());
+        assertEquals(
+                List.of(),
+                names.stream()
+                        .filter(name -> PACKAGES.stream().noneMatch(prefix -> exists("io.paxos." + prefix, name)))
+                        .toList());
+    }
+
+    @Test
+    void examplesCompile() throws IOException {
+        compileExamples();
+    }
+
+    @Test
+    @Tag("thorough")
+    void backupOfAClusterOnTheExampleTransportHoldsEveryCommand() throws Exception {
+        compileExamples();
+        try (var loader = new URLClassLoader(
+                new URL[] {project.toUri().toURL()}, getClass().getClassLoader())) {
+            assertEquals(
+                    7,
+                    loader.loadClass("Examples")
+                            .getMethod("countAfterRestore", Path.class)
+                            .invoke(null, project));
+        }
+    }
+
+    private void compileExamples() throws IOException {
+        String backup = MarkdownPage.read("docs/backup.md").codeBlocks("java").get(0);
+        SnippetCompiler.compile(
+                List.of(PROGRAM.formatted(backup, page.codeBlocks("java").get(0))), project);
+    }
+
+    /** Returns whether the package has the type of a name such as {@code Backup.copy}, and the type has the method. */
+    private static boolean exists(String packagePrefix, String name) {
+        String[] parts = name.split("\\.", 2);
+        try {
+            Class<?> type = Class.forName(packagePrefix + parts[0], false, ApiPageTest.class.getClassLoader());
+            return parts.length == 1
+                    || Arrays.stream(type.getMethods())
+                            .anyMatch(method -> method.getName().equals(parts[1]));
+        } catch (ClassNotFoundException absent) {
+            return false;
+        }
+    }
+}

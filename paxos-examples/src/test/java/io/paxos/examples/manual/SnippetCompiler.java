@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import javax.tools.ToolProvider;
+
+/** Compiles Java code of the manual. */
+final class SnippetCompiler {
+    /** Only the library and its dependencies, as in the reader's project. */
+    static final String CLASS_PATH = Arrays.stream(
+                    System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .filter(entry ->
+                    entry.matches(".*/(paxos-[^/]*/target/classes|(paxos|netty|slf4j-api)-[^/]*(?<!tests)\\.jar)"))
+            .collect(Collectors.joining(File.pathSeparator));
+
+    private SnippetCompiler() {}
+
+    /** Compiles the sources into the directory. Each file gets the name of its first final class. */
+    static void compile(List<String> sources, Path directory) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", CLASS_PATH, "-d", directory.toString()));
+        for (String source : sources) {
+            String name = MarkdownPage.findAll("final class (\\w+)", source).get(0);
+            arguments.add(
+                    Files.writeString(directory.resolve(name + ".java"), source).toString());
+        }
+        var errors = new ByteArrayOutputStream();
+        int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(String[]::new));
+        assertEquals(0, status, () -> errors.toString(StandardCharsets.UTF_8));
+    }
+}
