@@ -291,9 +291,10 @@ final class DemoCommand implements Callable<Integer> {
         if (tls) {
             print("  %-36s # the TLS state of each peer%n", "redis-cli -p " + firstPort + " info | grep tls");
         }
-        if (!adminPorts.isEmpty()) {
-            NodeId exampleNode = NodeId.parse(followersFirst.get(0).id());
-            print("%nThe status page of %s is at http://127.0.0.1:%d/%n", exampleNode, adminPorts.get(exampleNode));
+        NodeId exampleNode = NodeId.parse(followersFirst.get(0).id());
+        Integer pagePort = adminPorts.get(exampleNode);
+        if (pagePort != null) {
+            print("%nThe status page of %s is at http://127.0.0.1:%d/%n", exampleNode, pagePort);
         }
         print("%nCtrl-C stops the nodes.%n");
     }
