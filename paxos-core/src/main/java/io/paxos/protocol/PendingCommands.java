@@ -7,16 +7,20 @@ import io.paxos.model.MembershipCommands;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's queue of commands that wait for a slot. It is bounded in bytes and drops duplicates of commands that
- * this leader has already accepted.
+ * The leader's queue of commands that wait for a slot. It is bounded in bytes. Sessions are served in the order in
+ * which their commands arrived. Within a session, a {@link SessionQueue} drops duplicates and restores the order.
  */
 final class PendingCommands {
 
     private final ProtocolLimits limits;
-    private final ArrayDeque<Command> queue = new ArrayDeque<>();
-    private final DuplicateFilter duplicates = new DuplicateFilter();
+    private final SessionQueues sessions = new SessionQueues();
+
+    /** One entry for each queued command, in order of arrival. An entry yields the first command of its session. */
+    private final ArrayDeque<SessionQueue> arrivals = new ArrayDeque<>();
+
     private long bytes;
 
     PendingCommands(ProtocolLimits limits) {
@@ -65,16 +69,39 @@ final class PendingCommands {
         }
     }
 
+    /** Queues consecutive commands of one session. Returns false, and queues none, unless all new ones fit. */
     private boolean offerRun(List<Command> run) {
-        int leadingDuplicates = 0;
-        while (leadingDuplicates < run.size() && duplicates.contains(run.get(leadingDuplicates))) {
-            leadingDuplicates++;
+        SessionQueue queue = sessions.find(run.get(0));
+        if (!fits(run, queue)) {
+            return false;
         }
-        // Skip only the duplicates at the front. If a session resends from an earlier command, the commands after that
-        // one must be queued again too. DuplicateFilter has an example.
-        List<Command> toQueue = run.subList(leadingDuplicates, run.size());
+        for (int i = 0; i < run.size(); i++) {
+            Command command = run.get(i);
+            if (queue == null || queue.isReplacedBy(command)) {
+                queue = sessions.create(command);
+            }
+            if (queue.add(command)) {
+                arrivals.add(queue);
+                bytes += command.encodedLength();
+                sessions.onQueued();
+            }
+        }
+        return true;
+    }
+
+    /** Whether the commands that may be new are valid and within the limit. */
+    private boolean fits(List<Command> run, @Nullable SessionQueue current) {
+        SessionQueue queue = current;
         long addedBytes = 0;
-        for (Command command : toQueue) {
+        for (int i = 0; i < run.size(); i++) {
+            Command command = run.get(i);
+            if (queue != null && queue.isReplacedBy(command)) {
+                queue = null;
+            }
+            // After a new command, the proposed ones may have to be queued again. SessionQueue has an example.
+            if (queue != null && (queue.isQueued(command) || (addedBytes == 0 && queue.isProposed(command)))) {
+                continue;
+            }
             if (command.encodedLength() + Batch.HEADER_BYTES > limits.batchBytesMax()) {
                 return false;
             }
@@ -83,17 +110,11 @@ final class PendingCommands {
             }
             addedBytes += command.encodedLength();
         }
-        if (bytes + addedBytes > limits.pendingBytesMax()) {
-            return false;
-        }
-        toQueue.forEach(duplicates::add);
-        queue.addAll(toQueue);
-        bytes += addedBytes;
-        return true;
+        return bytes + addedBytes <= limits.pendingBytesMax();
     }
 
     boolean isEmpty() {
-        return queue.isEmpty();
+        return arrivals.isEmpty();
     }
 
     long bytes() {
@@ -104,14 +125,15 @@ final class PendingCommands {
     List<Command> takeBatch() {
         List<Command> batch = new ArrayList<>();
         int batchBytes = Batch.HEADER_BYTES;
-        Command next = queue.peek();
-        while (next != null
-                && batch.size() < limits.batchCommandsMax()
-                && batchBytes + next.encodedLength() <= limits.batchBytesMax()) {
-            batch.add(queue.remove());
+        while (!arrivals.isEmpty() && batch.size() < limits.batchCommandsMax()) {
+            Command next = arrivals.getFirst().first();
+            if (batchBytes + next.encodedLength() > limits.batchBytesMax()) {
+                break;
+            }
+            arrivals.removeFirst().removeFirst();
+            batch.add(next);
             batchBytes += next.encodedLength();
             bytes -= next.encodedLength();
-            next = queue.peek();
         }
         return batch;
     }
@@ -121,13 +143,12 @@ final class PendingCommands {
      * of the old ballot may never be chosen. Queued commands stay.
      */
     void forgetProposed() {
-        duplicates.clear();
-        queue.forEach(duplicates::add);
+        sessions.forgetProposed();
     }
 
     void clear() {
-        queue.clear();
-        duplicates.clear();
+        arrivals.clear();
+        sessions.clear();
         bytes = 0;
     }
 }

@@ -11,6 +11,8 @@ import io.paxos.model.MemberId;
 import io.paxos.model.SessionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -78,20 +80,144 @@ class PendingCommandsTest {
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L), drained(pending));
     }
 
-    /** If the leader dropped a repeated opening, it could neither keep a session alive nor reopen an expired one. */
     @Test
-    void clientOpeningIsAlwaysQueuedAndResetsDuplicateDetection() {
-        SessionId client = new SessionId(0, 7);
-        Command opening = new Command(Command.Kind.SESSION_OPEN, client, 1, 1, 0, new byte[32]);
-        Command second = new Command(Command.Kind.COMMAND, client, 1, 2, 0, new byte[1]);
+    void resentCommandPassesTheQueuedCommandsThatFollowItsGap() {
         PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
-        for (int round = 0; round < 2; round++) {
-            pending.offer(List.of(opening));
-            pending.offer(List.of(second));
-            pending.offer(List.of(second));
+        pending.offer(of(A, 1, 2));
+        pending.offer(of(B, 21));
+        pending.offer(of(A, 5, 6, 8));
+        pending.offer(of(B, 22));
+        pending.offer(of(A, 1, 2, 3, 4, 5, 6, 7, 8));
+
+        assertEquals(List.of(1L, 2L, 21L, 3L, 4L, 5L, 22L, 6L, 7L, 8L), drained(pending));
+    }
+
+    @Test
+    void proposedCommandsAreQueuedAgainWhileALowerOneIsQueued() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        pending.offer(of(A, 2, 3));
+        drained(pending);
+        pending.offer(of(A, 4, 1));
+        pending.offer(of(A, 2, 3, 4));
+
+        assertEquals(List.of(1L, 2L, 3L, 4L), drained(pending));
+    }
+
+    /** A client resends its opening after each answer timeout, however long the leader's queue is. */
+    @Test
+    void resentOpeningAndItsWindowAreQueuedOnce() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        for (int round = 0; round < 3; round++) {
+            assertEquals(List.of(), pending.offer(List.of(opening(0), ofClient(2), ofClient(3))));
         }
 
-        assertEquals(List.of(1L, 2L, 1L, 2L), drained(pending));
+        assertEquals(List.of(1L, 2L, 3L), drained(pending));
+    }
+
+    /** If the leader dropped a copy of a proposed opening, a client could not keep its session alive. */
+    @Test
+    void proposedOpeningIsQueuedAgain() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        pending.offer(List.of(opening(0)));
+        drained(pending);
+        pending.offer(List.of(opening(0)));
+
+        assertEquals(List.of(1L), drained(pending));
+    }
+
+    /** Command 3 of the expired session must not take effect in the new session. */
+    @Test
+    void anotherOpeningRestartsTheNumberingAfterTheQueuedCommands() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        pending.offer(List.of(opening(0), ofClient(2)));
+        drained(pending);
+        pending.offer(List.of(ofClient(3)));
+        pending.offer(List.of(opening(1), ofClient(2), ofClient(3)));
+
+        assertEquals(List.of(3L, 1L, 2L, 3L), drained(pending));
+    }
+
+    /** One of them is answered as a collision, or comes too late. */
+    @Test
+    void differentOpeningsOfOneSessionAreAllQueued() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        pending.offer(List.of(opening(0), opening(1)));
+
+        assertEquals(List.of(opening(0), opening(1)), pending.takeBatch());
+    }
+
+    private static Command opening(int variant) {
+        byte[] payload = new byte[32];
+        payload[31] = (byte) variant;
+        return new Command(Command.Kind.SESSION_OPEN, new SessionId(0, 7), 1, 1, 0, payload);
+    }
+
+    private static Command ofClient(long sequence) {
+        return new Command(Command.Kind.COMMAND, new SessionId(0, 7), 1, sequence, 0, new byte[1]);
+    }
+
+    @Test
+    void aNewBallotTakesProposedCommandsAgainButNoQueuedOnes() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        pending.offer(of(A, 1, 2));
+        drained(pending);
+        pending.offer(of(A, 3, 4));
+        pending.forgetProposed();
+        pending.offer(of(A, 1, 2, 3, 4));
+
+        assertEquals(List.of(1L, 2L, 3L, 4L), drained(pending));
+    }
+
+    @Test
+    void evictedSessionKeepsItsQueuedCommands() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        for (int boot = 1; boot <= SessionQueues.SESSIONS_MAX + 1; boot++) {
+            pending.offer(List.of(one(A, boot, 1)));
+        }
+        pending.offer(of(A, 1, 2));
+
+        assertEquals(SessionQueues.SESSIONS_MAX + 3, drained(pending).size());
+        assertEquals(0, pending.bytes());
+    }
+
+    @Test
+    void longQueueKeepsItsOrderWhileItDrains() {
+        long[] sequences = LongStream.rangeClosed(1, 5_000).toArray();
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        pending.offer(of(A, sequences));
+        assertEquals(4_096, pending.takeBatch().size());
+        pending.offer(of(A, sequences));
+
+        assertEquals(LongStream.rangeClosed(4_097, 5_000).boxed().toList(), drained(pending));
+    }
+
+    /** No history of losses, copies and reordering may make the queue drop a retry that the session table needs. */
+    @Test
+    void oneResendInOrderAlwaysCompletesTheSession() {
+        int last = 12;
+        for (long seed = 0; seed < 2_000; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            PendingCommands pending = new PendingCommands(new ProtocolLimits(1, 1_024, 1, 1_024, 1_024, 4, 4));
+            List<Long> log = new ArrayList<>();
+            for (int step = 0; step < 30; step++) {
+                if (random.nextInt(3) == 0) {
+                    int from = random.nextInt(1, last + 1);
+                    int to = Math.min(last, from + random.nextInt(4));
+                    pending.offer(of(A, LongStream.rangeClosed(from, to).toArray()));
+                } else {
+                    pending.takeBatch().forEach(command -> log.add(command.sequence()));
+                }
+            }
+            pending.offer(of(A, LongStream.rangeClosed(1, last).toArray()));
+            log.addAll(drained(pending));
+
+            long applied = 0;
+            for (long sequence : log) {
+                applied += sequence == applied + 1 ? 1 : 0;
+            }
+            assertEquals(last, applied, "seed " + seed + ", log " + log);
+            assertEquals(0, pending.bytes(), "seed " + seed);
+        }
     }
 
     @Test
@@ -139,8 +265,10 @@ class PendingCommandsTest {
     void requeuedCommandsCountTowardsTheByteLimit() {
         PendingCommands pending = new PendingCommands(new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4));
         assertEquals(List.of(), pending.offer(List.of(large(2))));
-        assertFalse(pending.offer(List.of(large(1), large(2))).isEmpty());
         assertEquals(List.of(2L), drained(pending));
+        assertEquals(List.of(), pending.offer(List.of(large(3))));
+        assertEquals(List.of(large(1)), pending.offer(List.of(large(1), large(2))));
+        assertEquals(List.of(3L), drained(pending));
         assertEquals(List.of(), pending.offer(List.of(large(1), large(2))));
 
         assertEquals(List.of(1L, 2L), drained(pending));
