@@ -16,9 +16,7 @@ import io.paxos.protocol.Event;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
 import java.util.ArrayDeque;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -106,13 +104,7 @@ final class EffectExecutor {
 
     /** Refuses commands as the core would, without passing them to it. */
     void refuseAsOverloaded(List<Command> commands) {
-        Set<SessionId> refused = new HashSet<>();
-        for (Command command : commands) {
-            if (refused.add(command.session())) {
-                host.onNotice(
-                        new Notice.CommandsRefused(command.session(), command.sequence(), RefusalReason.OVERLOADED));
-            }
-        }
+        Notice.CommandsRefused.ofAll(commands, RefusalReason.OVERLOADED).forEach(host::onNotice);
     }
 
     /** Steps the core and executes its effects, except for the notices, which it returns. */

@@ -11,9 +11,8 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import java.util.LinkedHashMap;
+import io.paxos.protocol.Notice.CommandsRefused;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Routes commands to the leader. A leader queues them, and a follower forwards them. A follower that cannot reach the
@@ -47,22 +46,15 @@ final class CommandForwarder {
         if (proposer.takesCommands()) {
             refuseHere(pending.offer(commands), RefusalReason.OVERLOADED, out);
         } else if (!proposer.isIdle() || followed.ballot().isNone()) {
-            refuseHere(firstOfEachSession(commands), RefusalReason.NO_LEADER, out);
+            refuseHere(commands, RefusalReason.NO_LEADER, out);
         } else {
             out.sendNow(followed.nextHop(), new Forward(1, commands));
         }
     }
 
-    /** Returns the first command of each session. */
-    static List<Command> firstOfEachSession(List<Command> commands) {
-        Map<SessionId, Command> first = new LinkedHashMap<>();
-        commands.forEach(command -> first.putIfAbsent(command.session(), command));
-        return List.copyOf(first.values());
-    }
-
-    static void refuseHere(List<Command> firstPerSession, RefusalReason reason, EffectsBuilder out) {
-        for (Command first : firstPerSession) {
-            out.notice(new Notice.CommandsRefused(first.session(), first.sequence(), reason));
+    static void refuseHere(List<Command> commands, RefusalReason reason, EffectsBuilder out) {
+        if (!commands.isEmpty()) {
+            CommandsRefused.ofAll(commands, reason).forEach(out::notice);
         }
     }
 
@@ -78,7 +70,7 @@ final class CommandForwarder {
         if (proposer.isIdle() && mayRelay) {
             out.sendNow(leader, new Forward(0, forward.commands()));
         } else {
-            refuse(from.node(), RefusalReason.NO_LEADER, firstOfEachSession(forward.commands()), out);
+            refuse(from.node(), RefusalReason.NO_LEADER, forward.commands(), out);
         }
     }
 
@@ -87,17 +79,20 @@ final class CommandForwarder {
         return proposer.isElected() ? proposer.ballot() : followed.liveBallot(out.nowMillis());
     }
 
-    private void refuse(NodeId to, RefusalReason reason, List<Command> firstPerSession, EffectsBuilder out) {
-        for (Command first : firstPerSession) {
+    private void refuse(NodeId to, RefusalReason reason, List<Command> commands, EffectsBuilder out) {
+        if (commands.isEmpty()) {
+            return;
+        }
+        for (CommandsRefused first : CommandsRefused.ofAll(commands, reason)) {
             Ballot leader = leader(out);
             out.sendNow(
                     to,
                     first.session().owner() == 0
                             ? new ClientRefused(
-                                    reason, first.session(), first.sequence(), leader, learner.knownChosen())
+                                    reason, first.session(), first.firstSequence(), leader, learner.knownChosen())
                             : new ForwardRefused(
                                     reason,
-                                    first.sequence(),
+                                    first.firstSequence(),
                                     originOf(first.session()),
                                     leader,
                                     learner.knownChosen()));
@@ -113,13 +108,13 @@ final class CommandForwarder {
 
     /** Reports a refusal of a client's commands to the driver. A relay does not pass such a refusal on. */
     static void onRefused(ClientRefused refused, EffectsBuilder out) {
-        out.notice(new Notice.CommandsRefused(refused.session(), refused.firstSequence(), refused.reason()));
+        out.notice(new CommandsRefused(refused.session(), refused.firstSequence(), refused.reason()));
     }
 
     /** Reports a refusal for this node's session, or relays it to the member that owns the session. */
     void onRefused(MemberId from, ForwardRefused refused, EffectsBuilder out) {
         if (refused.origin().equals(memberships.self())) {
-            out.notice(new Notice.CommandsRefused(
+            out.notice(new CommandsRefused(
                     SessionId.ofNode(memberships.self()), refused.firstSequence(), refused.reason()));
         } else if (memberships.isPeer(refused.origin().node())
                 && !refused.origin().node().equals(from.node())) {

@@ -325,7 +325,7 @@ final class NonVotingReplica {
         if (isActivationDurable && !followed.ballot().isNone() && !removal.isRemoved()) {
             out.sendNow(followed.nextHop(), new Forward(1, commands));
         } else {
-            CommandForwarder.refuseHere(CommandForwarder.firstOfEachSession(commands), RefusalReason.NO_LEADER, out);
+            CommandForwarder.refuseHere(commands, RefusalReason.NO_LEADER, out);
         }
     }
 

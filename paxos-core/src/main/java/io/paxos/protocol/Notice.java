@@ -4,6 +4,7 @@ package io.paxos.protocol;
 import io.paxos.message.Message.ChangeAnswer;
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Ballot;
+import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
@@ -11,6 +12,9 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +70,18 @@ public sealed interface Notice {
      * @param firstSequence sequence number of the first refused command
      * @param reason the reason for the refusal
      */
-    record CommandsRefused(SessionId session, long firstSequence, RefusalReason reason) implements Notice {}
+    record CommandsRefused(SessionId session, long firstSequence, RefusalReason reason) implements Notice {
+
+        /** Returns the notices that refuse all these commands: one for each session. */
+        public static List<CommandsRefused> ofAll(List<Command> commands, RefusalReason reason) {
+            Map<SessionId, CommandsRefused> notices = new LinkedHashMap<>();
+            for (Command command : commands) {
+                notices.computeIfAbsent(
+                        command.session(), session -> new CommandsRefused(session, command.sequence(), reason));
+            }
+            return List.copyOf(notices.values());
+        }
+    }
 
     /**
      * A read point is available. The slots up to it contain every command that completed before the request.

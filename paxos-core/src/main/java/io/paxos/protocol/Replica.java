@@ -195,8 +195,7 @@ public final class Replica {
         if (nonVoter != null) {
             nonVoter.onSubmitted(submitted.commands(), out);
         } else if (voter == null) {
-            CommandForwarder.refuseHere(
-                    CommandForwarder.firstOfEachSession(submitted.commands()), RefusalReason.NO_LEADER, out);
+            CommandForwarder.refuseHere(submitted.commands(), RefusalReason.NO_LEADER, out);
         } else {
             voter.commandForwarder().onSubmitted(submitted.commands(), out);
         }
