@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
 
     static MemberChecks of(NodeConfiguration configuration) {
-        return new MemberChecks(configuration.node(), configuration.plan(), configuration.transport());
+        return new MemberChecks(configuration.node(), configuration.settings().plan(), configuration.transport());
     }
 
     /**

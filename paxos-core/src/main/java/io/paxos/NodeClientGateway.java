@@ -120,7 +120,7 @@ final class NodeClientGateway implements ClientGateway {
 
     @Override
     public int readsMax() {
-        return configuration.readsMax();
+        return configuration.settings().readsMax();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.paxos;
 
 import io.paxos.apply.NodeAddress;
 import io.paxos.driver.DiskTimeouts;
+import io.paxos.driver.DriverOptions;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
@@ -14,6 +15,7 @@ import io.paxos.model.range.AllowedRange;
 import io.paxos.protocol.LeaseTerms;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
+import io.paxos.runtime.NodeSettings;
 import io.paxos.storage.PathCheck;
 import io.paxos.transport.Transport;
 import java.nio.file.Path;
@@ -37,40 +39,27 @@ public final class NodeConfiguration {
     private static final Duration INTERVAL_MAX = Duration.ofHours(1);
     private static final Duration TIMEOUT_MAX = Duration.ofDays(1);
 
-    private final ClusterId cluster;
     private final NodeId node;
-    private final FoundingPlan plan;
+    private final NodeSettings settings;
     private final Path directory;
     private final boolean directWrites;
     private final boolean formatIfEmpty;
     private final boolean rejoin;
-    private final boolean join;
     private final String clientAddress;
     private final Transport transport;
     private final StateMachine stateMachine;
     private final @Nullable Executor completionExecutor;
     private final NodeListener listener;
     private final Duration submitTimeout;
-    private final Timing timing;
-    private final ProtocolLimits limits;
-    private final int submittedCommandsMax;
-    private final long submittedBytesMax;
-    private final long inboxBytesMax;
-    private final long applyBacklogBytesMax;
-    private final long journalBacklogBytesMax;
-    private final int readsMax;
-    private final LeaseTerms leases;
-    private final DiskTimeouts diskTimeouts;
-    private final SnapshotOptions snapshots;
-    private final int snapshotWritePercentMax;
 
     NodeConfiguration(NodeBuilder builder) {
-        cluster = requirePresent("cluster", builder.cluster);
+        ClusterId cluster = requirePresent("cluster", builder.cluster);
         node = requirePresent("node", builder.node);
-        join = builder.join;
+        boolean join = builder.join;
         // A joining node may list only some of the voters, so the cluster's quorums may be invalid for its list.
         QuorumSystem quorums = join ? new QuorumSystem.Majority() : builder.quorums;
-        plan = new FoundingPlan(requirePresent("voters", builder.voters), builder.learners, quorums, builder.alpha);
+        FoundingPlan plan =
+                new FoundingPlan(requirePresent("voters", builder.voters), builder.learners, quorums, builder.alpha);
         directory = requirePresent("directory", builder.directory);
         String pathProblem = PathCheck.problemOf(directory);
         if (pathProblem != null) {
@@ -90,27 +79,44 @@ public final class NodeConfiguration {
         completionExecutor = builder.completionExecutor;
         listener = builder.listener;
         submitTimeout = requireTimeout("submitTimeout", builder.submitTimeout);
-        timing = timing(builder);
-        limits = limits(builder);
+        Timing timing = timing(builder);
+        ProtocolLimits limits = limits(builder);
         requirePageFitsFrame(limits, transport.frameBytesMax());
-        submittedCommandsMax =
+        int submittedCommandsMax =
                 (int) AllowedRange.require("submittedCommandsMax", builder.submittedCommandsMax, 1, 1 << 20);
-        submittedBytesMax = requireBufferSize(
+        long submittedBytesMax = requireBufferSize(
                 "submittedBytesMax", builder.submittedBytesMax, "batchBytesMax", limits.batchBytesMax());
-        readsMax = (int) AllowedRange.require("readsMax", builder.readsMax, 1, 1 << 24);
+        int readsMax = (int) AllowedRange.require("readsMax", builder.readsMax, 1, 1 << 24);
         Integer drift = builder.clockDriftPartsPerMillion;
-        leases = drift == null ? LeaseTerms.OFF : leases(timing, drift);
-        inboxBytesMax =
+        LeaseTerms leases = drift == null ? LeaseTerms.OFF : leases(timing, drift);
+        long inboxBytesMax =
                 requireBufferSize("inboxBytesMax", builder.inboxBytesMax, "pageBytesMax", limits.pageBytesMax());
-        applyBacklogBytesMax = requireBufferSize(
+        long applyBacklogBytesMax = requireBufferSize(
                 "applyBacklogBytesMax", builder.applyBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
-        journalBacklogBytesMax = requireBufferSize(
+        long journalBacklogBytesMax = requireBufferSize(
                 "journalBacklogBytesMax", builder.journalBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
-        diskTimeouts = diskTimeouts(builder, timing);
-        snapshotWritePercentMax =
+        DiskTimeouts diskTimeouts = diskTimeouts(builder, timing);
+        int snapshotWritePercentMax =
                 (int) AllowedRange.require("snapshotWritePercentMax", builder.snapshotWritePercentMax, 1, 100);
+        DriverOptions options = DriverOptions.of(
+                        timing, limits, applyBacklogBytesMax, journalBacklogBytesMax, diskTimeouts)
+                .with(snapshots(builder, limits))
+                .with(leases);
+        settings = new NodeSettings(
+                cluster,
+                plan,
+                join,
+                options,
+                submittedCommandsMax,
+                submittedBytesMax,
+                readsMax,
+                snapshotWritePercentMax,
+                inboxBytesMax);
+    }
+
+    private static SnapshotOptions snapshots(NodeBuilder builder, ProtocolLimits limits) {
         long snapshotLimit = 1L << 50;
-        snapshots = new SnapshotOptions(
+        return new SnapshotOptions(
                 AllowedRange.require("snapshotEveryBytes", builder.snapshotEveryBytes, 0, snapshotLimit),
                 AllowedRange.require("snapshotEverySlots", builder.snapshotEverySlots, 0, snapshotLimit),
                 AllowedRange.require("snapshotRetainedBytesMax", builder.snapshotRetainedBytesMax, 0, snapshotLimit),
@@ -246,7 +252,7 @@ public final class NodeConfiguration {
     }
 
     public ClusterId cluster() {
-        return cluster;
+        return settings.cluster();
     }
 
     public NodeId node() {
@@ -255,16 +261,16 @@ public final class NodeConfiguration {
 
     /** Returns the voters that are configured for the cluster's first start, in ascending order. */
     public List<NodeId> voters() {
-        return plan.voters();
+        return settings.plan().voters();
     }
 
     /** Returns the learners that are configured for the cluster's first start, in ascending order. */
     public List<NodeId> learners() {
-        return plan.learners();
+        return settings.plan().learners();
     }
 
     public QuorumSystem quorums() {
-        return plan.quorums();
+        return settings.plan().quorums();
     }
 
     public Path directory() {
@@ -277,15 +283,11 @@ public final class NodeConfiguration {
 
     /** Returns the maximum size of a command in bytes, which is the size of a batch minus its headers. */
     public int commandBytesMax() {
-        return limits.batchBytesMax() - Batch.HEADER_BYTES - Command.OVERHEAD_BYTES;
+        return settings.options().limits().batchBytesMax() - Batch.HEADER_BYTES - Command.OVERHEAD_BYTES;
     }
 
-    FoundingPlan plan() {
-        return plan;
-    }
-
-    boolean join() {
-        return join;
+    NodeSettings settings() {
+        return settings;
     }
 
     String clientAddress() {
@@ -321,61 +323,20 @@ public final class NodeConfiguration {
         return listener;
     }
 
-    Timing timing() {
-        return timing;
-    }
-
-    ProtocolLimits limits() {
-        return limits;
-    }
-
-    int submittedCommandsMax() {
-        return submittedCommandsMax;
-    }
-
-    long submittedBytesMax() {
-        return submittedBytesMax;
-    }
-
-    long inboxBytesMax() {
-        return inboxBytesMax;
-    }
-
-    long applyBacklogBytesMax() {
-        return applyBacklogBytesMax;
-    }
-
-    long journalBacklogBytesMax() {
-        return journalBacklogBytesMax;
-    }
-
-    int readsMax() {
-        return readsMax;
-    }
-
-    LeaseTerms leases() {
-        return leases;
-    }
-
-    DiskTimeouts diskTimeouts() {
-        return diskTimeouts;
-    }
-
-    int snapshotWritePercentMax() {
-        return snapshotWritePercentMax;
-    }
-
-    SnapshotOptions snapshots() {
-        return snapshots;
-    }
-
     @Override
     public String toString() {
-        return "cluster=" + cluster + ", node=" + node + ", voters=" + plan.voters() + ", learners="
+        FoundingPlan plan = settings.plan();
+        DriverOptions options = settings.options();
+        Timing timing = options.timing();
+        ProtocolLimits limits = options.limits();
+        DiskTimeouts diskTimeouts = options.disk();
+        SnapshotOptions snapshots = options.snapshots();
+        LeaseTerms leases = options.leases();
+        return "cluster=" + cluster() + ", node=" + node + ", voters=" + plan.voters() + ", learners="
                 + plan.learners() + ", quorums=" + plan.quorums()
                 + ", alpha=" + plan.alpha() + ", directory=" + directory + ", directWrites=" + directWrites
                 + ", formatIfEmpty=" + formatIfEmpty
-                + ", rejoin=" + rejoin + (join ? ", join=true" : "")
+                + ", rejoin=" + rejoin + (settings.joining() ? ", join=true" : "")
                 + (clientAddress.isEmpty() ? "" : ", clientAddress=" + clientAddress)
                 + ", transport=" + transport.getClass().getName() + ", stateMachine="
                 + stateMachine.getClass().getName() + ", completionExecutor="
@@ -390,16 +351,18 @@ public final class NodeConfiguration {
                 + ", batchBytesMax=" + limits.batchBytesMax() + ", batchCommandsMax=" + limits.batchCommandsMax()
                 + ", leaderPendingBytesMax=" + limits.pendingBytesMax() + ", pageBytesMax=" + limits.pageBytesMax()
                 + ", pageSlotsMax=" + limits.pageSlotsMax() + ", openVotesMax=" + limits.openVotesMax()
-                + ", submittedCommandsMax=" + submittedCommandsMax + ", submittedBytesMax=" + submittedBytesMax
-                + ", readsMax=" + readsMax
+                + ", submittedCommandsMax=" + settings.submittedCommandsMax() + ", submittedBytesMax="
+                + settings.submittedBytesMax()
+                + ", readsMax=" + settings.readsMax()
                 + ", leases=" + (leases.equals(LeaseTerms.OFF) ? "off" : leases)
-                + ", inboxBytesMax=" + inboxBytesMax + ", applyBacklogBytesMax=" + applyBacklogBytesMax
-                + ", journalBacklogBytesMax=" + journalBacklogBytesMax + ", diskResignAfter="
+                + ", inboxBytesMax=" + settings.inboxBytesMax() + ", applyBacklogBytesMax="
+                + options.applyBacklogBytesMax()
+                + ", journalBacklogBytesMax=" + options.journalBacklogBytesMax() + ", diskResignAfter="
                 + Duration.ofMillis(diskTimeouts.resignAfterMillis()) + ", diskWellAfter="
                 + Duration.ofMillis(diskTimeouts.healthyAfterMillis()) + ", diskStopAfter="
                 + Duration.ofMillis(diskTimeouts.stopAfterMillis()) + ", snapshotEveryBytes=" + snapshots.everyBytes()
                 + ", snapshotEverySlots=" + snapshots.everySlots() + ", snapshotRetainedBytesMax="
                 + snapshots.retainedBytesMax() + ", snapshotFetchBytesPerSecond=" + snapshots.bytesPerSecond()
-                + ", snapshotWritePercentMax=" + snapshotWritePercentMax;
+                + ", snapshotWritePercentMax=" + settings.snapshotWritePercentMax();
     }
 }

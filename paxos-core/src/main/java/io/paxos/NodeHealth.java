@@ -28,8 +28,9 @@ public final class NodeHealth {
         MemberChecks checks = MemberChecks.of(configuration);
         Membership membership = status.driverStatus().cluster().membership();
         List<String> unreachable = membership == null ? List.of() : checks.unreachableVoters(membership);
-        List<String> reasons = new ArrayList<>(HealthReasons.of(status, unreachable, configuration.join()));
-        if (!configuration.join() || membership == null) {
+        List<String> reasons = new ArrayList<>(
+                HealthReasons.of(status, unreachable, configuration.settings().joining()));
+        if (!configuration.settings().joining() || membership == null) {
             reasons.addAll(checks.mistakes(membership));
         }
         reasons.addAll(configuration.transport().problems());

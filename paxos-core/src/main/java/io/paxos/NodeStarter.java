@@ -2,7 +2,6 @@
 package io.paxos;
 
 import io.paxos.apply.NodeAddress;
-import io.paxos.driver.DriverOptions;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalDamage;
 import io.paxos.journal.JournalException;
@@ -57,14 +56,15 @@ final class NodeStarter {
     private static void checkMembers(NodeConfiguration configuration, DurableState recovered) {
         MemberChecks checks = MemberChecks.of(configuration);
         Founding founding = recovered.founding();
-        String obstacle = checks.firstStartObstacle(configuration.join(), configuration.rejoin());
+        String obstacle = checks.firstStartObstacle(configuration.settings().joining(), configuration.rejoin());
         boolean rejoinsAsFoundingVoter = founding != null
                 && configuration.rejoin()
                 && founding.membership().isVoter(recovered.self());
         if (obstacle != null && (founding == null || rejoinsAsFoundingVoter)) {
             throw new IllegalArgumentException(obstacle);
         }
-        if (recovered.history() != null || (founding != null && configuration.join())) {
+        if (recovered.history() != null
+                || (founding != null && configuration.settings().joining())) {
             return;
         }
         for (String mistake : checks.mistakes(founding == null ? null : founding.membership())) {
@@ -85,28 +85,13 @@ final class NodeStarter {
 
     private static NodeRuntime newRuntime(NodeConfiguration configuration, Journal journal) throws IOException {
         return new NodeRuntime(new NodeComponents(
-                configuration.cluster(),
-                configuration.plan(),
+                configuration.settings(),
                 journal,
                 SnapshotStore.open(new FileStorage(configuration.directory())),
                 configuration.transport(),
                 new StateMachineAdapter(configuration.stateMachine()),
-                DriverOptions.of(
-                                configuration.timing(),
-                                configuration.limits(),
-                                configuration.applyBacklogBytesMax(),
-                                configuration.journalBacklogBytesMax(),
-                                configuration.diskTimeouts())
-                        .with(configuration.snapshots())
-                        .with(configuration.leases()),
-                configuration.submittedCommandsMax(),
-                configuration.submittedBytesMax(),
-                configuration.readsMax(),
-                configuration.snapshotWritePercentMax(),
-                configuration.inboxBytesMax(),
                 configuration.completionExecutor(),
                 new ListenerAdapter(configuration.listener(), configuration.transport()),
-                configuration.join(),
                 DirectoryProbes.freeBytes(configuration.directory())));
     }
 
@@ -124,7 +109,7 @@ final class NodeStarter {
         FileStorage storage = new FileStorage(directory, configuration.directWrites());
         try {
             boolean formatted = SegmentedJournal.isFormatted(storage);
-            boolean withoutVote = configuration.join() || configuration.rejoin();
+            boolean withoutVote = configuration.settings().joining() || configuration.rejoin();
             if (withoutVote && formatted) {
                 renounceVote(storage, configuration);
             } else if (withoutVote) {
@@ -157,7 +142,9 @@ final class NodeStarter {
      * keeps its vote.
      */
     private static void renounceVote(FileStorage storage, NodeConfiguration configuration) throws IOException {
-        if (MemberChecks.of(configuration).firstStartObstacle(configuration.join(), configuration.rejoin()) != null) {
+        if (MemberChecks.of(configuration)
+                        .firstStartObstacle(configuration.settings().joining(), configuration.rejoin())
+                != null) {
             return; // A start that checkMembers may refuse must leave the vote untouched.
         }
         try {

@@ -39,7 +39,7 @@ public interface Application {
     /**
      * Captures the current state.
      *
-     * @throws UnsupportedOperationException if the application does not support snapshots, which disables them
+     * @throws UnsupportedOperationException if the application does not support snapshots; the node tries again later
      */
     default CapturedState capture() {
         throw new UnsupportedOperationException("this application takes no snapshots");

@@ -8,7 +8,6 @@ import io.paxos.model.SnapshotId;
 import io.paxos.session.SessionReceiver;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** A task for the applying thread. Tasks run sequentially, so snapshots are captured and installed between slots. */
@@ -55,13 +54,12 @@ public sealed interface ApplyTask {
     /**
      * Looks up the status of a command.
      *
+     * @param id identifies the lookup in its report
      * @param session the command's session
      * @param boot how often the session's owner had started when it submitted the command
      * @param sequence the command's sequence number
-     * @param answer receives the status on the applying thread
      */
-    record StatusLookup(SessionId session, long boot, long sequence, Consumer<CommandStatus> answer)
-            implements ApplyTask {}
+    record StatusLookup(long id, SessionId session, long boot, long sequence) implements ApplyTask {}
 
     /**
      * Runs reads. All slots that they must see were queued before this task.

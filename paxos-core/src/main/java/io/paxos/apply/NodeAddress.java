@@ -29,8 +29,10 @@ public record NodeAddress(String member, String client) {
             throw new IllegalArgumentException(
                     "address: " + address.length() + " characters exceed the limit of " + LENGTH_MAX);
         }
-        if (address.chars().anyMatch(c -> Character.isWhitespace(c) || Character.isISOControl(c))) {
-            throw new IllegalArgumentException("address: spaces and control characters are not allowed");
+        for (int i = 0; i < address.length(); i++) {
+            if (Character.isWhitespace(address.charAt(i)) || Character.isISOControl(address.charAt(i))) {
+                throw new IllegalArgumentException("address: spaces and control characters are not allowed");
+            }
         }
     }
 

@@ -20,7 +20,7 @@ final class ChosenValueDispatcher {
     private final ApplyFeed feed;
     private final SnapshotCoordinator snapshots;
     private final FrameSender outbox;
-    private final DriverPorts ports;
+    private final WorkerPorts ports;
     private final PauseAwareClock clock;
     private final long retryMillis;
     private final int pageBytesMax;
@@ -36,7 +36,7 @@ final class ChosenValueDispatcher {
 
     ChosenValueDispatcher(
             DriverOptions options,
-            DriverPorts ports,
+            WorkerPorts ports,
             PauseAwareClock clock,
             ApplyFeed feed,
             SnapshotCoordinator snapshots,

@@ -2,6 +2,8 @@
 package io.paxos.driver;
 
 import io.paxos.apply.AppliedReport;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.CommandStatus;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadBatchResult;
@@ -57,6 +59,7 @@ public final class Driver {
     private final MemberId self;
     private final long boot;
     private final DriverPorts ports;
+    private final WorkerPorts workers;
     private final SubmissionLimiter limiter;
 
     private final PauseAwareClock clock;
@@ -109,18 +112,20 @@ public final class Driver {
             DriverOptions options,
             SubmissionLimiter limiter,
             DriverPorts ports,
+            WorkerPorts workers,
             long seed) {
         this.replica = replica;
         this.self = recovered.self();
         this.boot = recovered.boot();
         this.ports = ports;
+        this.workers = workers;
         this.limiter = limiter;
         this.heartbeatMillis = options.timing().heartbeatMillis();
         this.clock = new PauseAwareClock(options.timing().electionTimeoutMinMillis(), heartbeatMillis);
         this.filter = new FrameFilter(self.node(), peer -> ports.frameVersion(peer) >= FrameCodec.MEMBERSHIP_VERSION);
         this.disk = new DiskMonitor(options, clock);
         this.outbox = new FrameSender(recovered, ports);
-        this.core = new EffectExecutor(replica, self, outbox, disk, ports, new Host());
+        this.core = new EffectExecutor(replica, self, outbox, disk, ports, workers, new Host());
         this.leaderMonitor = new LeaderMonitor(self, clock, heartbeatMillis);
         this.feed = new ApplyFeed(
                 restored.slot(),
@@ -141,7 +146,7 @@ public final class Driver {
         this.commandFeeder = new CommandFeeder(core, session, clock, chunkBytesMax, options.timing());
         this.reads = new ReadScheduler(
                 core::stepAndDrain,
-                ports::read,
+                workers::read,
                 options.timing().retransmitMillis(),
                 new SplittableRandom(~seed).nextLong(1, 1L << 62));
         this.load = new LoadTracker(recovered, restored, options.timing().electionTimeoutMaxMillis());
@@ -155,14 +160,14 @@ public final class Driver {
                 recovered,
                 restored,
                 options,
-                ports.snapshots(),
+                workers.snapshots(),
                 core,
                 outbox,
                 this::onSnapshotInstalled,
                 feed,
                 session,
                 seed);
-        this.chosenDispatcher = new ChosenValueDispatcher(options, ports, clock, feed, snapshots, outbox);
+        this.chosenDispatcher = new ChosenValueDispatcher(options, workers, clock, feed, snapshots, outbox);
         var reports = new ProgressReports(self, clock, 2 * options.timing().electionTimeoutMaxMillis());
         var exchange = new AddressExchange(ports, outbox::send, options.timing());
         this.members = new KnownMembers(self, ports, filter, snapshots, divergenceDetector, reports, exchange);
@@ -196,7 +201,7 @@ public final class Driver {
             started = true;
             Founding founding = outbox.founding();
             if (founding != null) {
-                ports.onFounded(founding.membership());
+                workers.onFounded(founding.membership());
             }
             members.publishPeers();
             snapshots.begin(); // needs the clock for its writes, and must precede the first chosen slot
@@ -376,28 +381,28 @@ public final class Driver {
     }
 
     /**
-     * Requests the outcome of a command that was submitted through this node's session since the node started.
+     * Looks up a command whose outcome was unknown. The command may have been submitted through any node or client.
      *
-     * @return whether the completion will be called; false if the session cannot answer
+     * @param completion receives one outcome, by the timeout at the latest
      */
-    public boolean ask(long sequence, long timeoutMillis, SubmittedCommand.Completion completion) {
-        return session.ask(sequence, clock.iterationMillis() + timeoutMillis, completion);
+    public void lookUpOutcome(
+            SessionId submitter,
+            long submitterBoot,
+            long sequence,
+            long timeoutMillis,
+            SubmittedCommand.Completion completion) {
+        long deadlineMillis = clock.iterationMillis() + timeoutMillis;
+        boolean submittedHere = submitter.equals(session.id()) && submitterBoot == boot;
+        if (!submittedHere || !session.ask(sequence, deadlineMillis, completion)) {
+            CommandOutcome unknown = NodeOutcomes.timedOut(submitter, submitterBoot, sequence);
+            long lookupId = outcomeQueries.begin(deadlineMillis, completion, unknown);
+            workers.lookUp(new ApplyTask.StatusLookup(lookupId, submitter, submitterBoot, sequence));
+        }
     }
 
-    /**
-     * Registers a caller that waits for a lookup on the applying thread.
-     *
-     * @param completion called once, by {@link #completeLookup} or at the timeout
-     * @param timeoutOutcome the outcome at the timeout
-     * @return the id of the lookup
-     */
-    public long beginLookup(long timeoutMillis, SubmittedCommand.Completion completion, CommandOutcome timeoutOutcome) {
-        return outcomeQueries.begin(clock.iterationMillis() + timeoutMillis, completion, timeoutOutcome);
-    }
-
-    /** Completes the lookup with this id. */
-    public void completeLookup(long lookupId, CommandOutcome outcome) {
-        outcomeQueries.onLookedUp(lookupId, outcome);
+    /** Delivers the result of {@link WorkerPorts#lookUp}. */
+    public void completeLookup(long lookupId, CommandStatus status) {
+        outcomeQueries.onLookedUp(lookupId, status);
     }
 
     /**
@@ -577,7 +582,7 @@ public final class Driver {
         public void onAdopting(Founding founding) {
             snapshots.setFounding(founding);
             members.onFounded(founding.membership());
-            ports.onFounded(founding.membership());
+            workers.onFounded(founding.membership());
         }
 
         @Override
@@ -616,6 +621,11 @@ public final class Driver {
     /** Whether this node leads, and takes commands. */
     public boolean isLeading() {
         return leaderMonitor.isSelfLeading();
+    }
+
+    /** Returns the protocol's part of {@link #status()}, which is cheaper than the whole. */
+    public ReplicaStatus replicaStatus() {
+        return replica.status();
     }
 
     public DriverStatus status() {

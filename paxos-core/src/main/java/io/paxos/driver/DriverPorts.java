@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
-import io.paxos.apply.ApplyTask;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.protocol.Notice;
@@ -14,18 +11,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The operations that a driver needs from its runtime. Called on the driver's thread during an iteration.
+ * Connects a driver to the network, and receives its events. Called on the driver's thread during an iteration.
  * Implementations must not block, and must call the driver only after they have returned.
  */
 public interface DriverPorts {
-
-    /**
-     * Appends the records in call order, forces them, and then calls {@link Driver#onForced}. One force may cover
-     * several calls and report only the highest sequence number.
-     *
-     * @param writeSequence increases by one with each call
-     */
-    void append(long writeSequence, List<DurableRecord> records);
 
     /** Sends the frame, without a delivery guarantee. */
     void send(NodeId to, Frame frame);
@@ -45,12 +34,6 @@ public interface DriverPorts {
         return Set.of();
     }
 
-    /**
-     * Passes the cluster's initial membership to {@link io.paxos.apply.LogApplier#setFoundingMembership}. Precedes the
-     * first {@link #apply}.
-     */
-    default void onFounded(Membership membership) {}
-
     /** Passes the peers to {@link io.paxos.transport.Transport#members}, once they are known and at each change. */
     default void setPeers(List<Peer> peers) {}
 
@@ -61,23 +44,6 @@ public interface DriverPorts {
 
     /** Reports newly chosen slots, for monitoring. */
     default void onChosen(List<Proposal> values) {}
-
-    /**
-     * Passes the values to {@link io.paxos.apply.LogApplier#apply} in call order, and then calls
-     * {@link Driver#onApplied}.
-     *
-     * @param chosen consecutive slots that continue those of the previous call
-     */
-    void apply(List<Proposal> chosen);
-
-    /** Runs the reads after all earlier tasks of the applying thread, and then calls {@link Driver#onReadsDone}. */
-    void read(ApplyTask.Reads reads);
-
-    /** Reads from the journal, and then calls {@link Driver#onChosenRead}. */
-    void readChosen(JournalRead read);
-
-    /** Returns the operations on this member's snapshots. */
-    SnapshotPorts snapshots();
 
     /** Reports an event of interest to the operator or the application. */
     void onNotice(Notice notice);
@@ -94,10 +60,4 @@ public interface DriverPorts {
      * @param reason a message for the operator
      */
     void mustStop(String reason);
-
-    /**
-     * Marks the data directory as a copy, which prevents later starts on it. Called before {@link #mustStop}. Unlike
-     * the other methods it may wait for the disk, because an application may exit as soon as the node stops.
-     */
-    default void markAsCopy() {}
 }

@@ -47,6 +47,7 @@ final class EffectExecutor {
     private final FrameSender outbox;
     private final DiskMonitor disk;
     private final DriverPorts ports;
+    private final WorkerPorts workers;
     private final Host host;
 
     private final ReleaseQueue releaseQueue = new ReleaseQueue();
@@ -54,12 +55,20 @@ final class EffectExecutor {
     private Consumer<NodeId> forwardListener = hop -> {};
     private boolean stopped;
 
-    EffectExecutor(Replica replica, MemberId self, FrameSender outbox, DiskMonitor disk, DriverPorts ports, Host host) {
+    EffectExecutor(
+            Replica replica,
+            MemberId self,
+            FrameSender outbox,
+            DiskMonitor disk,
+            DriverPorts ports,
+            WorkerPorts workers,
+            Host host) {
         this.replica = replica;
         this.self = self;
         this.outbox = outbox;
         this.disk = disk;
         this.ports = ports;
+        this.workers = workers;
         this.host = host;
     }
 
@@ -151,7 +160,7 @@ final class EffectExecutor {
             }
         }
         disk.onWrite(sequence, records);
-        ports.append(sequence, records);
+        workers.append(sequence, records);
     }
 
     /** Releases the messages that waited for writes up to this sequence number. */
@@ -182,7 +191,7 @@ final class EffectExecutor {
     /** Stops the node because it runs on a copied or restored directory. */
     void stopAsCopy(String reason) {
         if (!stopped) {
-            ports.markAsCopy();
+            workers.markAsCopy();
             stop(reason);
         }
     }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.CommandOutcome.Reason;
 import io.paxos.session.client.CommandOutcome.Refused;
@@ -37,6 +39,13 @@ public final class NodeOutcomes {
     /** Returns the outcome of a command that was in flight at its deadline. */
     public static CommandOutcome timedOut(SessionId session, long boot, long sequence) {
         return new CommandOutcome.Unknown(session, boot, sequence, DEADLINE_PASSED);
+    }
+
+    /** Returns the reason that a client receives when a member refuses its commands. */
+    public static SessionReceiver.Refusal refusalOf(RefusalReason reason) {
+        return reason == RefusalReason.OVERLOADED
+                ? SessionReceiver.Refusal.OVERLOADED
+                : SessionReceiver.Refusal.NO_LEADER;
     }
 
     static CommandOutcome closedInFlight(SessionId session, long boot, long sequence) {

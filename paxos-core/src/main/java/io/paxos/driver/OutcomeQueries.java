@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.CommandStatus;
+import io.paxos.session.SessionResult;
 import io.paxos.session.client.CommandOutcome;
 import java.util.Iterator;
 import java.util.TreeMap;
@@ -13,27 +15,35 @@ import java.util.TreeMap;
  */
 final class OutcomeQueries {
 
-    /** @param timeoutOutcome the outcome if the deadline passes */
-    private record Waiting(
-            long deadlineMillis, SubmittedCommand.Completion completion, CommandOutcome timeoutOutcome) {}
+    /** @param unknown the outcome if the deadline passes, or if the session table cannot answer */
+    private record Waiting(long deadlineMillis, SubmittedCommand.Completion completion, CommandOutcome unknown) {}
 
     private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
     private long lastId;
     private long nextDeadlineMillis = Long.MAX_VALUE;
 
     /** Registers a caller and returns the id for {@link #onLookedUp}. */
-    long begin(long deadlineMillis, SubmittedCommand.Completion completion, CommandOutcome timeoutOutcome) {
-        waiting.put(++lastId, new Waiting(deadlineMillis, completion, timeoutOutcome));
+    long begin(long deadlineMillis, SubmittedCommand.Completion completion, CommandOutcome unknown) {
+        waiting.put(++lastId, new Waiting(deadlineMillis, completion, unknown));
         nextDeadlineMillis = Math.min(nextDeadlineMillis, deadlineMillis);
         return lastId;
     }
 
     /** Completes a lookup, unless it has expired. */
-    void onLookedUp(long id, CommandOutcome outcome) {
+    void onLookedUp(long id, CommandStatus status) {
         Waiting lookup = waiting.remove(id);
         if (lookup != null) {
-            lookup.completion.complete(outcome);
+            lookup.completion.complete(outcomeOf(status, lookup.unknown));
         }
+    }
+
+    private static CommandOutcome outcomeOf(CommandStatus status, CommandOutcome unknown) {
+        SessionResult result = status.result();
+        return switch (status.fate()) {
+            case TOOK_EFFECT -> result == null ? new CommandOutcome.ResultGone(null) : CommandOutcome.of(result);
+            case NEVER -> NodeOutcomes.LOST;
+            case NOT_YET, FORGOTTEN -> unknown;
+        };
     }
 
     /** Completes the expired lookups. Scans them only when a deadline may have passed. */
@@ -46,7 +56,7 @@ final class OutcomeQueries {
             Waiting each = iterator.next();
             if (nowMillis >= each.deadlineMillis) {
                 iterator.remove();
-                each.completion.complete(each.timeoutOutcome);
+                each.completion.complete(each.unknown);
             } else {
                 nextDeadlineMillis = Math.min(nextDeadlineMillis, each.deadlineMillis);
             }

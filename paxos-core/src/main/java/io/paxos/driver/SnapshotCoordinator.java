@@ -180,7 +180,7 @@ public final class SnapshotCoordinator {
     /**
      * Begins a snapshot on request, unless one is in progress.
      *
-     * @return false if this node belongs to no cluster yet or snapshots are disabled
+     * @return false if this node belongs to no cluster yet
      */
     public boolean takeNow() {
         if (founding != null && schedule.beginNow()) {
@@ -211,13 +211,9 @@ public final class SnapshotCoordinator {
         }
     }
 
-    /**
-     * Records an attempt that produced no snapshot. The log is kept.
-     *
-     * @param supported true to try again when the next snapshot is due, false to disable snapshots
-     */
-    public void onNotTaken(boolean supported) {
-        schedule.notTaken(supported);
+    /** Records an attempt that produced no snapshot. The log is kept until the next one is due. */
+    public void onNotTaken() {
+        schedule.notTaken();
     }
 
     // ---- serving --------------------------------------------------------------------------------------------
@@ -226,7 +222,7 @@ public final class SnapshotCoordinator {
     boolean onRequest(NodeId from, SnapshotRequest request) {
         SnapshotReadRequest read = server.beginRead(from, request);
         if (read != null) {
-            ports.read(read);
+            ports.readPiece(read);
         }
         return read != null;
     }
@@ -314,6 +310,11 @@ public final class SnapshotCoordinator {
 
     long floor() {
         return floor;
+    }
+
+    /** Returns the size of the received pieces that are not stored yet. */
+    public long bufferedBytes() {
+        return fetch.bufferedBytes();
     }
 
     SnapshotStatus status() {

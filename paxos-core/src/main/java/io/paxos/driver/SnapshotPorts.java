@@ -21,7 +21,7 @@ public interface SnapshotPorts {
     void take(Founding founding);
 
     /** Reads a piece for another member, and then calls {@link SnapshotCoordinator#onPieceRead}. */
-    void read(SnapshotReadRequest read);
+    void readPiece(SnapshotReadRequest read);
 
     /**
      * Protects this snapshot from deletion and releases the previously held one. {@link SnapshotId#NONE} only releases.

@@ -23,7 +23,6 @@ final class SnapshotSchedule {
 
     private final SnapshotOptions options;
     private final SplittableRandom random;
-    private boolean supported = true;
     private boolean taking;
     private long bytes;
     private long slots;
@@ -66,9 +65,9 @@ final class SnapshotSchedule {
         return (bytes >= bytesDue || slots >= slotsDue) && beginNow();
     }
 
-    /** Begins a snapshot. Returns false if one is in progress or snapshots are disabled. */
+    /** Begins a snapshot. Returns false if one is in progress. */
     boolean beginNow() {
-        if (taking || !supported) {
+        if (taking) {
             return false;
         }
         taking = true;
@@ -84,13 +83,9 @@ final class SnapshotSchedule {
         newestBytes = size;
     }
 
-    /**
-     * Ends an attempt that produced no snapshot. If the application does not support snapshots, disables further
-     * attempts.
-     */
-    void notTaken(boolean snapshotsSupported) {
+    /** Ends an attempt that produced no snapshot. */
+    void notTaken() {
         taking = false;
-        supported = snapshotsSupported;
     }
 
     /** Resets the counters, because an installed snapshot covers everything that they counted. */

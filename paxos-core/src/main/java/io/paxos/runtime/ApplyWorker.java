@@ -5,11 +5,10 @@ import io.paxos.apply.AppliedReport;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogApplier;
-import io.paxos.apply.ReadBatchResult;
-import io.paxos.model.Membership;
 import io.paxos.model.Proposal;
+import io.paxos.node.FileTask;
+import io.paxos.node.TaskApplier;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,8 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies chosen slots in order, and runs the tasks between them: snapshots, reads and session attachments. A lock lets
- * one thread at a time use the state machine.
+ * Runs the {@link TaskApplier}. A lock lets one thread at a time use the state machine.
  *
  * <p>The apply thread normally does this work, because a state machine may be slow. For a fast one, two thread switches
  * cost more than {@code apply}. With {@link io.paxos.StateMachine#appliesQuickly}, the thread that has just run an
@@ -33,15 +31,9 @@ import org.slf4j.LoggerFactory;
  * <p>No task is missed, because a thread checks the queue again after it releases the lock. If the state machine proves
  * slow, only the apply thread calls it until it is fast again.
  */
-final class ApplyWorker {
+final class ApplyWorker implements TaskApplier.Host {
 
     private static final Logger LOG = LoggerFactory.getLogger(ApplyWorker.class);
-
-    /**
-     * Maximum number of slots to apply before their results are reported to the core. Without a limit, the first
-     * results of a long batch would wait for its last slot.
-     */
-    private static final int SLOTS_PER_REPORT = 64;
 
     /** Maximum size of a batch on a borrowed thread. A larger batch justifies a thread switch. */
     private static final long INLINE_BYTES_MAX = 16 << 10;
@@ -60,8 +52,7 @@ final class ApplyWorker {
     private final String node;
     private final Watchers<Long> watchers;
     private final LogApplier logApplier;
-    private final SnapshotWorker snapshotWorker;
-    private final CoreInbox inbox;
+    private final TaskApplier applier;
     private final StopSignal stop;
     private final NodeClock clock;
     private final NodeInstruments instruments;
@@ -73,10 +64,12 @@ final class ApplyWorker {
     /** Whether recent batches were fast. */
     private volatile boolean recentlyFast = true;
 
-    /** Guarded by the apply lock. */
+    // Guarded by the apply lock.
     private final LatencyTracker latency = LatencyTracker.assumedFast(FAST_BATCH_NANOS_MAX);
-
     private boolean warnedAboutSlowApply;
+    private boolean onBorrowedThread;
+    private boolean recordsLatency;
+    private long slotsStartNanos;
 
     /** The cluster's clock (agreed time), as recorded in the last applied slot. */
     private volatile long agreedTimeMillis;
@@ -85,19 +78,12 @@ final class ApplyWorker {
 
     /** @param appliesQuickly whether borrowed threads may call the state machine */
     ApplyWorker(
-            String node,
-            LogApplier logApplier,
-            boolean appliesQuickly,
-            SnapshotWorker snapshotWorker,
-            CoreInbox inbox,
-            StopSignal stop,
-            NodeInstruments instruments) {
+            String node, TaskApplier applier, boolean appliesQuickly, StopSignal stop, NodeInstruments instruments) {
         this.node = node;
         this.watchers = new Watchers<>(node);
-        this.logApplier = logApplier;
+        this.applier = applier;
+        this.logApplier = applier.state();
         this.appliesQuickly = appliesQuickly;
-        this.snapshotWorker = snapshotWorker;
-        this.inbox = inbox;
         this.stop = stop;
         this.instruments = instruments;
         this.clock = instruments.clock();
@@ -110,10 +96,6 @@ final class ApplyWorker {
     /** Queues a task after all waiting work. */
     void put(ApplyTask task) {
         tasks.put(task);
-    }
-
-    void onFounded(Membership membership) {
-        logApplier.setFoundingMembership(membership);
     }
 
     Runnable watchApplied(LongConsumer watcher) {
@@ -215,76 +197,73 @@ final class ApplyWorker {
                     applyLock.unlock();
                 }
             }
+        } catch (Throwable thrown) {
+            stop.fail("apply of " + node, thrown);
+            throw thrown;
         } finally {
-            applyLock.lock(); // Keep the lock, so that no borrowed thread can call the state machine again.
+            applyLock.lock(); // Wait for a borrowed thread. Any later one sees the stop, and applies nothing.
+            applyLock.unlock();
         }
     }
 
     // ---- with the lock ---------------------------------------------------------------------------------------------
 
-    private void run(List<ApplyTask> batch, boolean onBorrowedThread) throws IOException {
-        List<Proposal> slots = new ArrayList<>();
-        boolean recordsLatency = onBorrowedThread || (appliesQuickly && !batch.isEmpty() && isSmallBatch(batch));
-        for (ApplyTask task : batch) {
-            if (stop.isRequested()) {
-                return;
-            }
-            if (task instanceof ApplyTask.Slots slotsTask) {
-                slots.addAll(slotsTask.chosen());
-                continue;
-            }
-            apply(slots, recordsLatency, onBorrowedThread);
-            slots.clear();
-            runTask(task);
-            NodeThreads.clearInterrupt();
-        }
-        apply(slots, recordsLatency, onBorrowedThread);
+    private void run(List<ApplyTask> batch, boolean borrowed) throws IOException {
+        onBorrowedThread = borrowed;
+        recordsLatency = borrowed || (appliesQuickly && !batch.isEmpty() && isSmallBatch(batch));
+        applier.run(batch, this);
     }
 
-    private void runTask(ApplyTask task) throws IOException {
-        if (task instanceof ApplyTask.Take capture) {
-            stalls.beginTask("snapshot()", logApplier.applied());
-            capture(capture);
-            stalls.endWork();
-        } else if (task instanceof ApplyTask.Install install) {
-            stalls.beginTask("restore()", logApplier.applied());
-            ShortageRetry.run(stop, () -> restore(install));
-            stalls.endWork();
-        } else if (task instanceof ApplyTask.Attach attach) {
-            logApplier.attach(attach.session(), attach.boot(), attach.receiver());
-        } else if (task instanceof ApplyTask.Detach detach) {
-            logApplier.detach(detach.session(), detach.receiver());
-        } else if (task instanceof ApplyTask.StatusLookup lookup) {
-            lookup.answer().accept(logApplier.statusOf(lookup.session(), lookup.boot(), lookup.sequence()));
-        } else if (task instanceof ApplyTask.Reads reads && !stop.isRequested()) {
-            stalls.beginTask("a query", logApplier.applied());
-            ReadBatchResult report = reads.readAll(logApplier.applied(), clock::nowMillis);
-            stalls.endWork();
-            inbox.putAndRun(driver -> driver.onReadsDone(report));
-        }
+    @Override
+    public boolean isStopped() {
+        return stop.isRequested();
     }
 
-    private void apply(List<Proposal> slots, boolean recordsLatency, boolean onBorrowedThread) {
-        for (int from = 0; from < slots.size() && !stop.isRequested(); from += SLOTS_PER_REPORT) {
-            int to = Math.min(slots.size(), from + SLOTS_PER_REPORT);
-            List<Proposal> chunk = slots.subList(from, to);
-            long startNanos = stalls.beginSlots(chunk);
-            AppliedReport report = logApplier.apply(chunk);
-            stalls.endWork();
-            NodeThreads.clearInterrupt();
-            if (recordsLatency) {
-                recordDuration(clock.nowNanos() - startNanos);
-            }
-            instruments.onApplied(startNanos, logApplier.appliedCommands());
-            publishProgress();
-            // The core completes the futures, so run it at once if a caller waits for these results. A borrowed thread
-            // need not do that here: it returns to the core's loop, which finds the report in the inbox.
-            if (report.concernsOwnSession() && !onBorrowedThread) {
-                inbox.putAndRun(driver -> driver.onApplied(report));
-            } else {
-                inbox.putWithoutWakeup(driver -> driver.onApplied(report));
-            }
+    /** A borrowed thread returns to the core's loop, which finds the reports in the inbox. */
+    @Override
+    public boolean runsCoreNext() {
+        return onBorrowedThread;
+    }
+
+    @Override
+    public void beforeSlots(List<Proposal> slots) {
+        slotsStartNanos = stalls.beginSlots(slots);
+    }
+
+    @Override
+    public void afterSlots(AppliedReport report) {
+        stalls.endWork();
+        NodeThreads.clearInterrupt();
+        if (recordsLatency) {
+            recordDuration(clock.nowNanos() - slotsStartNanos);
         }
+        instruments.onApplied(slotsStartNanos, logApplier.appliedCommands());
+        publishProgress();
+    }
+
+    @Override
+    public void beforeCall(String name) {
+        stalls.beginTask(name, logApplier.applied());
+    }
+
+    @Override
+    public void afterCall() {
+        stalls.endWork();
+    }
+
+    @Override
+    public void readFiles(FileTask read) throws IOException {
+        ShortageRetry.run(stop, read);
+    }
+
+    @Override
+    public void afterInstall(InstallResult report) {
+        publishProgress();
+    }
+
+    @Override
+    public void afterTask() {
+        NodeThreads.clearInterrupt();
     }
 
     private void publishProgress() {
@@ -306,30 +285,5 @@ final class ApplyWorker {
                     node,
                     TimeUnit.NANOSECONDS.toMillis(nanos));
         }
-    }
-
-    private void capture(ApplyTask.Take capture) {
-        if (stop.isRequested()) {
-            return;
-        }
-        if (snapshotWorker.completeIfCurrent(logApplier.applied())) {
-            return;
-        }
-        try {
-            snapshotWorker.write(capture.founding(), logApplier.capture());
-        } catch (UnsupportedOperationException unsupported) {
-            snapshotWorker.onUnsupported(logApplier.applied(), unsupported);
-        } catch (Throwable thrown) {
-            snapshotWorker.onFailure(logApplier.applied(), thrown);
-        }
-    }
-
-    private void restore(ApplyTask.Install install) throws IOException {
-        if (stop.isRequested()) {
-            return;
-        }
-        InstallResult report = snapshotWorker.files().restore(install.id(), null, logApplier);
-        publishProgress();
-        inbox.put(driver -> driver.snapshots().onInstallFinished(report));
     }
 }

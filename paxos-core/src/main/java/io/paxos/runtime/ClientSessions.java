@@ -5,7 +5,7 @@ import io.paxos.apply.ApplyTask;
 import io.paxos.apply.NodeAddress;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembersView;
-import io.paxos.message.Message.RefusalReason;
+import io.paxos.driver.NodeOutcomes;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
@@ -193,11 +193,7 @@ public final class ClientSessions {
     void onCommandsRefused(Notice.CommandsRefused refused) {
         AttachedReceiver target = attached.get(refused.session());
         if (target != null) {
-            target.refused(
-                    refused.firstSequence(),
-                    refused.reason() == RefusalReason.OVERLOADED
-                            ? SessionReceiver.Refusal.OVERLOADED
-                            : SessionReceiver.Refusal.NO_LEADER);
+            target.refused(refused.firstSequence(), NodeOutcomes.refusalOf(refused.reason()));
         }
     }
 

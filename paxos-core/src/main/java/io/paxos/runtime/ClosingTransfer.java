@@ -23,7 +23,7 @@ record ClosingTransfer(NodeComponents components, CoreInbox inbox, StatusPublish
     /** Transfers leadership if this node leads and can reach another voter. Waits at most one election timeout. */
     void run() {
         long deadline = System.nanoTime()
-                + MILLISECONDS.toNanos(components.options().timing().electionTimeoutMaxMillis());
+                + MILLISECONDS.toNanos(components.settings().options().timing().electionTimeoutMaxMillis());
         DriverStatus current = publisher.status();
         NodeId node = current.self().node();
         Membership membership = current.cluster().membership();

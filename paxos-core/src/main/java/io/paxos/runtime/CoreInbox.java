@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.Driver;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
+import io.paxos.node.DriverInput;
+import io.paxos.node.ReportInbox;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Transport;
 import java.util.List;
@@ -18,15 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Frames beyond a byte limit are dropped, because the protocol repeats important messages. Other inputs are never
  * dropped, so their producers must limit how many they queue.
  */
-final class CoreInbox implements Transport.Receiver {
+final class CoreInbox implements Transport.Receiver, ReportInbox {
 
-    /** An action that runs on the driver during an iteration. */
-    @FunctionalInterface
-    interface Input {
-        void applyTo(Driver driver);
-    }
-
-    private final BatchQueue<Input> queue = new BatchQueue<>();
+    private final BatchQueue<DriverInput> queue = new BatchQueue<>();
     private final AtomicLong queuedFrameBytes = new AtomicLong();
     private final AtomicLong droppedFrames = new AtomicLong();
     private final long bytesMax;
@@ -37,12 +32,10 @@ final class CoreInbox implements Transport.Receiver {
     /** Null until the core thread has started. Until then, producers only queue their inputs. */
     private volatile @Nullable CoreLock coreLock;
 
-    /** @param transportMayWait whether the transport's threads may wait for an fsync */
-    CoreInbox(long bytesMax, boolean transportMayWait, StopSignal stop) {
-        this(bytesMax, transportMayWait, stop, message -> {});
-    }
-
-    /** @param messageObserver sees each received message, with the core lock held */
+    /**
+     * @param transportMayWait whether the transport's threads may wait for an fsync
+     * @param messageObserver sees each received message, with the core lock held
+     */
     CoreInbox(long bytesMax, boolean transportMayWait, StopSignal stop, Consumer<Message> messageObserver) {
         this.messageObserver = messageObserver;
         this.bytesMax = bytesMax;
@@ -61,7 +54,7 @@ final class CoreInbox implements Transport.Receiver {
      */
     @Override
     public void receive(Frame frame) {
-        Input input = admit(frame);
+        DriverInput input = admit(frame);
         if (input != null) {
             queue.put(input);
         }
@@ -71,7 +64,7 @@ final class CoreInbox implements Transport.Receiver {
     @Override
     public void receive(List<Frame> frames) {
         for (int i = 0; i < frames.size(); i++) {
-            Input input = admit(frames.get(i));
+            DriverInput input = admit(frames.get(i));
             if (input != null) {
                 queue.putWithoutWakeup(input);
             }
@@ -79,7 +72,7 @@ final class CoreInbox implements Transport.Receiver {
         runCore(transportMayWait);
     }
 
-    private @Nullable Input admit(Frame frame) {
+    private @Nullable DriverInput admit(Frame frame) {
         try {
             if (stop.isRequested()) {
                 return null;
@@ -113,7 +106,8 @@ final class CoreInbox implements Transport.Receiver {
      * Queues an input and wakes the core thread, so that consecutive inputs can share an iteration. If the calling
      * thread is running an iteration, no wake-up is needed: that thread checks the queue again afterwards.
      */
-    void put(Input input) {
+    @Override
+    public void put(DriverInput input) {
         CoreLock lock = coreLock;
         if (lock != null && lock.isHeldByCurrentThread()) {
             queue.putWithoutWakeup(input);
@@ -126,13 +120,15 @@ final class CoreInbox implements Transport.Receiver {
      * Queues an input, and runs the core on the calling thread unless another thread is running it. Use this method
      * when the caller has no further input to queue.
      */
-    void putAndRun(Input input) {
+    @Override
+    public void putAndRun(DriverInput input) {
         queue.putWithoutWakeup(input);
         runCore(false);
     }
 
     /** Queues an input that can wait until the core thread's next periodic wake-up. */
-    void putWithoutWakeup(Input input) {
+    @Override
+    public void putWithoutWakeup(DriverInput input) {
         queue.putWithoutWakeup(input);
     }
 
@@ -151,7 +147,7 @@ final class CoreInbox implements Transport.Receiver {
     }
 
     /** Takes all inputs without waiting. */
-    List<Input> poll() {
+    List<DriverInput> poll() {
         return queue.poll();
     }
 

@@ -95,8 +95,16 @@ final class CoreLock {
         return lock.isHeldByCurrentThread();
     }
 
-    /** Waits for the current iteration and prevents other threads from starting another. */
-    void closePermanently() {
+    /**
+     * Waits for the current iteration, and runs the action with the lock. The stop must have been requested, so that no
+     * further iteration begins.
+     */
+    void runAfterLastIteration(Runnable action) {
         lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
     }
 }

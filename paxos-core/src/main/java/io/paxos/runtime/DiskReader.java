@@ -3,9 +3,10 @@ package io.paxos.runtime;
 
 import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.driver.JournalRead;
-import io.paxos.journal.Journal;
 import io.paxos.journal.UnknownSlotsException;
-import io.paxos.model.Proposal;
+import io.paxos.node.FileTask;
+import io.paxos.node.JournalTasks;
+import io.paxos.node.SnapshotTasks;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -16,28 +17,26 @@ final class DiskReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskReader.class);
 
-    private final BatchQueue<SnapshotWorker.Task> reads = new BatchQueue<>();
-    private final Journal journal;
-    private final SnapshotWorker snapshotWorker;
-    private final CoreInbox inbox;
+    private final BatchQueue<FileTask> reads = new BatchQueue<>();
+    private final JournalTasks journal;
+    private final SnapshotTasks snapshots;
     private final StopSignal stop;
 
     /** The first unreadable slot that the last warning was about. Only the read thread uses it. */
     private long lastWarnedSlot;
 
-    DiskReader(Journal journal, SnapshotWorker snapshotWorker, CoreInbox inbox, StopSignal stop) {
+    DiskReader(JournalTasks journal, SnapshotTasks snapshots, StopSignal stop) {
         this.journal = journal;
-        this.snapshotWorker = snapshotWorker;
-        this.inbox = inbox;
+        this.snapshots = snapshots;
         this.stop = stop;
     }
 
     void read(JournalRead read) {
-        reads.put(() -> ShortageRetry.run(stop, () -> answer(read)));
+        reads.put(() -> ShortageRetry.run(stop, () -> journal.read(read, this::warnAboutLoss)));
     }
 
     void serve(SnapshotReadRequest read) {
-        reads.put(() -> snapshotWorker.serve(read));
+        reads.put(() -> snapshots.serve(read));
     }
 
     /** Wakes the read thread so that it can end. */
@@ -46,30 +45,24 @@ final class DiskReader {
     }
 
     void run() throws IOException {
-        List<SnapshotWorker.Task> batch = reads.takeAll();
+        List<FileTask> batch = reads.takeAll();
         while (!batch.isEmpty() && !stop.isRequested()) {
-            for (SnapshotWorker.Task read : batch) {
+            for (FileTask read : batch) {
                 read.run();
             }
             batch = reads.takeAll();
         }
     }
 
-    private void answer(JournalRead read) throws IOException {
-        try {
-            List<Proposal> page = journal.readChosen(read.slots(), read.bytesMax());
-            inbox.put(driver -> driver.onChosenRead(read, page));
-        } catch (UnknownSlotsException unknown) {
-            if (unknown.slots().first() != lastWarnedSlot) {
-                lastWarnedSlot = unknown.slots().first(); // warn once, although the driver repeats the read
-                LOG.warn("{}; they are fetched from another member", unknown.getMessage());
-            }
-            inbox.put(driver -> driver.onChosenLost(read, unknown.slots()));
+    private void warnAboutLoss(UnknownSlotsException unknown) {
+        if (unknown.slots().first() != lastWarnedSlot) {
+            lastWarnedSlot = unknown.slots().first(); // warn once, although the driver repeats the read
+            LOG.warn("{}; they are fetched from another member", unknown.getMessage());
         }
     }
 
     /** Runs another short file operation on this thread. */
-    void enqueue(SnapshotWorker.Task task) {
+    void enqueue(FileTask task) {
         reads.put(task);
     }
 }

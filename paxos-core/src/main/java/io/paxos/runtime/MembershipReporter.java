@@ -35,7 +35,7 @@ final class MembershipReporter {
     MembershipReporter(DurableState recovered, NodeComponents components, CallbackExecutor callbacks) {
         this.node = recovered.self().node().toString();
         this.callbacks = callbacks;
-        this.joining = components.joining();
+        this.joining = components.settings().joining();
         this.transport = components.transport();
         MembershipHistory stored = recovered.history();
         this.version = stored == null ? 1 : stored.current().version();

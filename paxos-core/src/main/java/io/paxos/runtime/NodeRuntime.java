@@ -1,28 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.apply.ApplyTask;
-import io.paxos.apply.CommandStatus;
-import io.paxos.apply.LogApplier;
 import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
-import io.paxos.apply.RestorePoint;
-import io.paxos.apply.StartupState;
-import io.paxos.driver.Driver;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.DurableState;
-import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
-import io.paxos.protocol.Replica;
+import io.paxos.node.NodeCore;
+import io.paxos.node.NodeSeeds;
 import io.paxos.runtime.NodeThreads.ThreadRole;
-import io.paxos.session.SessionResult;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.transport.Introduction;
 import java.io.IOException;
@@ -31,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +46,7 @@ public final class NodeRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
     private final NodeComponents components;
+    private final NodeSettings settings;
     private final DurableState recovered;
     private final String node;
     private final StopSignal stop = new StopSignal();
@@ -80,102 +75,66 @@ public final class NodeRuntime {
      */
     public NodeRuntime(NodeComponents components) throws IOException {
         this.components = components;
+        this.settings = components.settings();
         this.recovered = components.journal().recovered();
         this.node = recovered.self().node().toString();
-        long tickMillis = Math.max(1, components.options().timing().heartbeatMillis() / 5);
+        long tickMillis = Math.max(1, settings.options().timing().heartbeatMillis() / 5);
         this.instruments = new NodeInstruments(node, new NodeClock(), tickMillis);
-        this.limiter = new SubmissionLimiter(components.submittedCommandsMax(), components.submittedBytesMax());
-        int resultsMax = components.submittedCommandsMax() + components.readsMax();
+        this.limiter = new SubmissionLimiter(settings.submittedCommandsMax(), settings.submittedBytesMax());
+        int resultsMax = settings.submittedCommandsMax() + settings.readsMax();
         this.callbacks =
                 new CallbackExecutor(node, components.completionExecutor(), resultsMax, components.listener(), stop);
         this.submissions = new OpenSubmissions(callbacks, instruments.commands());
-        this.reads = new OpenReads(components.readsMax(), callbacks);
+        this.reads = new OpenReads(settings.readsMax(), callbacks);
         this.inbox = new CoreInbox(
-                components.inboxBytesMax(),
+                settings.inboxBytesMax(),
                 components.transport().lendsThreads(),
                 stop,
                 instruments.protocol()::onMessage);
-        SessionId session = SessionId.ofNode(recovered.self());
-        LogApplier logApplier = new LogApplier(components.application(), session, recovered.boot());
-        this.snapshotWorker = new SnapshotWorker(
-                node,
-                components.snapshots(),
-                callbacks,
-                inbox,
-                stop,
-                new DutyCycleThrottle(components.snapshotWritePercentMax(), stop),
-                instruments);
-        StartupState startupState = StartupState.find(components.snapshots(), recovered);
-        RestorePoint restorePoint =
-                StartupRestore.restore(logApplier, node, startupState, snapshotWorker.files(), recovered);
-        JournalWriter writer = new JournalWriter(components.journal(), inbox, stop, instruments);
-        this.applyWorker = new ApplyWorker(
-                node, logApplier, components.application().appliesQuickly(), snapshotWorker, inbox, stop, instruments);
-        DiskReader diskReader = new DiskReader(components.journal(), snapshotWorker, inbox, stop);
-
-        SecureRandom random = new SecureRandom();
-        Replica replica = newReplica(random);
+        WorkerThreads workers = WorkerThreads.assemble(components, inbox, callbacks, stop, instruments);
+        this.snapshotWorker = workers.snapshots();
+        this.applyWorker = workers.apply();
         this.transfers =
-                new TransferRequests(callbacks, components.options().timing().electionTimeoutMaxMillis());
+                new TransferRequests(callbacks, settings.options().timing().electionTimeoutMaxMillis());
         var leaderReporter = new LeaderReporter(
                 recovered.self().node(), components.listener()::leaderChanged, callbacks::notifyListener);
         var membershipReporter = new MembershipReporter(recovered, components, callbacks);
         this.reporter = new EventReporter(node, callbacks, transfers, membershipReporter, leaderReporter);
         this.clients = new ClientSessions(
-                node, applyWorker, inbox, stop, components.submittedBytesMax(), instruments.commands());
-        var peers = new TransportPeers(
-                components.plan(), components.transport(), components.journal(), task -> diskReader.enqueue(task::run));
-        CoreLoop loop = new CoreLoop(
-                inbox,
-                writer,
-                applyWorker,
-                diskReader,
-                snapshotWorker,
-                clients,
-                components.transport(),
-                peers,
-                stop,
-                reporter,
-                callbacks,
-                instruments,
-                tickMillis);
-        Driver driver =
-                new Driver(replica, recovered, restorePoint, components.options(), limiter, loop, random.nextLong());
-        driver.snapshots().resumeFrom(startupState.partial());
-        this.publisher = new StatusPublisher(driver.status(), tickMillis);
-        this.coreLock = loop.newCoreLock(driver, publisher);
+                node, applyWorker, inbox, stop, settings.submittedBytesMax(), instruments.commands());
+        CoreLoop loop = newCoreLoop(workers, tickMillis);
+        this.publisher = loop.publisher();
+        this.coreLock = loop.lock();
         this.threads = new NodeThreads(node, stop);
         this.changes = new OpenChanges(inbox, callbacks, stop);
         this.freeSpace = new FreeSpaceGauge(components.diskFreeBytes());
         var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, changes, clients, publisher);
-        List<NodeThreads.Body> queueClosers =
-                List.of(writer::close, applyWorker::close, diskReader::close, snapshotWorker::close);
-        this.shutdown =
-                new NodeShutdown(node, components, stop, callbacks, leaderReporter, requests, threads, queueClosers);
-        threads.add(ThreadRole.CORE, () -> loop.run(driver, coreLock));
-        threads.add(ThreadRole.JOURNAL, writer::run);
-        threads.add(ThreadRole.APPLY, applyWorker::run);
-        threads.add(ThreadRole.READ, diskReader::run);
-        threads.add(ThreadRole.SNAPSHOT, snapshotWorker::run);
+        this.shutdown = new NodeShutdown(
+                node, components, stop, callbacks, leaderReporter, requests, threads, workers.queueClosers());
+        workers.addTo(threads);
+        threads.add(ThreadRole.CORE, loop::run);
         threads.add(
                 ThreadRole.STOP,
                 () -> shutdown.run(loop::iterations, () -> {
                     instruments.stalls().check();
                     leaderReporter.setCoreStalled(instruments.isCoreStalled());
-                    freeSpace.refresh(diskReader);
+                    freeSpace.refresh(workers.reader());
                 }));
     }
 
-    private Replica newReplica(SecureRandom random) {
-        return new Replica(
-                recovered,
-                components.plan(),
-                new FoundingId(random.nextLong(), random.nextLong()),
-                components.options().timing(),
-                components.options().limits(),
-                components.options().leases(),
-                random.nextLong(),
-                components.joining());
+    private CoreLoop newCoreLoop(WorkerThreads workers, long tickMillis) {
+        Executor fileThread = task -> workers.reader().enqueue(task::run);
+        var peers = new TransportPeers(settings.plan(), components.transport(), components.journal(), fileThread);
+        var ports = new TransportPorts(components.transport(), peers, clients, reporter, stop, instruments);
+        NodeCore core = new NodeCore(
+                workers.tasks(),
+                settings.plan(),
+                settings.joining(),
+                settings.options(),
+                limiter,
+                ports,
+                NodeSeeds.draw(new SecureRandom()));
+        return new CoreLoop(core, inbox, workers, ports, stop, callbacks, instruments, tickMillis);
     }
 
     /**
@@ -194,12 +153,12 @@ public final class NodeRuntime {
         boolean started = false;
         try {
             threads.get(ThreadRole.STOP).start();
-            if (components.joining()) {
+            if (settings.joining()) {
                 components.transport().joining();
             }
             components
                     .transport()
-                    .start(new Introduction(components.cluster(), recovered.self(), recovered.boot()), inbox);
+                    .start(new Introduction(settings.cluster(), recovered.self(), recovered.boot()), inbox);
             components
                     .transport()
                     .advertisedAddress()
@@ -273,7 +232,7 @@ public final class NodeRuntime {
         }
         OpenReads.Ticket ticket = reads.open(reader, onExecutor);
         if (ticket == null) {
-            String detail = "too many reads (readsMax is " + components.readsMax()
+            String detail = "too many reads (readsMax is " + settings.readsMax()
                     + ") or callbacks are in progress; try again later";
             reader.failed(new ReadFailure(ReadFailure.Kind.OVERLOADED, detail, null));
             return;
@@ -316,29 +275,8 @@ public final class NodeRuntime {
     public void lookUpOutcome(
             SessionId session, long boot, long sequence, long timeoutMillis, SubmittedCommand.Completion completion) {
         OpenSubmissions.Ticket ticket = submissions.openLookup(completion);
-        CommandOutcome unknown = NodeOutcomes.timedOut(session, boot, sequence);
-        boolean submittedHere = session.equals(SessionId.ofNode(recovered.self())) && boot == recovered.boot();
-        inbox.put(driver -> {
-            if (!submittedHere || !driver.ask(sequence, timeoutMillis, ticket)) {
-                long lookupId = driver.beginLookup(timeoutMillis, ticket, unknown);
-                applyWorker.put(new ApplyTask.StatusLookup(
-                        session,
-                        boot,
-                        sequence,
-                        commandStatus -> inbox.put(
-                                sameDriver -> sameDriver.completeLookup(lookupId, outcomeOf(commandStatus, unknown)))));
-            }
-        });
+        inbox.put(driver -> driver.lookUpOutcome(session, boot, sequence, timeoutMillis, ticket));
         shutdown.completeIfMissed(ticket);
-    }
-
-    private static CommandOutcome outcomeOf(CommandStatus commandStatus, CommandOutcome unknown) {
-        SessionResult result = commandStatus.result();
-        return switch (commandStatus.fate()) {
-            case TOOK_EFFECT -> result == null ? new CommandOutcome.ResultGone(null) : CommandOutcome.of(result);
-            case NEVER -> NodeOutcomes.LOST;
-            case NOT_YET, FORGOTTEN -> unknown;
-        };
     }
 
     /** Returns the sessions of remote clients. */

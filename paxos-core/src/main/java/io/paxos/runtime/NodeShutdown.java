@@ -77,7 +77,7 @@ final class NodeShutdown {
      * blocks. Counts checks instead of time, so that a pause of the whole process does not stop the node.
      */
     private void watchCore(LongSupplier iterations, NodeThreads.Body periodicWork) {
-        long checksMax = Math.max(2, components.options().disk().stopAfterMillis() / CHECK_INTERVAL_MILLIS);
+        long checksMax = Math.max(2, components.settings().options().disk().stopAfterMillis() / CHECK_INTERVAL_MILLIS);
         long previous = -1;
         long stalledChecks = 0;
         while (!awaitStopRequest()) {

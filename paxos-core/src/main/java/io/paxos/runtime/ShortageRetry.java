@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.node.FileTask;
 import io.paxos.storage.ResourceShortageException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -13,16 +14,14 @@ final class ShortageRetry {
     private static final Logger LOG = LoggerFactory.getLogger(ShortageRetry.class);
     private static final long RETRY_MILLIS = 100;
 
-    /** A read that is safe to repeat, because it changes nothing until it has opened all its files. */
-    @FunctionalInterface
-    interface FileRead {
-        void run() throws IOException;
-    }
-
     private ShortageRetry() {}
 
-    /** Returns when the read has succeeded or the node stops. Any other failure of the read is thrown. */
-    static void run(StopSignal stop, FileRead read) throws IOException {
+    /**
+     * Returns when the read has succeeded or the node stops. Any other failure of the read is thrown.
+     *
+     * @param read must be safe to repeat, so it must change nothing until it has opened all its files
+     */
+    static void run(StopSignal stop, FileTask read) throws IOException {
         boolean warned = false;
         while (!stop.isRequested()) {
             try {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the driver with real threads, a clock and files. Only the package {@code io.paxos} uses this one.
+ * Runs {@code io.paxos.node} with real threads, a clock and files. Only the package {@code io.paxos} uses it.
  *
  * <pre>
  *   paxos-n1-core       runs the driver on each tick and for local callers; other threads may run it too

@@ -39,6 +39,7 @@ final class SimulatedClients<I, O> {
     private final History.Builder<I, O> history = History.builder(IN_FLIGHT_MAX);
     private final Map<Long, Integer> historyIndexes = new TreeMap<>();
     private final RunConfig config;
+    private final SimulatedLookups lookups;
     private final AnswerCounts counts = new AnswerCounts();
     private final Map<Integer, SimulatedSession> remoteSessions = new TreeMap<>();
     private final Map<Integer, @Nullable O> lastAnswers = new TreeMap<>();
@@ -57,11 +58,13 @@ final class SimulatedClients<I, O> {
         this.scheduler = cluster.scheduler();
         this.config = cluster.config();
         this.workload = workload;
+        this.lookups = new SimulatedLookups(cluster);
         this.random = scheduler.newRandom();
         this.operationsLeft = config.operations();
         // Spread the operations over the period in which faults are injected. The factor 2 is needed because a pause
         // averages half of this maximum.
         this.pauseMicrosMax = Math.max(1, 2 * config.faultPhaseMicros() * config.clients() / config.operations());
+        cluster.recorder().setExecutionListener(this::onExecuted);
     }
 
     void start() {
@@ -202,6 +205,9 @@ final class SimulatedClients<I, O> {
             answer = Answer.UNKNOWN;
             traceDetail = outcome.getClass().getSimpleName();
             counts.unknown++;
+            if (outcome instanceof CommandOutcome.Unknown unknown) {
+                lookups.onUnknown(operation, unknown, node);
+            }
             // An outcome can be unknown even without faults, if the node skipped the command by installing a snapshot.
             // Submit one more operation, so that the cluster can still show progress.
             operationsLeft += faultsEnded && !succeededAfterFaults ? 1 : 0;
@@ -227,10 +233,11 @@ final class SimulatedClients<I, O> {
     }
 
     /** Marks an operation's first execution in the history. */
-    void onExecuted(TraceEvent.Executed executed, long agreedTimeMillis) {
+    private void onExecuted(TraceEvent.Executed executed, long agreedTimeMillis) {
         Integer historyIndex = historyIndexes.remove(executed.operation());
         if (historyIndex != null) {
             history.markApplied(historyIndex, executed.position(), agreedTimeMillis);
+            lookups.onExecuted(executed);
         }
     }
 
@@ -246,6 +253,10 @@ final class SimulatedClients<I, O> {
 
     History<I, O> history() {
         return history.build();
+    }
+
+    SimulatedLookups lookups() {
+        return lookups;
     }
 
     AnswerCounts counts() {

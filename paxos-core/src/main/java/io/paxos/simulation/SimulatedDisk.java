@@ -229,15 +229,6 @@ final class SimulatedDisk implements Storage {
         return description.toString();
     }
 
-    /** Deletes all snapshots, and returns whether there were any. */
-    boolean removeSnapshots() {
-        List<String> found =
-                files.keySet().stream().filter(file -> file.endsWith(SNAPSHOT)).toList();
-        found.forEach(files::remove);
-        found.forEach(durableEntries::remove);
-        return !found.isEmpty();
-    }
-
     private String damage(String file, SplittableRandom faultRandom) {
         SimulatedFile content = existingFile(file);
         int kind = faultRandom.nextInt(3);

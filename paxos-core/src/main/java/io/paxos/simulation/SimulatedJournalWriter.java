@@ -3,10 +3,11 @@ package io.paxos.simulation;
 
 import io.paxos.driver.JournalRead;
 import io.paxos.journal.Journal;
-import io.paxos.journal.JournalSpace;
-import io.paxos.journal.UnknownSlotsException;
 import io.paxos.model.DurableRecord;
-import io.paxos.model.Proposal;
+import io.paxos.node.DriverInput;
+import io.paxos.node.FileTask;
+import io.paxos.node.JournalTasks;
+import io.paxos.node.JournalWrite;
 import io.paxos.simulation.trace.TraceEvent;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,180 +15,151 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates the thread that writes the journal (write-ahead log) of one process. Each append takes all queued records,
- * and writes and forces (fsyncs) them after a delay. If the process crashes during the delay, only a random part of the
- * append is executed.
+ * Runs the {@link JournalTasks} of one process in virtual time. Each append takes all queued writes, and happens after
+ * the delay of a force (fsync). If the process crashes during the delay, only a random part of the append is executed.
  */
-final class SimulatedJournalWriter {
+final class SimulatedJournalWriter implements JournalTasks.Observer {
 
     private static final int APPEND_DISK_CALLS_MAX = 6;
-
-    private record Write(long sequence, List<DurableRecord> records) {}
+    private static final long NEVER = Long.MAX_VALUE;
 
     private final SimulatedProcess process;
     private final SimulatedNode node;
     private final SimulatedCluster cluster;
-    private final Journal journal;
-    private final List<Write> writes = new ArrayList<>();
-    private @Nullable List<Write> batchInProgress;
-    private long finishedAppends;
-    private boolean reportedLowSpace;
-    private boolean spaceCheckScheduled;
+    private final JournalTasks tasks;
+    private List<JournalWrite> queue = new ArrayList<>();
+    private @Nullable List<JournalWrite> batchInProgress;
+    private List<DurableRecord> forced = List.of();
+    private long wakeMicros = NEVER;
 
-    /** Whether the first queued write is waiting for disk space. */
-    private boolean isDeferred;
-
-    SimulatedJournalWriter(SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, Journal journal) {
+    SimulatedJournalWriter(SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, JournalTasks tasks) {
         this.process = process;
         this.node = node;
         this.cluster = cluster;
-        this.journal = journal;
+        this.tasks = tasks;
     }
 
-    void add(long sequence, List<DurableRecord> records) {
-        writes.add(new Write(sequence, records));
+    void begin() {
+        wakeWithin(Journal.OWNERSHIP_CHECK_MILLIS);
     }
 
-    /** Begins the next append, if records are waiting and none is in progress. */
-    void beginAppend() {
-        if (batchInProgress == null
-                && !writes.isEmpty()
-                && !(isDeferred && journal.space().isShort())) {
-            List<Write> batch = List.copyOf(writes);
-            writes.clear();
-            batchInProgress = batch;
-            cluster.scheduler().after(node.forceMicros(), () -> finishAppend(batch));
+    void add(List<JournalWrite> writes) {
+        queue.addAll(writes);
+        if (batchInProgress == null) {
+            beginAppend();
         }
     }
 
-    private void finishAppend(List<Write> batch) {
+    private void beginAppend() {
+        List<JournalWrite> batch = queue;
+        queue = new ArrayList<>();
+        batchInProgress = batch;
+        cluster.scheduler().after(node.forceMicros(), () -> finishAppend(batch));
+    }
+
+    private void finishAppend(List<JournalWrite> batch) {
         if (process.isDead()) {
-            return;
-        }
-        List<DurableRecord> records = recordsOf(batch);
-        if (records.stream().anyMatch(DurableRecord.Trimmed.class::isInstance)) {
-            node.beginStep(CrashPoint.Step.TRIM);
-        }
-        int count;
-        try {
-            count = journal.tryAppend(records);
-        } catch (IOException | RuntimeException failed) {
-            batchInProgress = null;
-            if (!node.endStepAndMaybeCrash()) {
-                process.fail(
-                        "the journal failed: " + failed.getMessage(),
-                        node.disk().hasFailed());
-            }
             return;
         }
         batchInProgress = null;
+        forced = List.of();
+        DriverInput report;
+        try {
+            report = tasks.append(batch, this);
+        } catch (IOException | RuntimeException failed) {
+            if (!node.endStepAndMaybeCrash()) {
+                fail(failed);
+            }
+            return;
+        }
         if (node.endStepAndMaybeCrash()) {
             return;
         }
-        isDeferred = count < records.size();
-        List<DurableRecord> forced = isDeferred ? List.copyOf(records.subList(0, count)) : records;
-        recordDurableProgress(forced);
-        if (count > 0) {
-            cluster.recorder().record(new TraceEvent.Forced(cluster.nowMicros(), node.member(), forced));
+        traceForced();
+        if (report != null) {
+            process.enqueue(report);
         }
-        long sequence = batch.get(batch.size() - 1).sequence;
-        if (isDeferred) {
-            writes.add(0, new Write(sequence, List.copyOf(records.subList(count, records.size()))));
-            reportSpace();
-        } else {
-            process.enqueue(driver -> driver.onForced(sequence));
-            prepare();
-        }
-
-        finishedAppends++;
-        long appendNumber = finishedAppends;
-        cluster.scheduler().after(1_000 * Journal.IDLE_MARK_MILLIS, () -> markIdle(appendNumber));
-        beginAppend();
-    }
-
-    private void prepare() {
-        journal.prepare();
-        if (isDeferred && !journal.space().isShort()) {
+        runPeriodicWork();
+        if (!queue.isEmpty() && !process.isDead()) {
             beginAppend();
-        } else {
-            reportSpace();
         }
     }
 
-    private void reportSpace() {
-        JournalSpace space = journal.space();
-        if (space.isShort() != reportedLowSpace) {
-            reportedLowSpace = space.isShort();
-            process.enqueue(driver -> driver.onJournalSpace(!space.isShort(), space.detail()));
-        }
-        if (space.isShort() && !spaceCheckScheduled) {
-            spaceCheckScheduled = true;
-            cluster.scheduler().after(1_000 * Journal.SPACE_RETRY_MILLIS, this::checkSpace);
-        }
-    }
-
-    private void checkSpace() {
-        spaceCheckScheduled = false;
-        if (process.isDead()) {
-            return;
-        }
-        try {
-            journal.checkOwnership(); // also throws if a postponed trim of the log failed
-            prepare();
-        } catch (IOException failed) {
-            process.fail(
-                    "the journal failed: " + failed.getMessage(), node.disk().hasFailed());
-        }
-    }
-
-    private void markIdle(long appendNumber) {
-        if (process.isDead() || batchInProgress != null || finishedAppends != appendNumber) {
-            return;
-        }
-        try {
-            journal.markIdle();
-        } catch (IOException | RuntimeException failed) {
-            process.fail(
-                    "the journal failed: " + failed.getMessage(), node.disk().hasFailed());
-        }
-    }
-
-    private void recordDurableProgress(List<DurableRecord> records) {
+    @Override
+    public void beforeAppend(List<DurableRecord> records) {
         for (DurableRecord record : records) {
+            if (record instanceof DurableRecord.Trimmed) {
+                node.beginStep(CrashPoint.Step.TRIM);
+                return;
+            }
+        }
+    }
+
+    @Override
+    public void afterAppend(List<DurableRecord> records) {
+        forced = records;
+    }
+
+    private void traceForced() {
+        for (DurableRecord record : forced) {
             if (record instanceof DurableRecord.KnownChosen mark) {
                 node.recordKnownChosen(mark.slot());
             } else if (record instanceof DurableRecord.Trimmed trim) {
                 node.recordKnownChosen(trim.floor());
             } else if (record instanceof DurableRecord.FoundingActivated) {
                 node.recordJoin();
+            } else if (record instanceof DurableRecord.Accepted) {
+                node.recordVote();
             }
         }
-        if (!node.hasVoted() && records.stream().anyMatch(DurableRecord.Accepted.class::isInstance)) {
-            node.recordVote();
+        if (!forced.isEmpty()) {
+            cluster.recorder().record(new TraceEvent.Forced(cluster.nowMicros(), node.member(), forced));
         }
     }
 
-    private static List<DurableRecord> recordsOf(List<Write> batch) {
-        if (batch.size() == 1) {
-            return batch.get(0).records;
-        }
-        List<DurableRecord> records = new ArrayList<>();
-        for (Write write : batch) {
-            records.addAll(write.records);
-        }
-        return records;
+    private void runPeriodicWork() {
+        runOrFail(() -> wakeWithin(tasks.runPeriodicWork()));
     }
 
-    /** Reads a range of chosen (committed) values at once, and passes them to the driver. */
-    void read(JournalRead read) {
-        if (process.isDead()) {
+    private void wakeWithin(long millis) {
+        long atMicros = cluster.nowMicros() + 1_000 * millis;
+        if (atMicros < wakeMicros) {
+            wakeMicros = atMicros;
+            cluster.scheduler().at(atMicros, this::wakeIfDue);
+        }
+    }
+
+    private void wakeIfDue() {
+        if (process.isDead() || cluster.nowMicros() != wakeMicros) {
             return;
         }
+        wakeMicros = NEVER;
+        if (batchInProgress != null) {
+            return; // the periodic work follows the append
+        }
+        if (tasks.hasDeferred()) {
+            beginAppend();
+        } else {
+            runPeriodicWork();
+        }
+    }
+
+    private void runOrFail(FileTask task) {
         try {
-            List<Proposal> page = journal.readChosen(read.slots(), read.bytesMax());
-            process.enqueue(driver -> driver.onChosenRead(read, page));
-        } catch (UnknownSlotsException unknown) {
-            process.enqueue(driver -> driver.onChosenLost(read, unknown.slots()));
+            task.run();
+        } catch (IOException | RuntimeException failed) {
+            fail(failed);
+        }
+    }
+
+    private void fail(Exception failed) {
+        process.fail("the journal failed: " + failed.getMessage(), node.disk().hasFailed());
+    }
+
+    /** Reads a range of chosen (committed) values at once. */
+    void read(JournalRead read) {
+        try {
+            tasks.read(read, lost -> {});
         } catch (IOException failed) {
             process.fail(
                     "the journal cannot be read: " + failed.getMessage(),
@@ -195,15 +167,20 @@ final class SimulatedJournalWriter {
         }
     }
 
+    /** Writes the last idle mark, as a process does at an orderly stop. */
+    void close() {
+        runOrFail(tasks::markIdle);
+    }
+
     /** Performs a random part of the current append, as a killed process would. */
     void die() {
-        List<Write> batch = batchInProgress;
+        List<JournalWrite> batch = batchInProgress;
         if (batch == null) {
             return;
         }
         node.disk().losePowerAtCall(1 + node.random().nextInt(APPEND_DISK_CALLS_MAX));
         try {
-            journal.append(recordsOf(batch));
+            tasks.append(batch, JournalTasks.Observer.NONE);
         } catch (IOException powerCut) {
             // The power cut scheduled above interrupted the append, as intended.
         }

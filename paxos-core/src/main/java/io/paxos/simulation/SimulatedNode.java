@@ -200,10 +200,6 @@ final class SimulatedNode {
         return pausedUntilMicros;
     }
 
-    boolean isDiskSlow() {
-        return diskIsSlow;
-    }
-
     void setDiskSlow(boolean slow) {
         diskIsSlow = slow;
     }

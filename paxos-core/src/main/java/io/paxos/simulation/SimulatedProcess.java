@@ -2,83 +2,81 @@
 package io.paxos.simulation;
 
 import io.paxos.apply.ApplyTask;
+import io.paxos.apply.LogApplier;
 import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
+import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.driver.ChangeOutcome;
-import io.paxos.driver.Divergence;
 import io.paxos.driver.Driver;
-import io.paxos.driver.DriverPorts;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.JournalRead;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.driver.NodeOutcomes;
-import io.paxos.driver.PeerPorts;
-import io.paxos.driver.SnapshotPorts;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.Journal;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
 import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
-import io.paxos.model.FoundingId;
-import io.paxos.model.Membership;
-import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
+import io.paxos.node.DriverInput;
+import io.paxos.node.JournalWrite;
+import io.paxos.node.NodeCore;
+import io.paxos.node.NodeSeeds;
+import io.paxos.node.NodeWorkers;
+import io.paxos.node.SnapshotTask;
+import io.paxos.node.WorkQueues;
 import io.paxos.protocol.Notice;
-import io.paxos.protocol.Replica;
+import io.paxos.protocol.ReplicaStatus;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.SimulatedRelease.UnmarkingReceiver;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
 import io.paxos.snapshot.SnapshotStore;
-import io.paxos.transport.Peer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a node, from its start until it stops or crashes. It runs the production {@link Driver}, and replaces
- * the threads of a real node with actions in virtual time. Each iteration of its event loop passes all pending inputs
- * to the driver. {@link SimulatedJournalWriter} and {@link SimulatedApplyWorker} proceed independently of that loop.
+ * One process of a node, from its start until it stops or crashes. It runs the production {@link NodeCore} and its
+ * {@link NodeWorkers}, and replaces the threads of a real node with actions in virtual time. Each iteration passes all
+ * pending inputs to the core. The workers proceed independently of the iterations.
  */
-final class SimulatedProcess implements DriverPorts {
+final class SimulatedProcess implements WorkQueues {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** A call to the driver that waits for the next iteration. */
-    @FunctionalInterface
-    interface Input {
-        void deliverTo(Driver driver);
-    }
+    /**
+     * The interval at which nodes compare hashes of their state. It is shorter than in production, because runs are
+     * short.
+     */
+    private static final long DIGEST_EVERY_SLOTS = 16;
 
     private final SimulatedNode node;
     private final SimulatedCluster cluster;
     private final VirtualTimeScheduler scheduler;
     private final SubmissionLimiter limiter;
     private final SimulatedJournalWriter journalWriter;
-    private final long chosenAtStart;
     private final SimulatedApplyWorker applyWorker;
     private final SimulatedSnapshots snapshots;
     private final SimulatedRelease release;
     private final SimulatedTransport transport;
-    private final PeerPorts peers;
+    private final TracedApplication application;
+    private final NodeWorkers workers;
+    private final NodeCore core;
     private final Driver driver;
 
-    private List<Input> inputs = new ArrayList<>();
-    private List<Input> spareInputs = new ArrayList<>();
+    private List<DriverInput> inputs = new ArrayList<>();
+    private List<DriverInput> spareInputs = new ArrayList<>();
     private long inboxBytes;
     private long droppedFrames;
     private long nextIterationMicros = NEVER;
@@ -93,42 +91,47 @@ final class SimulatedProcess implements DriverPorts {
         this.node = node;
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
-        SplittableRandom random = node.random();
         RunConfig config = cluster.config();
         DurableState recovered = journal.recovered();
-        this.chosenAtStart = recovered.knownChosen();
         this.limiter = new SubmissionLimiter(config.submittedCommandsMax(), config.submittedBytesMax());
-        this.journalWriter = new SimulatedJournalWriter(this, node, cluster, journal);
-        this.snapshots = new SimulatedSnapshots(this, node, cluster, SnapshotStore.open(node.disk()));
         this.release = SimulatedRelease.draw(scheduler, node.id(), recovered.boot());
-        this.applyWorker = new SimulatedApplyWorker(this, node, cluster, snapshots, release, recovered);
+        this.application = new TracedApplication(node, cluster, release, recovered.boot());
+        this.snapshots = new SimulatedSnapshots(this, node, cluster);
+        this.workers = NodeWorkers.assemble(
+                journal,
+                SnapshotStore.open(node.disk()),
+                new LogApplier(application, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS),
+                this::enqueue,
+                this::nowMillis,
+                snapshots,
+                startup -> {});
+        if (workers.restored().slot() > 0) {
+            application.recordRestore(workers.restored());
+        }
+        this.journalWriter = new SimulatedJournalWriter(this, node, cluster, workers.journal());
+        this.applyWorker = new SimulatedApplyWorker(this, node, cluster, workers.applier(), application);
         this.transport = cluster.network().addresses().newTransport(node, recovered.activated());
-        this.peers = cluster.network().addresses().newPorts(node, recovered.boot(), transport, cluster.network());
-        Replica replica = new Replica(
-                recovered,
+        this.core = new NodeCore(
+                workers,
                 node.plan(),
-                new FoundingId(random.nextLong(1, Long.MAX_VALUE), random.nextLong()),
-                cluster.driverOptions().timing(),
-                cluster.driverOptions().limits(),
-                cluster.driverOptions().leases(),
-                random.nextLong(),
-                node.isJoining());
-        this.driver = new Driver(
-                replica,
-                recovered,
-                applyWorker.restorePoint(),
+                node.isJoining(),
                 cluster.driverOptions(),
                 limiter,
-                this,
-                random.nextLong());
-        driver.snapshots().resumeFrom(applyWorker.partialSnapshot());
+                new SimulatedPorts(this, node, cluster, transport, recovered.boot()),
+                NodeSeeds.draw(node.random()));
+        this.driver = core.driver();
         driver.advertise(new NodeAddress(transport.address(), ""));
+    }
+
+    private long nowMillis() {
+        return node.clock().millisAt(scheduler.nowMicros());
     }
 
     // ---- iterations ----------------------------------------------------------------------------------------
 
     void begin() {
         cluster.network().connections().onStarted(transport);
+        journalWriter.begin();
         scheduleIterationBy(scheduler.nowMicros());
     }
 
@@ -145,7 +148,7 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     /** Queues an input for the next iteration, which follows after a short delay. */
-    void enqueue(Input input) {
+    void enqueue(DriverInput input) {
         inputs.add(input);
         scheduleIterationBy(scheduler.nowMicros() + cluster.config().iterationMicros());
     }
@@ -167,27 +170,18 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     private void runIteration() {
-        driver.beginIteration(node.clock().millisAt(scheduler.nowMicros()));
-        List<Input> batch = inputs;
+        List<DriverInput> batch = inputs;
         inputs = spareInputs;
-        for (Input input : batch) {
-            if (dead) {
-                return;
-            }
-            input.deliverTo(driver);
+        if (!core.runIteration(nowMillis(), batch, this::isDead) || dead) {
+            return;
         }
         batch.clear();
         spareInputs = batch;
-        driver.endIteration();
-        if (dead) {
-            return;
-        }
         if (droppedFrames > 0) {
             driver.onFramesDropped(DropReason.INBOX_FULL, droppedFrames);
             droppedFrames = 0;
         }
-        journalWriter.beginAppend();
-        applyWorker.scheduleBatch();
+        core.dispatchOutput(this);
         scheduleIterationBy(scheduler.nowMicros() + cluster.config().tickMicros());
     }
 
@@ -207,16 +201,16 @@ final class SimulatedProcess implements DriverPorts {
 
     /** Samples the sizes of the node's queues. */
     TraceEvent.Measured measure() {
-        DriverStatus status = driver.status();
+        ReplicaStatus replica = driver.replicaStatus();
         return new TraceEvent.Measured(
                 scheduler.nowMicros(),
                 node.id(),
-                status.replica().inFlightSlots(),
-                status.replica().pendingBytes(),
-                status.submittedCommands(),
-                status.submittedBytes(),
+                replica.inFlightSlots(),
+                replica.pendingBytes(),
+                limiter.commands(),
+                limiter.bytes(),
                 inboxBytes,
-                Math.max(status.snapshots().bufferedBytes(), snapshots.queuedBytes()));
+                Math.max(driver.snapshots().bufferedBytes(), snapshots.queuedBytes()));
     }
 
     DriverStatus status() {
@@ -228,13 +222,17 @@ final class SimulatedProcess implements DriverPorts {
         return driver.isLeading();
     }
 
+    SimulatedTransport transport() {
+        return transport;
+    }
+
     long appliedSlot() {
-        return applyWorker.appliedSlot();
+        return workers.applier().state().applied();
     }
 
     /** Returns the commit index that this process found in its journal. */
     long chosenAtStart() {
-        return chosenAtStart;
+        return workers.recovered().knownChosen();
     }
 
     boolean isDead() {
@@ -276,12 +274,20 @@ final class SimulatedProcess implements DriverPorts {
         return true;
     }
 
+    /** Looks up a command whose outcome was unknown. The lookup completes once, even if the process ends. */
+    void lookUpOutcome(CommandOutcome.Unknown command, long timeoutMillis, SubmittedCommand.Completion completion) {
+        OnceCompletion pending = new OnceCompletion(this, completion);
+        pendingCommands.add(pending);
+        enqueue(target ->
+                target.lookUpOutcome(command.session(), command.boot(), command.sequence(), timeoutMillis, pending));
+    }
+
     /** Attaches a client's session to this process. */
     void attach(SessionId session, SessionReceiver receiver) {
         if (!dead) {
             UnmarkingReceiver attached = new UnmarkingReceiver(release, receiver);
             receivers.put(session, attached);
-            enqueueApplyTask(new ApplyTask.Attach(session, 1, attached));
+            applyWorker.add(new ApplyTask.Attach(session, 1, attached));
         }
     }
 
@@ -289,7 +295,14 @@ final class SimulatedProcess implements DriverPorts {
         UnmarkingReceiver attached = receivers.get(session);
         if (!dead && attached != null && attached.client().equals(receiver)) {
             receivers.remove(session);
-            enqueueApplyTask(new ApplyTask.Detach(session, attached));
+            applyWorker.add(new ApplyTask.Detach(session, attached));
+        }
+    }
+
+    void onCommandsRefused(Notice.CommandsRefused refused) {
+        SessionReceiver receiver = receivers.get(refused.session());
+        if (receiver != null) {
+            receiver.refused(refused.firstSequence(), NodeOutcomes.refusalOf(refused.reason()));
         }
     }
 
@@ -300,14 +313,14 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     long agreedTimeMillis() {
-        return applyWorker.agreedTimeMillis();
+        return workers.applier().state().agreedTimeMillis();
     }
 
     /** Starts a read. It completes once, even if the process ends. */
     void read(ReadTask read, SimulatedReads.Caller caller) {
         readers.removeIf(SimulatedReads.Caller::isCompleted);
         readers.add(caller);
-        caller.bindTo(applyWorker::query);
+        caller.bindTo(application::query);
         enqueue(target -> target.read(read));
     }
 
@@ -350,6 +363,7 @@ final class SimulatedProcess implements DriverPorts {
     void close() {
         markDead();
         driver.close();
+        journalWriter.close();
         notifyCallers(NodeOutcomes.CLOSED);
     }
 
@@ -367,103 +381,50 @@ final class SimulatedProcess implements DriverPorts {
         cluster.network().connections().onStopped(transport);
     }
 
-    // ---- ports ----------------------------------------------------------------------------------------------
+    // ---- workers --------------------------------------------------------------------------------------------
 
     @Override
-    public void append(long writeSequence, List<DurableRecord> records) {
-        if (node.runsOldRelease() && records.stream().anyMatch(DurableRecord.MembershipUpdated.class::isInstance)) {
+    public void queueWrites(List<JournalWrite> writes) {
+        if (node.runsOldRelease() && writes.stream().anyMatch(SimulatedProcess::updatesMembership)) {
             fail("this release does not know the feature level", true);
-        }
-        journalWriter.add(writeSequence, records);
-    }
-
-    @Override
-    public int frameVersion(NodeId peer) {
-        return node.runsOldRelease() || cluster.node(peer).runsOldRelease()
-                ? FrameCodec.MEMBERSHIP_VERSION - 1
-                : FrameCodec.VERSION_MAX;
-    }
-
-    @Override
-    public boolean isReachable(NodeId peer) {
-        return cluster.network().reaches(transport, peer);
-    }
-
-    @Override
-    public Set<NodeId> backloggedPeers() {
-        return node.runsOldRelease() ? Set.of() : cluster.network().backloggedSenders(node);
-    }
-
-    @Override
-    public PeerPorts peers() {
-        return peers;
-    }
-
-    @Override
-    public void setPeers(List<Peer> peers) {
-        cluster.network().connections().setPeers(transport, peers);
-    }
-
-    @Override
-    public void onFounded(Membership membership) {
-        applyWorker.onFounded(membership);
-    }
-
-    @Override
-    public void send(NodeId to, Frame frame) {
-        if (!dead) {
-            cluster.network().send(transport, to, frame);
+        } else {
+            journalWriter.add(writes);
         }
     }
 
-    @Override
-    public void apply(List<Proposal> chosen) {
-        applyWorker.add(new ApplyTask.Slots(chosen));
+    private static boolean updatesMembership(JournalWrite write) {
+        return write.records().stream().anyMatch(DurableRecord.MembershipUpdated.class::isInstance);
     }
 
     @Override
-    public void read(ApplyTask.Reads reads) {
-        applyWorker.add(reads);
-    }
-
-    /** Queues work for the apply thread. */
-    void enqueueApplyTask(ApplyTask task) {
-        applyWorker.add(task);
-        applyWorker.scheduleBatch();
+    public void queueApplyTasks(List<ApplyTask> tasks) {
+        tasks.forEach(applyWorker::add);
     }
 
     @Override
-    public SnapshotPorts snapshots() {
-        return snapshots;
+    public void queueSnapshotTask(SnapshotTask task) {
+        snapshots.add(task);
+    }
+
+    void runSnapshotTask(SnapshotTask task) {
+        workers.snapshots().run(task, applyWorker::add);
     }
 
     @Override
-    public void readChosen(JournalRead read) {
-        scheduler.after(
-                node.random().nextLong(1, cluster.conditions().forceMicrosMax + 1), () -> journalWriter.read(read));
+    public void queueLogRead(JournalRead read) {
+        scheduleRead(() -> journalWriter.read(read));
     }
 
     @Override
-    public void onNotice(Notice notice) {
-        if (notice instanceof Notice.LeaderChanged changed) {
-            cluster.recorder()
-                    .record(new TraceEvent.LeaderChanged(
-                            scheduler.nowMicros(), node.id(), changed.leader(), changed.leadsHere()));
-        } else if (notice instanceof Notice.CommandsRefused refused) {
-            SessionReceiver receiver = receivers.get(refused.session());
-            if (receiver != null) {
-                receiver.refused(refused.firstSequence(), SessionReceiver.Refusal.OVERLOADED);
+    public void queueSnapshotRead(SnapshotReadRequest read) {
+        scheduleRead(() -> workers.snapshots().serve(read));
+    }
+
+    private void scheduleRead(Runnable read) {
+        scheduler.after(node.random().nextLong(1, cluster.conditions().forceMicrosMax + 1), () -> {
+            if (!dead) {
+                read.run();
             }
-        }
-    }
-
-    @Override
-    public void onDiverged(Divergence divergence) {
-        fail(divergence.toString(), false); // always a bug: no fault excuses replicas that differ
-    }
-
-    @Override
-    public void mustStop(String reason) {
-        fail(reason, node.hasCauseToStop());
+        });
     }
 }

@@ -45,7 +45,6 @@ final class SimulatedReads<I, O> {
     private final TreeMap<Long, Long> answeredSlotByMicros = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
     private int pendingReads;
-    private long answerCount;
     private boolean stopped;
 
     private record QueryAtSlot(long slot, int query) {}
@@ -140,10 +139,6 @@ final class SimulatedReads<I, O> {
         return pendingReads == 0;
     }
 
-    long answerCount() {
-        return answerCount;
-    }
-
     /** Records that a client received a linearizable answer at this slot. */
     void onAcknowledged(long slot) {
         if (slot > answeredSlot) {
@@ -186,7 +181,6 @@ final class SimulatedReads<I, O> {
                     history.neverTookEffect(historyIndex);
                 }
             } else {
-                answerCount++;
                 checkAnswer(level, node, slotMin, query, result, slot);
                 checkLoaded(level, node, process, slot);
                 highestSlotByReader[reader] = Math.max(highestSlotByReader[reader], slot);

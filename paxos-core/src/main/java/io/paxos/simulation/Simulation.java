@@ -167,7 +167,6 @@ public final class Simulation<S, I, O> {
             this.membershipFaults = new MembershipFaults(cluster);
             this.restoreFaults = new RestoreFaults(cluster, workload, seed);
             clients.setSlotListener(reads::onAcknowledged);
-            recorder.setExecutionListener(clients::onExecuted);
         }
 
         SimulationResult execute() {

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.architecture;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.paxos.driver.Driver;
 import io.paxos.model.Ballot;
+import io.paxos.node.NodeCore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +39,15 @@ class ArchitectureTest {
     @Test
     void dependenciesPointDownwards() {
         rules.dependenciesPointDownwards().check(library);
+    }
+
+    /** A second assembly would let the simulator run other code than users do. */
+    @Test
+    void oneClassAssemblesTheDriver() {
+        List<String> callers = library.get(Driver.class).getConstructorCallsToSelf().stream()
+                .map(call -> call.getOriginOwner().getName())
+                .toList();
+        assertEquals(List.of(NodeCore.class.getName()), callers);
     }
 
     @Test

@@ -50,7 +50,7 @@ final class LayerRules {
 
     ArchRule driverUsesNoThreadClockOrIo() {
         return classes()
-                .that(areIn("driver or apply", Set.of("driver", "apply")))
+                .that(areIn("node, driver or apply", Set.of("node", "driver", "apply")))
                 .should(BannedApis.useNone(
                         BannedApis.THREADS_BUT_FUTURES,
                         BannedApis.CLOCKS,

@@ -39,7 +39,10 @@ final class LayerTable {
         MAY_USE.put("transport", Set.of("model", "message"));
         MAY_USE.put("apply", Set.of("model", "session", "snapshot"));
         MAY_USE.put("driver", Set.of("model", "message", "protocol", "session", "transport", "apply"));
-        // The simulator and the runtime both run the driver, and do not know each other.
+        MAY_USE.put(
+                "node",
+                Set.of("model", "message", "protocol", "session", "storage", "journal", "snapshot", "apply", "driver"));
+        // The simulator and the runtime both run the node, and do not know each other.
         Set<String> simulated = new HashSet<>(MAY_USE.keySet());
         simulated.add(HOST);
         MAY_USE.put("callback", Set.of());

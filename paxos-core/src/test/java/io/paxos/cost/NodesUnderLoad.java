@@ -20,6 +20,7 @@ import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
 import io.paxos.runtime.NodeComponents;
 import io.paxos.runtime.NodeRuntime;
+import io.paxos.runtime.NodeSettings;
 import io.paxos.runtime.RuntimeListener;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.snapshot.SnapshotStore;
@@ -30,6 +31,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -56,21 +58,25 @@ final class NodesUnderLoad implements Closeable {
             CountedStorage storage = new CountedStorage(new FileStorage(directory.resolve(voter.toString())));
             SegmentedJournal.format(storage, CLUSTER, voter, new Incarnation(7_000 + voter.number()));
             NodeRuntime node = new NodeRuntime(new NodeComponents(
-                    CLUSTER,
-                    plan,
+                    new NodeSettings(
+                            CLUSTER,
+                            plan,
+                            false,
+                            DriverOptions.of(
+                                    TIMING, ProtocolLimits.DEFAULT, 1 << 28, 1 << 28, DiskTimeouts.of(TIMING, 60_000)),
+                            100_000,
+                            1 << 30,
+                            100,
+                            100,
+                            1 << 28),
                     // No preallocation, so only commands cause writes and forces.
                     SegmentedJournal.open(storage, CLUSTER, voter, new JournalOptions(512 << 20)),
                     SnapshotStore.open(storage),
                     network.transport(voter),
                     entry -> new byte[Long.BYTES],
-                    DriverOptions.of(TIMING, ProtocolLimits.DEFAULT, 1 << 28, 1 << 28, DiskTimeouts.of(TIMING, 60_000)),
-                    100_000,
-                    1 << 30,
-                    100,
-                    100,
-                    1 << 28,
                     CallbackDispatcher.INLINE,
-                    new Silent()));
+                    new Silent(),
+                    OptionalLong::empty));
             node.instruments().observers().add((measurement, nanos, amount) -> {}); // The bounds include monitoring.
             node.start();
             nodes.add(node);

@@ -53,7 +53,7 @@ class StepCostTest {
         }
 
         Load forces(double most) {
-            String look = "calls of DriverPorts.append that could be combined";
+            String look = "calls of WorkerPorts.append that could be combined";
             figures.add(new Figure(
                     new Bound(name + ", leader", "forces per command", most, look),
                     members -> members.leader().storage.forces(),

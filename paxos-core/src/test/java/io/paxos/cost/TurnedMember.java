@@ -1,17 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.cost;
 
-import io.paxos.apply.AppliedReport;
-import io.paxos.apply.ApplyTask;
 import io.paxos.apply.LogApplier;
-import io.paxos.apply.RestorePoint;
-import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverPorts;
-import io.paxos.driver.JournalRead;
-import io.paxos.driver.SnapshotPorts;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.JournalOptions;
@@ -19,22 +13,22 @@ import io.paxos.journal.SegmentedJournal;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.ClusterId;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
+import io.paxos.node.DriverInput;
+import io.paxos.node.HeldWork;
+import io.paxos.node.JournalTasks;
+import io.paxos.node.NodeCore;
+import io.paxos.node.NodeSeeds;
+import io.paxos.node.NodeWorkers;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.ProtocolLimits;
-import io.paxos.protocol.Replica;
 import io.paxos.protocol.ReplicaStatus;
-import io.paxos.protocol.Replicas;
 import io.paxos.protocol.Timing;
+import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.Closeable;
 import java.io.IOException;
@@ -46,10 +40,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A member with the real driver, journal, files, applier and codec, but without threads. The test thread runs each part
+ * A member with the real core, workers, journal, files and codec, but without threads. The test thread runs each part
  * and measures its allocations.
  */
-final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
+final class TurnedMember implements DriverPorts, Closeable {
 
     /** A processing stage of a command. */
     enum Part {
@@ -68,27 +62,25 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     /** An encoded frame in flight. */
     record Sent(NodeId to, ByteBuffer bytes) {}
 
-    private record Write(long sequence, List<DurableRecord> records) {}
-
     final List<ByteBuffer> inbox = new ArrayList<>();
     final List<Sent> outbox = new ArrayList<>();
     final CountedStorage storage;
     private final Map<Part, Long> allocated = new EnumMap<>(Part.class);
     private final NodeId node;
     private final SegmentedJournal journal;
-    private final LogApplier apply;
+    private final NodeWorkers workers;
+    private final NodeCore core;
     private final SubmissionLimiter limiter = new SubmissionLimiter(100_000, 1 << 30);
     private final Driver driver;
     private final List<Frame> received = new ArrayList<>();
     private final List<Frame> frames = new ArrayList<>();
     private final List<NodeId> receivers = new ArrayList<>();
-    private final List<Write> writes = new ArrayList<>();
-    private final List<DurableRecord> records = new ArrayList<>();
-    private final List<Proposal> chosen = new ArrayList<>();
+    private final HeldWork held = new HeldWork();
+    private final List<DriverInput> reports = new ArrayList<>();
+    private final List<DriverInput> inputs = List.of(this::deliverInputs);
     private final List<SubmittedCommand> submissions = new ArrayList<>();
     private final ByteBuffer frame = ByteBuffer.allocateDirect(FRAME_BYTES_MAX);
-    private long forcedWrite;
-    private AppliedReport applied;
+    private long nowMillis;
     long framesSent;
     long bytesSent;
 
@@ -100,10 +92,17 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
         journal = SegmentedJournal.open(storage, CLUSTER, node, new JournalOptions(512 << 20));
         var remembered = journal.recovered();
         DriverOptions options = DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 28, 1 << 28, 30_000);
-        Replica replica = Replicas.create(
-                remembered, plan, new FoundingId(7, number), options.timing(), options.limits(), 31L * number);
-        driver = new Driver(replica, remembered, RestorePoint.NOTHING, options, limiter, this, 31L * number);
-        apply = new LogApplier(entry -> new byte[Long.BYTES], SessionId.ofNode(remembered.self()), remembered.boot());
+        workers = NodeWorkers.assemble(
+                journal,
+                SnapshotStore.open(storage),
+                new LogApplier(entry -> new byte[Long.BYTES], SessionId.ofNode(remembered.self()), remembered.boot()),
+                reports::add,
+                () -> nowMillis,
+                held::queueSnapshotTask,
+                startup -> {});
+        var seeds = new NodeSeeds(new FoundingId(7, number), 31L * number, 31L * number);
+        core = new NodeCore(workers, plan, false, options, limiter, this, seeds);
+        driver = core.driver();
         for (Part part : Part.values()) {
             allocated.put(part, 0L);
         }
@@ -123,7 +122,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
 
     /** Returns whether the member has no input and no pending work. */
     boolean isQuiet() {
-        return inbox.isEmpty() && writes.isEmpty() && chosen.isEmpty() && applied == null && forcedWrite == 0;
+        return inbox.isEmpty() && reports.isEmpty();
     }
 
     long allocated(Part part) {
@@ -141,30 +140,33 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     // ---- one iteration --------------------------------------------------------------------------------------
 
     void turn(long nowMillis) throws IOException {
+        this.nowMillis = nowMillis;
         decode();
         long before = ThreadCosts.allocatedHere();
-        driver.beginIteration(nowMillis);
-        for (int i = 0; i < received.size(); i++) {
-            driver.receive(received.get(i));
-        }
-        for (int i = 0; i < submissions.size(); i++) {
-            driver.submit(submissions.get(i));
-        }
-        if (forcedWrite > 0) {
-            driver.onForced(forcedWrite);
-        }
-        if (applied != null) {
-            driver.onApplied(applied);
-        }
-        received.clear();
-        submissions.clear();
-        forcedWrite = 0;
-        applied = null;
-        driver.endIteration();
+        core.runIteration(nowMillis, inputs, () -> false);
+        core.dispatchOutput(held);
         count(Part.TURN, before);
+        if (!held.logReads.isEmpty()) {
+            throw new IllegalStateException(node + " is behind: " + held.logReads);
+        }
         encode();
         append();
         applyChosen();
+    }
+
+    private void deliverInputs(Driver target) {
+        for (int i = 0; i < received.size(); i++) {
+            target.receive(received.get(i));
+        }
+        for (int i = 0; i < submissions.size(); i++) {
+            target.submit(submissions.get(i));
+        }
+        for (int i = 0; i < reports.size(); i++) {
+            reports.get(i).applyTo(target);
+        }
+        received.clear();
+        submissions.clear();
+        reports.clear();
     }
 
     private void count(Part part, long before) {
@@ -194,28 +196,21 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
         receivers.clear();
     }
 
-    /** Appends all writes of the iteration in one call, as the journal thread does. */
     private void append() throws IOException {
-        if (writes.isEmpty()) {
-            return;
+        if (!held.writes.isEmpty()) {
+            long before = ThreadCosts.allocatedHere();
+            reports.add(workers.journal().append(held.writes, JournalTasks.Observer.NONE));
+            count(Part.APPEND, before);
+            held.writes.clear();
         }
-        for (Write write : writes) {
-            records.addAll(write.records());
-            forcedWrite = write.sequence();
-        }
-        long before = ThreadCosts.allocatedHere();
-        journal.append(records);
-        count(Part.APPEND, before);
-        writes.clear();
-        records.clear();
     }
 
-    private void applyChosen() {
-        if (!chosen.isEmpty()) {
+    private void applyChosen() throws IOException {
+        if (!held.applyTasks.isEmpty()) {
             long before = ThreadCosts.allocatedHere();
-            applied = apply.apply(chosen);
+            workers.applier().run(held.applyTasks, () -> false);
             count(Part.APPLY, before);
-            chosen.clear();
+            held.applyTasks.clear();
         }
     }
 
@@ -227,34 +222,9 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     // ---- ports ----------------------------------------------------------------------------------------------
 
     @Override
-    public void append(long writeSequence, List<DurableRecord> more) {
-        writes.add(new Write(writeSequence, more));
-    }
-
-    @Override
     public void send(NodeId to, Frame message) {
         frames.add(message);
         receivers.add(to);
-    }
-
-    @Override
-    public void apply(List<Proposal> more) {
-        chosen.addAll(more);
-    }
-
-    @Override
-    public void readChosen(JournalRead read) {
-        throw new IllegalStateException(node + " is behind: " + read);
-    }
-
-    @Override
-    public void read(ApplyTask.Reads reads) {
-        throw new IllegalStateException("nobody reads");
-    }
-
-    @Override
-    public SnapshotPorts snapshots() {
-        return this;
     }
 
     @Override
@@ -269,25 +239,4 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     public void mustStop(String reason) {
         throw new IllegalStateException(reason);
     }
-
-    @Override
-    public void take(Founding founding) {}
-
-    @Override
-    public void read(SnapshotReadRequest read) {}
-
-    @Override
-    public void receive(SnapshotId id) {}
-
-    @Override
-    public void store(SnapshotId id, long offset, Value piece) {}
-
-    @Override
-    public void hold(SnapshotId id) {}
-
-    @Override
-    public void stopReceiving() {}
-
-    @Override
-    public void install(SnapshotId id) {}
 }

@@ -26,7 +26,7 @@ final class AskedOfSnapshots implements SnapshotPorts {
     }
 
     @Override
-    public void read(SnapshotReadRequest read) {
+    public void readPiece(SnapshotReadRequest read) {
         asked.add("read " + read.wanted() + " from " + read.offset() + ", " + read.length());
         reads.add(read);
     }

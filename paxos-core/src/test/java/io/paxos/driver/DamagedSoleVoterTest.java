@@ -6,13 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.apply.RestorePoint;
 import io.paxos.model.DurableState;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.SlotRange;
 import io.paxos.protocol.ProtocolLimits;
-import io.paxos.protocol.Replica;
-import io.paxos.protocol.Replicas;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,14 +64,11 @@ class DamagedSoleVoterTest {
                 List.of(new SlotRange(intact.knownChosen(), intact.knownChosen() + 5)),
                 false,
                 history);
-        FoundingPlan plan = FoundingPlan.of(membership);
-        Replica replica = Replicas.create(damaged, plan, intact.founding().id(), OPTIONS.timing(), OPTIONS.limits(), 7);
-        RestorePoint restored = new RestorePoint(appliedSlot, 0, 0);
-        Driver driver = new Driver(replica, damaged, restored, OPTIONS, node.limiter, node, 7);
+        Driver driver = cluster.node(node.log, damaged, new RestorePoint(appliedSlot, 0, 0)).driver;
         for (long nowMillis = 0; nowMillis < 2_000; nowMillis += TurnedCluster.TICK_MILLIS) {
             driver.beginIteration(nowMillis);
             driver.endIteration();
         }
-        return replica.status().promised().isAbove(intact.promised());
+        return driver.status().replica().promised().isAbove(intact.promised());
     }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.apply.AppliedReport;
+import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
 import io.paxos.message.MessageTable;
@@ -20,6 +21,8 @@ import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
+import io.paxos.node.HeldWork;
+import io.paxos.node.SnapshotTask;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.session.client.CommandOutcome;
@@ -126,7 +129,7 @@ class DriverTest {
         CopyRefusal refusal = new CopyRefusal(peer, CopyRefusal.Why.SAME_BOOT, "here and there");
         node.driver.onRefusedAsCopy(refusal);
         assertEquals(List.of(refusal.reason()), node.stops);
-        assertTrue(node.markedAsCopy);
+        assertTrue(node.journal.markedAsCopy);
         node.driver.onRefusedAsCopy(new CopyRefusal(peer, CopyRefusal.Why.NEWER_BOOT, "here and there"));
         assertEquals(1, node.stops.size());
     }
@@ -333,7 +336,7 @@ class DriverTest {
         cluster.run(500);
         assertEquals(1, again.stops.size());
         assertTrue(again.stops.get(0).contains("restored from an older copy"), again.stops.get(0));
-        assertTrue(again.markedAsCopy);
+        assertTrue(again.journal.markedAsCopy);
         assertEquals(List.of(), cluster.leader().stops);
     }
 
@@ -359,7 +362,7 @@ class DriverTest {
         TurnedCluster narrow = new TurnedCluster(
                 1, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 300, 1 << 20, 30_000));
         TurnedNode node = narrow.settle();
-        int readsBefore = node.reads.size();
+        int readsBefore = node.reads();
         node.applyStuck = true;
         for (int i = 0; i < 40; i++) {
             node.submit("c" + i, 60_000);
@@ -372,7 +375,7 @@ class DriverTest {
         narrow.run(500);
         List<String> expected = IntStream.range(0, 40).mapToObj(i -> "c" + i).toList();
         assertEquals(expected, node.applied());
-        assertTrue(node.reads.size() > readsBefore);
+        assertTrue(node.reads() > readsBefore);
         assertTrue(node.driver.isReady());
     }
 
@@ -424,8 +427,16 @@ class DriverTest {
         leader.driver.receive(new Frame(founding, 0, wiped, 1, new Message.CatchUpRequest(5, slots, 0)));
         leader.driver.receive(new Frame(founding, 0, wiped, 1, new Message.SnapshotRequest(6, SnapshotId.NONE, 0, 64)));
         assertEquals(List.of("FollowAnswer>" + wiped.node()), leader.takeSent());
-        assertEquals(1, leader.reads.size());
-        assertEquals(List.of("read none from 0, 64"), leader.snapshots.take());
+        assertEquals(1, leader.reads());
+        assertEquals(64, onlyReadOfTheNewestSnapshot(leader).length());
+    }
+
+    private static SnapshotReadRequest onlyReadOfTheNewestSnapshot(TurnedNode node) {
+        assertEquals(1, node.held().snapshotReads.size());
+        SnapshotReadRequest read = node.held().snapshotReads.get(0);
+        assertEquals(SnapshotId.NONE, read.wanted());
+        assertEquals(0, read.offset());
+        return read;
     }
 
     /** Hazard R7: the snapshot is held only while the member keeps requesting pieces. */
@@ -436,12 +447,12 @@ class DriverTest {
         MemberId asker = cluster.followers().get(0).self;
         SnapshotId ten = new SnapshotId(10, 100, 7);
         leader.driver.receive(new Frame(founding, 0, asker, 1, new Message.SnapshotRequest(6, SnapshotId.NONE, 0, 64)));
-        leader.driver.snapshots().onPieceRead(leader.snapshots.reads.get(0), ten, Value.of(new byte[64]));
-        assertEquals(List.of("read none from 0, 64", "hold " + ten), leader.snapshots.take());
+        leader.driver.snapshots().onPieceRead(onlyReadOfTheNewestSnapshot(leader), ten, Value.of(new byte[64]));
+        assertEquals(List.of(new SnapshotTask.Hold(ten)), HeldWork.takeAll(leader.held().snapshotTasks));
         cluster.run(4_900);
-        assertEquals(List.of(), leader.snapshots.take());
+        assertEquals(List.of(), HeldWork.takeAll(leader.held().snapshotTasks));
         cluster.run(200);
-        assertEquals(List.of("hold none"), leader.snapshots.take());
+        assertEquals(List.of(new SnapshotTask.Hold(SnapshotId.NONE)), HeldWork.takeAll(leader.held().snapshotTasks));
     }
 
     /** Hazard V1: the write backlog is bounded. The node fetches the dropped values when its disk recovers. */
@@ -511,11 +522,11 @@ class DriverTest {
         TurnedNode leader = cluster.settle();
         cluster.run(500);
         TurnedNode asker = cluster.followers().get(0);
-        int readsBefore = leader.reads.size();
+        int readsBefore = leader.reads();
         Message request = new Message.CatchUpRequest(5, new SlotRange(1, 2), 0);
         leader.driver.receive(frameFrom(asker, request));
         leader.driver.receive(frameFrom(asker, request));
-        assertEquals(1, leader.reads.size() - readsBefore);
+        assertEquals(1, leader.reads() - readsBefore);
         assertEquals(1, leader.driver.status().dropped().get(DropReason.READS_BUSY));
         leader.takeSent();
         leader.turn(cluster.nowMillis);

@@ -48,7 +48,7 @@ class InstallWhileReadingTest {
         TurnedNode again = cluster.restart(1, 2);
         again.driver.beginIteration(cluster.nowMillis);
         again.driver.endIteration();
-        JournalRead read = again.reads.get(0);
+        JournalRead read = again.held().logReads.get(0);
         List<Proposal> page = again.log.readChosen(read.slots(), read.bytesMax());
 
         again.driver.beginIteration(cluster.nowMillis + 10);

@@ -3,11 +3,15 @@ package io.paxos.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.apply.CommandStatus;
+import io.paxos.session.SessionTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OutcomeQueriesTest {
+
+    private static final CommandStatus NEVER = new CommandStatus(SessionTable.Fate.NEVER, null);
 
     private final List<String> told = new ArrayList<>();
     private final OutcomeQueries outcomeQueries = new OutcomeQueries();
@@ -26,14 +30,14 @@ class OutcomeQueriesTest {
         long c = begin("c", 100);
         outcomeQueries.expire(49);
         assertEquals(List.of(), told);
-        outcomeQueries.onLookedUp(a, NodeOutcomes.LOST);
+        outcomeQueries.onLookedUp(a, NEVER);
         outcomeQueries.expire(50);
-        outcomeQueries.onLookedUp(b, NodeOutcomes.LOST);
-        outcomeQueries.onLookedUp(a, NodeOutcomes.LOST);
+        outcomeQueries.onLookedUp(b, NEVER);
+        outcomeQueries.onLookedUp(a, NEVER);
         outcomeQueries.expire(99);
         assertEquals(List.of("a found", "b in vain"), told);
         outcomeQueries.expire(100);
-        outcomeQueries.onLookedUp(c, NodeOutcomes.LOST);
+        outcomeQueries.onLookedUp(c, NEVER);
         assertEquals(List.of("a found", "b in vain", "c in vain"), told);
     }
 }

@@ -43,7 +43,7 @@ class RestoredDirectoryTest {
     }
 
     private static void assertStoppedAsCopy(TurnedNode node) {
-        assertTrue(node.markedAsCopy);
+        assertTrue(node.journal.markedAsCopy);
         assertEquals(1, node.stops.size(), node.stops::toString);
         assertTrue(node.stops.get(0).matches(".*used boot 2 .*copy of its directory.*rejoin.*"), node.stops::toString);
     }
@@ -111,7 +111,7 @@ class RestoredDirectoryTest {
         cluster.lost = sent -> sent.frame().sender().equals(returned.self) && !returned.stops.isEmpty();
         cluster.runUntil("n1 stops", () -> !returned.stops.isEmpty());
         assertTrue(returned.stops.get(0).contains("restored from a copy"), returned.stops::toString);
-        assertFalse(returned.markedAsCopy, "n1 has lost nothing");
+        assertFalse(returned.journal.markedAsCopy, "n1 has lost nothing");
         cluster.down.add(1);
         write(2, 1);
         for (TurnedNode node : cluster.running()) {

@@ -8,23 +8,13 @@ import io.paxos.apply.RestorePoint;
 import io.paxos.model.Batch;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
-import io.paxos.model.FoundingId;
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
-import io.paxos.model.QuorumSystem;
 import io.paxos.model.SlotRange;
-import io.paxos.protocol.ProtocolLimits;
-import io.paxos.protocol.Replica;
-import io.paxos.protocol.Replicas;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests startup from a snapshot that covers at least the journal's known-chosen prefix. */
 class RestoredStartTest {
-
-    private static final DriverOptions OPTIONS =
-            DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000);
 
     /**
      * The first iteration writes the floor. If the age of that write counted from the clock's origin, the disk would
@@ -37,17 +27,15 @@ class RestoredStartTest {
         TurnedNode node = cluster.followers().get(0);
         DurableState remembered = node.log.recover(node.self, 2);
         RestorePoint restored = new RestorePoint(remembered.knownChosen() + 10, 5_000, 100);
-        Driver again = new Driver(
-                replica(remembered), remembered, restored, OPTIONS, new SubmissionLimiter(10, 1_000), node, 1);
-        node.diskStuck = true;
-        node.stops.clear();
+        TurnedNode restarted = cluster.node(node.log, remembered, restored);
+        Driver again = restarted.driver;
 
         again.beginIteration(1_000_000_000);
         again.endIteration();
         again.beginIteration(1_000_000_010);
         again.endIteration();
 
-        assertEquals(List.of(), node.stops);
+        assertEquals(List.of(), restarted.stops);
         assertEquals(restored.slot(), again.status().floor());
         assertEquals(10, again.status().oldestUnforcedMillis());
     }
@@ -70,11 +58,5 @@ class RestoredStartTest {
         assertEquals(1, led.size(), "it led, and chose");
         long stamp = Batch.agreedTimeMillisOf(led.get(0).value());
         assertTrue(stamp >= 1_000_000, "agreed time is " + stamp);
-    }
-
-    private static Replica replica(DurableState remembered) {
-        List<NodeId> voters = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
-        FoundingPlan plan = new FoundingPlan(voters, new QuorumSystem.Majority(), 1_024);
-        return Replicas.create(remembered, plan, new FoundingId(7, 1), OPTIONS.timing(), OPTIONS.limits(), 1);
     }
 }

@@ -56,7 +56,7 @@ class SnapshotScheduleTest {
         assertFalse(schedule.begin(), "one is being taken");
         schedule.taken(13, 500);
         assertTrue(schedule.begin());
-        schedule.notTaken(true);
+        schedule.notTaken();
         assertFalse(schedule.begin());
         schedule.applied(13, 0);
         assertTrue(schedule.begin());
@@ -68,8 +68,8 @@ class SnapshotScheduleTest {
         schedule.applied(1L << 40, 1L << 40);
         assertFalse(schedule.begin());
         assertTrue(schedule.beginNow());
-        schedule.notTaken(false);
-        assertFalse(schedule.beginNow(), "the application takes none");
+        schedule.notTaken();
+        assertTrue(schedule.beginNow(), "a failed attempt can be repeated");
     }
 
     @Test

@@ -2,7 +2,10 @@
 package io.paxos.driver;
 
 import io.paxos.apply.RestorePoint;
+import io.paxos.model.DurableState;
 import io.paxos.model.FoundingPlan;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.protocol.ProtocolLimits;
@@ -57,14 +60,19 @@ final class TurnedCluster {
     }
 
     private TurnedNode node(int number, long boot, RecordLog log, RestorePoint restored) {
-        long seed = 31L * number + boot;
+        var self = new MemberId(new NodeId(number), new Incarnation(1_000L * (log.generation + 1) + number));
+        return node(log, log.recover(self, boot), restored);
+    }
+
+    /** Creates a process that is not part of the cluster, and finds the given state in its log. */
+    TurnedNode node(RecordLog log, DurableState recovered, RestorePoint restored) {
+        long seed = 31L * recovered.self().node().number() + recovered.boot();
         while (!seeds.add(seed)) { // a process on a copied directory repeats a boot, but not its random numbers
             seed += 1_000_000;
         }
         return new TurnedNode(
-                number,
-                boot,
                 log,
+                recovered,
                 restored,
                 plan,
                 options,

@@ -5,23 +5,30 @@ import io.paxos.apply.Application;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.RestorePoint;
+import io.paxos.journal.MemoryStorage;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
-import io.paxos.model.DurableRecord;
+import io.paxos.model.DurableState;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.FoundingPlan;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
-import io.paxos.protocol.LeaseTerms;
+import io.paxos.model.SnapshotId;
+import io.paxos.node.FileTask;
+import io.paxos.node.HeldWork;
+import io.paxos.node.JournalTasks;
+import io.paxos.node.JournalWrite;
+import io.paxos.node.NodeCore;
+import io.paxos.node.NodeSeeds;
+import io.paxos.node.NodeWorkers;
 import io.paxos.protocol.Notice;
-import io.paxos.protocol.Replica;
 import io.paxos.session.client.CommandOutcome;
+import io.paxos.snapshot.SnapshotStore;
 import io.paxos.transport.Peer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,16 +38,15 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
-/** A real driver and core. The test runs the iterations and controls the disk, state machine and network. */
+/** A node without threads. The test runs the iterations and controls the disk, state machine and network. */
 final class TurnedNode implements DriverPorts {
 
     /** A frame in flight. */
     record Sent(NodeId to, Frame frame) {}
 
-    private record Write(long sequence, List<DurableRecord> records) {}
-
     final MemberId self;
     final RecordLog log;
+    final RecordJournal journal;
     final Driver driver;
     final SubmissionLimiter limiter;
     final LogApplier apply;
@@ -49,19 +55,15 @@ final class TurnedNode implements DriverPorts {
     final List<Notice> notices = new ArrayList<>();
     final List<Divergence> divergences = new ArrayList<>();
     final List<String> stops = new ArrayList<>();
-    final List<JournalRead> reads = new ArrayList<>();
     final List<Entry> entries = new ArrayList<>();
     final ArrayDeque<Frame> inbox = new ArrayDeque<>();
 
-    private final ArrayDeque<Write> unforced = new ArrayDeque<>();
-    private final ArrayDeque<JournalRead> unread = new ArrayDeque<>();
-    /** The queued slots and reads, in order. */
-    private final ArrayDeque<ApplyTask> unapplied = new ArrayDeque<>();
-
+    private final HeldWork held = new HeldWork();
+    private final NodeWorkers workers;
+    private final NodeCore core;
     private final PeerPorts peerPorts;
+    private int finishedReads;
     private long nowMillis;
-
-    final AskedOfSnapshots snapshots = new AskedOfSnapshots();
 
     /** Computes the result of a command. The entry is recorded only if this function returns. */
     UnaryOperator<byte[]> machine = command -> ("done " + text(command)).getBytes(StandardCharsets.UTF_8);
@@ -75,12 +77,10 @@ final class TurnedNode implements DriverPorts {
 
     boolean diskStuck;
     boolean applyStuck;
-    boolean markedAsCopy;
 
     TurnedNode(
-            int number,
-            long boot,
             RecordLog log,
+            DurableState recovered,
             RestorePoint restored,
             FoundingPlan plan,
             DriverOptions options,
@@ -94,20 +94,10 @@ final class TurnedNode implements DriverPorts {
                 return configuredNodes;
             }
         };
-        this.self = new MemberId(new NodeId(number), new Incarnation(1_000L * (log.generation + 1) + number));
+        this.self = recovered.self();
         this.log = log;
+        this.journal = new RecordJournal(log, recovered);
         this.limiter = limiter;
-        var remembered = log.recover(self, boot);
-        Replica replica = new Replica(
-                remembered,
-                plan,
-                new FoundingId(6 + boot, number),
-                options.timing(),
-                options.limits(),
-                LeaseTerms.OFF,
-                seed,
-                log.generation > 0);
-        this.driver = new Driver(replica, remembered, restored, options, limiter, this, seed);
         Application application = new Application() {
             @Override
             public byte[] apply(Entry entry) {
@@ -119,7 +109,30 @@ final class TurnedNode implements DriverPorts {
                 return release;
             }
         };
-        this.apply = new LogApplier(application, SessionId.ofNode(self), boot);
+        this.apply = new LogApplier(application, SessionId.ofNode(self), recovered.boot());
+        this.workers = assembleWorkers(restored);
+        var seeds =
+                new NodeSeeds(new FoundingId(6 + recovered.boot(), self.node().number()), seed, seed);
+        this.core = new NodeCore(workers, plan, log.generation > 0, options, limiter, this, seeds);
+        this.driver = core.driver();
+    }
+
+    /** The workers report at once. The driver assumes the given restore point, although no snapshot exists. */
+    private NodeWorkers assembleWorkers(RestorePoint restored) {
+        try {
+            NodeWorkers real = NodeWorkers.assemble(
+                    journal,
+                    SnapshotStore.open(new MemoryStorage()),
+                    apply,
+                    report -> report.applyTo(driver),
+                    () -> nowMillis,
+                    held::queueSnapshotTask,
+                    startup -> {});
+            return new NodeWorkers(
+                    real.journal(), real.applier(), real.snapshots(), real.recovered(), restored, SnapshotId.NONE);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
     }
 
     private byte[] call(Entry entry) {
@@ -140,9 +153,13 @@ final class TurnedNode implements DriverPorts {
 
     void turn(long nowMillis) {
         this.nowMillis = nowMillis;
-        driver.beginIteration(nowMillis);
-        takeIn();
-        driver.endIteration();
+        core.runIteration(nowMillis, List.of(unused -> takeIn()), () -> false);
+    }
+
+    /** Returns the work that waits for the workers. Snapshot tasks wait until the test reports their results. */
+    HeldWork held() {
+        core.dispatchOutput(held);
+        return held;
     }
 
     private void takeIn() {
@@ -152,51 +169,48 @@ final class TurnedNode implements DriverPorts {
         if (!diskStuck) {
             forceAll();
         }
-        while (!unread.isEmpty()) {
-            JournalRead read = unread.removeFirst();
-            driver.onChosenRead(read, log.readChosen(read.slots(), read.bytesMax()));
+        while (!held().logReads.isEmpty()) {
+            finishedReads++;
+            run(() -> workers.journal().read(held.logReads.remove(0), lost -> {}));
         }
-        while (!applyStuck && !unapplied.isEmpty()) {
-            applyNext();
+        while (!applyStuck && !held().applyTasks.isEmpty()) {
+            run(() -> workers.applier().run(HeldWork.takeAll(held.applyTasks), () -> false));
         }
     }
 
-    /** Applies all slots before the next read. If there are none, executes that read. */
-    private void applyNext() {
-        List<Proposal> slots = new ArrayList<>();
-        while (unapplied.peekFirst() instanceof ApplyTask.Slots next) {
-            unapplied.removeFirst();
-            slots.addAll(next.chosen());
-        }
-        if (!slots.isEmpty()) {
-            driver.onApplied(apply.apply(slots));
-        } else if (unapplied.removeFirst() instanceof ApplyTask.Reads reads) {
-            driver.onReadsDone(reads.readAll(apply.applied(), () -> nowMillis));
+    private static void run(FileTask task) {
+        try {
+            task.run();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
         }
     }
 
     void forceAll() {
-        while (!unforced.isEmpty()) {
+        while (unforcedWrites() > 0) {
             forceOne();
         }
     }
 
     void forceOne() {
-        Write write = unforced.removeFirst();
-        log.append(write.records());
-        driver.onForced(write.sequence());
+        List<JournalWrite> first = List.of(held().writes.remove(0));
+        run(() -> workers.journal().append(first, JournalTasks.Observer.NONE).applyTo(driver));
+    }
+
+    /** Returns how many reads of the log the driver has requested. */
+    int reads() {
+        return finishedReads + held().logReads.size();
     }
 
     int unforcedWrites() {
-        return unforced.size();
+        return held().writes.size();
     }
 
     int unappliedSlots() {
-        int slots = 0;
-        for (ApplyTask task : unapplied) {
-            slots += task instanceof ApplyTask.Slots some ? some.chosen().size() : 0;
-        }
-        return slots;
+        return held().applyTasks.stream()
+                .mapToInt(task ->
+                        task instanceof ApplyTask.Slots some ? some.chosen().size() : 0)
+                .sum();
     }
 
     /** Returns and clears the sent messages, each as type and receiver, such as {@code Promise>n1}. */
@@ -222,11 +236,6 @@ final class TurnedNode implements DriverPorts {
     // ---- ports ----------------------------------------------------------------------------------------------
 
     @Override
-    public void append(long writeSequence, List<DurableRecord> records) {
-        unforced.addLast(new Write(writeSequence, records));
-    }
-
-    @Override
     public void send(NodeId to, Frame frame) {
         sent.add(new Sent(to, frame));
     }
@@ -234,27 +243,6 @@ final class TurnedNode implements DriverPorts {
     @Override
     public int frameVersion(NodeId node) {
         return frameVersions.applyAsInt(node);
-    }
-
-    @Override
-    public void apply(List<Proposal> chosen) {
-        unapplied.add(new ApplyTask.Slots(chosen));
-    }
-
-    @Override
-    public void read(ApplyTask.Reads reads) {
-        unapplied.add(reads);
-    }
-
-    @Override
-    public void readChosen(JournalRead read) {
-        reads.add(read);
-        unread.addLast(read);
-    }
-
-    @Override
-    public SnapshotPorts snapshots() {
-        return snapshots;
     }
 
     @Override
@@ -273,11 +261,6 @@ final class TurnedNode implements DriverPorts {
     }
 
     @Override
-    public void markAsCopy() {
-        markedAsCopy = true;
-    }
-
-    @Override
     public boolean isReachable(NodeId node) {
         return reachable.test(node);
     }
@@ -285,11 +268,6 @@ final class TurnedNode implements DriverPorts {
     @Override
     public Set<NodeId> backloggedPeers() {
         return backlogged;
-    }
-
-    @Override
-    public void onFounded(Membership membership) {
-        apply.setFoundingMembership(membership);
     }
 
     @Override

@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.apply.Application;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.LogApplier;
+import io.paxos.apply.ReadFailure;
+import io.paxos.apply.ReadTask;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
@@ -22,6 +24,8 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
+import io.paxos.node.SnapshotTasks;
+import io.paxos.node.TaskApplier;
 import io.paxos.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,7 +54,7 @@ class ApplyWorkerTest {
     private static final long BOOT = 3;
 
     private final StopSignal stop = new StopSignal();
-    private final CoreInbox inbox = new CoreInbox(1_000, false, stop);
+    private final CoreInbox inbox = new CoreInbox(1_000, false, stop, message -> {});
     private final Machine machine = new Machine();
     private ApplyWorker applyWorker;
     private Thread applyThread;
@@ -83,26 +87,11 @@ class ApplyWorkerTest {
     }
 
     private void start() throws IOException {
-        CallbackExecutor callbacks =
-                new CallbackExecutor("n1", null, 100, new SnapshotWorkerTest.NodeListenerOfNothing(), stop);
-        SnapshotStore store = SnapshotStore.open(new MemoryStorage());
-        SnapshotWorker snapshotWorker = new SnapshotWorker(
-                "n1",
-                store,
-                callbacks,
-                inbox,
-                stop,
-                new DutyCycleThrottle(100, stop),
-                new NodeInstruments("n1", new NodeClock(), 20));
-        LogApplier logApplier = new LogApplier(machine, OWN, BOOT);
-        applyWorker = new ApplyWorker(
-                "n1",
-                logApplier,
-                machine.appliesQuickly(),
-                snapshotWorker,
-                inbox,
-                stop,
-                new NodeInstruments("n1", new NodeClock(), 20));
+        var snapshots = new SnapshotTasks(SnapshotStore.open(new MemoryStorage()), inbox, write -> {});
+        var clock = new NodeClock();
+        var applier = new TaskApplier(new LogApplier(machine, OWN, BOOT), snapshots, inbox, clock::nowMillis);
+        applyWorker =
+                new ApplyWorker("n1", applier, machine.appliesQuickly(), stop, new NodeInstruments("n1", clock, 20));
         applyThread = new Thread(() -> {
             try {
                 applyWorker.run();
@@ -168,13 +157,32 @@ class ApplyWorkerTest {
     }
 
     /** A query can be slow, so the apply thread runs it. Later slots wait for it. */
+    private static ApplyTask query(Runnable action) {
+        ReadTask.Reader reader = new ReadTask.Reader() {
+            @Override
+            public void read() {
+                action.run();
+            }
+
+            @Override
+            public void answered(long slot, long ageMillis) {}
+
+            @Override
+            public void failed(ReadFailure failure) {
+                throw new AssertionError(failure);
+            }
+        };
+        var read = new ReadTask(ReadTask.Kind.LOCAL, 0, 0, 1_000, reader);
+        return new ApplyTask.Reads(1, List.of(new ApplyTask.Reads.Ready(read, 0, -1)));
+    }
+
     @Test
-    void lookupRunsOnTheApplyThreadBeforeLaterSlots() throws Exception {
+    void queryRunsOnTheApplyThreadBeforeLaterSlots() throws Exception {
         start();
         List<Thread> lookedBy = new ArrayList<>();
         CountDownLatch looks = new CountDownLatch(1);
         CountDownLatch goesOn = new CountDownLatch(1);
-        applyWorker.put(new ApplyTask.StatusLookup(OWN, BOOT, 1, fate -> {
+        applyWorker.put(query(() -> {
             lookedBy.add(Thread.currentThread());
             looks.countDown();
             try {
@@ -212,7 +220,7 @@ class ApplyWorkerTest {
                         }
                     }
                     if (chance.nextInt(50) == 0) {
-                        applyWorker.put(new ApplyTask.StatusLookup(OWN, BOOT, 1, fate -> assertNotNull(fate)));
+                        applyWorker.put(new ApplyTask.StatusLookup(1, OWN, BOOT, 1));
                     }
                     applyWorker.tryApplyHere();
                 }

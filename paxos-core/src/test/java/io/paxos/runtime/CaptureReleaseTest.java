@@ -13,6 +13,8 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
+import io.paxos.node.SnapshotTask;
+import io.paxos.node.SnapshotTasks;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.DataOutput;
@@ -39,17 +41,17 @@ class CaptureReleaseTest {
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final StopSignal stop = new StopSignal();
     private SnapshotWorker worker;
+    private SnapshotStore store;
 
     @BeforeEach
     void createWorker() throws IOException {
         worker = new SnapshotWorker(
                 "n1",
-                SnapshotStore.open(new FileStorage(Files.createDirectory(directory.resolve("n1")))),
                 new CallbackExecutor("n1", null, 100, new SnapshotWorkerTest.NodeListenerOfNothing(), stop),
-                new CoreInbox(1_000, false, stop),
                 stop,
                 new DutyCycleThrottle(100, stop),
                 new NodeInstruments("n1", new NodeClock(), 20));
+        store = SnapshotStore.open(new FileStorage(Files.createDirectory(directory.resolve("n1"))));
     }
 
     private void capture(long slot, Runnable onWrite) {
@@ -65,12 +67,12 @@ class CaptureReleaseTest {
                 calls.add("release " + slot);
             }
         };
-        worker.write(FOUNDING, new SnapshotContent(slot, 0, 0, new byte[0], state, null));
+        worker.queueWrite(new SnapshotTask.Write(FOUNDING, new SnapshotContent(slot, 0, 0, new byte[0], state, null)));
     }
 
     private void runUntil(String lastCall) throws Exception {
         FutureTask<Boolean> running = new FutureTask<>(() -> {
-            worker.run();
+            worker.run(new SnapshotTasks(store, report -> {}, worker), install -> {});
             return true;
         });
         new Thread(running).start();
@@ -86,7 +88,7 @@ class CaptureReleaseTest {
         capture(10, () -> {});
         runUntil("release 10");
         assertEquals(List.of("write 20", "release 20", "write 10", "release 10"), calls);
-        assertEquals(1, worker.files().store().kept().size());
+        assertEquals(1, store.kept().size());
     }
 
     @Test

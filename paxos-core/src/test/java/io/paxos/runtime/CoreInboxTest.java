@@ -19,7 +19,7 @@ class CoreInboxTest {
             new FoundingId(1, 2), 0, new MemberId(new NodeId(2), new Incarnation(3)), 1, new Message.Canvass(5, 0));
 
     private final StopSignal stop = new StopSignal();
-    private final CoreInbox inbox = new CoreInbox(3L * FrameCodec.encodedLength(FRAME), false, stop);
+    private final CoreInbox inbox = new CoreInbox(3L * FrameCodec.encodedLength(FRAME), false, stop, message -> {});
 
     @Test
     void framesBeyondTheBoundAreDroppedAndCountedOnce() {
@@ -34,7 +34,7 @@ class CoreInboxTest {
     /** With its headers, a catch-up page can exceed the inbox limit. If dropped, the node would never catch up. */
     @Test
     void aFrameLongerThanTheBoundIsTakenWhenNothingElseWaits() {
-        CoreInbox narrow = new CoreInbox(1, false, stop);
+        CoreInbox narrow = new CoreInbox(1, false, stop, message -> {});
         narrow.receive(FRAME);
         narrow.receive(FRAME);
         assertEquals(1, narrow.poll().size());

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.Driver;
+import io.paxos.node.DriverInput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -20,10 +21,10 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class CoreLockTest {
 
-    private static final CoreInbox.Input SOMETHING = Driver::endIteration; // only counted, never run
+    private static final DriverInput SOMETHING = Driver::endIteration; // only counted, never run
 
     private final StopSignal stop = new StopSignal();
-    private final CoreInbox inbox = new CoreInbox(1_000, false, stop);
+    private final CoreInbox inbox = new CoreInbox(1_000, false, stop, message -> {});
 
     private CoreLock turnstile(CoreLock.Iteration turn) {
         CoreLock coreLock = new CoreLock(inbox, stop, turn, () -> {});
@@ -165,8 +166,8 @@ class CoreLockTest {
         assertTrue(inside.await(30, TimeUnit.SECONDS));
         CountDownLatch closed = new CountDownLatch(1);
         Thread closer = new Thread(() -> {
-            coreLock.closePermanently();
-            closed.countDown();
+            stop.close();
+            coreLock.runAfterLastIteration(closed::countDown);
         });
         closer.start();
         assertFalse(closed.await(20, TimeUnit.MILLISECONDS));

@@ -31,6 +31,7 @@ import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -98,20 +99,23 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
         List<NodeId> ids =
                 IntStream.rangeClosed(1, voters).mapToObj(NodeId::new).toList();
         return new NodeRuntime(new NodeComponents(
-                new ClusterId("test"),
-                new FoundingPlan(ids, new QuorumSystem.Majority(), 1_024),
+                new NodeSettings(
+                        new ClusterId("test"),
+                        new FoundingPlan(ids, new QuorumSystem.Majority(), 1_024),
+                        false,
+                        DriverOptions.of(new Timing(10, 60, 90, 20), ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 2_000),
+                        100,
+                        1 << 20,
+                        100,
+                        100,
+                        1 << 24),
                 this,
                 SnapshotStore.open(new MemoryStorage()),
                 this,
                 this,
-                DriverOptions.of(new Timing(10, 60, 90, 20), ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 2_000),
-                100,
-                1 << 20,
-                100,
-                100,
-                1 << 24,
                 completionExecutor,
-                this));
+                this,
+                OptionalLong::empty));
     }
 
     // ---- journal --------------------------------------------------------------------------------------------

@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
@@ -67,8 +68,16 @@ final class HangingDisks {
         private Node(NodeId id) throws IOException {
             self = new MemberId(id, new Incarnation(100 + id.number()));
             runtime = new NodeRuntime(new NodeComponents(
-                    new ClusterId("test"),
-                    new FoundingPlan(voters, new QuorumSystem.Majority(), 1_024),
+                    new NodeSettings(
+                            new ClusterId("test"),
+                            new FoundingPlan(voters, new QuorumSystem.Majority(), 1_024),
+                            false,
+                            DriverOptions.of(TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, PATIENCE),
+                            100,
+                            1 << 20,
+                            100,
+                            100,
+                            1 << 24),
                     this,
                     SnapshotStore.open(new MemoryStorage()),
                     network.transport(id),
@@ -76,14 +85,9 @@ final class HangingDisks {
                         commands.add(new String(entry.command(), StandardCharsets.UTF_8));
                         return entry.command();
                     },
-                    DriverOptions.of(TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, PATIENCE),
-                    100,
-                    1 << 20,
-                    100,
-                    100,
-                    1 << 24,
                     null,
-                    this));
+                    this,
+                    OptionalLong::empty));
         }
 
         NodeRuntime runtime() {

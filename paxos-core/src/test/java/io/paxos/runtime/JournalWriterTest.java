@@ -17,6 +17,9 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.Value;
+import io.paxos.node.DriverInput;
+import io.paxos.node.JournalTasks;
+import io.paxos.node.JournalWrite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,14 +40,15 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class JournalWriterTest {
 
-    private static final CoreInbox.Input SOMETHING = Driver::endIteration; // only compared, never run
+    private static final DriverInput SOMETHING = Driver::endIteration; // only compared, never run
     private static final Ballot BALLOT = new Ballot(1, new MemberId(new NodeId(1), new Incarnation(1)));
 
     private final StopSignal stop = new StopSignal();
-    private final CoreInbox inbox = new CoreInbox(1_000, true, stop);
+    private final CoreInbox inbox = new CoreInbox(1_000, true, stop, message -> {});
     private final RecordingJournal journal = new RecordingJournal();
-    private final JournalWriter writer =
-            new JournalWriter(journal, inbox, stop, new NodeInstruments("n1", new NodeClock(), 20));
+    private final NodeClock clock = new NodeClock();
+    private final JournalWriter writer = new JournalWriter(
+            new JournalTasks(journal, inbox, clock::nowMillis), inbox, stop, new NodeInstruments("n1", clock, 20));
     private final AtomicReference<Throwable> endedBy = new AtomicReference<>();
     private final Thread thread = new Thread(() -> {
         try {
@@ -64,9 +68,9 @@ class JournalWriterTest {
         assertFalse(journal.threadsMet(), "two threads were in the journal at once");
     }
 
-    private static List<JournalWriter.Write> write(long sequence, int bytes) {
+    private static List<JournalWrite> write(long sequence, int bytes) {
         Proposal proposal = new Proposal(sequence, BALLOT, Value.of(new byte[bytes]));
-        return List.of(new JournalWriter.Write(sequence, List.of(new DurableRecord.Accepted(proposal))));
+        return List.of(new JournalWrite(sequence, List.of(new DurableRecord.Accepted(proposal))));
     }
 
     /** Writes as one core iteration does, waits for the append, and returns the appending thread. */
@@ -329,8 +333,8 @@ class JournalWriterTest {
                 inbox,
                 stop,
                 mayWait -> {
-                    List<JournalWriter.Write> writes = new ArrayList<>();
-                    for (CoreInbox.Input input : inbox.poll()) {
+                    List<JournalWrite> writes = new ArrayList<>();
+                    for (DriverInput input : inbox.poll()) {
                         if (input == SOMETHING) {
                             writes.addAll(write(taken.incrementAndGet(), 1));
                         }
@@ -376,20 +380,16 @@ class JournalWriterTest {
         writer.append(write(1, 1), false);
         writer.append(write(2, 1), false);
         thread.start();
-        try {
-            eventually("the writer retries", () -> journal.times("prepare") > 0);
-            writer.append(List.of(new JournalWriter.Write(3, List.of(new DurableRecord.KnownChosen(3)))), true);
-            writer.appendReserved();
-            long retries = journal.times("prepare");
-            eventually("the writer has seen the third write", () -> journal.times("prepare") > retries + 1);
-            assertEquals(upTo(1), journal.appended());
-            assertEquals(1, inbox.poll().size(), "the driver learns only of the shortage");
+        eventually("the writer retries", () -> journal.times("prepare") > 0);
+        writer.append(List.of(new JournalWrite(3, List.of(new DurableRecord.KnownChosen(3)))), true);
+        writer.appendReserved();
+        long retries = journal.times("prepare");
+        eventually("the writer has seen the third write", () -> journal.times("prepare") > retries + 1);
+        assertEquals(upTo(1), journal.appended());
+        assertEquals(1, inbox.poll().size(), "the driver learns only of the shortage");
 
-            journal.limitTo(Long.MAX_VALUE);
-            eventually("the driver learns of the force", () -> !inbox.isEmpty());
-            assertEquals(upTo(3), journal.appended());
-        } finally {
-            end(); // the replay of planted bugs skips @AfterEach
-        }
+        journal.limitTo(Long.MAX_VALUE);
+        eventually("the driver learns of the force", () -> !inbox.isEmpty());
+        assertEquals(upTo(3), journal.appended());
     }
 }

@@ -9,6 +9,8 @@ import io.paxos.driver.Divergence;
 import io.paxos.model.Ballot;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
+import io.paxos.node.SnapshotTask;
+import io.paxos.node.SnapshotTasks;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;
@@ -26,31 +28,31 @@ class SnapshotWorkerTest {
     @Test
     void abandonedTransferDoesNotBlockTheNext() throws IOException, InterruptedException {
         StopSignal stop = new StopSignal();
-        CoreInbox inbox = new CoreInbox(1_000, false, stop);
+        CoreInbox inbox = new CoreInbox(1_000, false, stop, message -> {});
         CallbackExecutor callbacks = new CallbackExecutor("n1", null, 100, new NodeListenerOfNothing(), stop);
         SnapshotStore store = SnapshotStore.open(new FileStorage(directory));
         SnapshotWorker snapshotWorker = new SnapshotWorker(
                 "n1",
-                store,
                 callbacks,
-                inbox,
                 stop,
                 new DutyCycleThrottle(100, stop),
                 new NodeInstruments("n1", new NodeClock(), 20));
         SnapshotId first = new SnapshotId(10, 5_000, 1);
         SnapshotId second = new SnapshotId(20, 6_000, 2);
-        snapshotWorker.receive(first);
-        snapshotWorker.store(first, 0, Value.of(new byte[10]));
-        snapshotWorker.receive(second);
-        snapshotWorker.store(first, 10, Value.of(new byte[10])); // a late piece of the abandoned snapshot
-        snapshotWorker.receive(first);
-        snapshotWorker.stopReceiving();
-        snapshotWorker.store(first, 20, Value.of(new byte[10])); // not answered: its file is closed
-        snapshotWorker.receive(first);
+        snapshotWorker.put(new SnapshotTask.Receive(first));
+        snapshotWorker.put(new SnapshotTask.Store(first, 0, Value.of(new byte[10])));
+        snapshotWorker.put(new SnapshotTask.Receive(second));
+        snapshotWorker.put(
+                new SnapshotTask.Store(first, 10, Value.of(new byte[10]))); // a late piece of the abandoned snapshot
+        snapshotWorker.put(new SnapshotTask.Receive(first));
+        snapshotWorker.put(new SnapshotTask.StopReceiving());
+        snapshotWorker.put(
+                new SnapshotTask.Store(first, 20, Value.of(new byte[10]))); // not answered: its file is closed
+        snapshotWorker.put(new SnapshotTask.Receive(first));
         AtomicReference<Throwable> thrown = new AtomicReference<>();
         Thread thread = new Thread(() -> {
             try {
-                snapshotWorker.run();
+                snapshotWorker.run(new SnapshotTasks(store, inbox, snapshotWorker), install -> {});
             } catch (Throwable died) {
                 thrown.set(died);
             }

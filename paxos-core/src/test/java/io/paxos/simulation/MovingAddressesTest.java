@@ -90,7 +90,7 @@ class MovingAddressesTest {
             scene.cluster.network().addresses().move(node.id(), node.id() + ":7201");
             node.start();
         }
-        scene.await("a connection from n2 to n3", () -> reaches(scene.node(2), scene.node(3)));
+        scene.await("a connection from n2 to n3", () -> reaches(scene, scene.node(2), scene.node(3)));
         MembershipScene.destroy(scene.node(1));
         scene.assertWorks();
     }
@@ -105,7 +105,9 @@ class MovingAddressesTest {
             scene.cluster.network().addresses().move(node.id(), node.id() + ":7201");
             node.start();
             for (SimulatedNode other : voters) {
-                scene.await("both connections", () -> other == node || (reaches(node, other) && reaches(other, node)));
+                scene.await(
+                        "both connections",
+                        () -> other == node || (reaches(scene, node, other) && reaches(scene, other, node)));
             }
         }
         assertFalse(scene.cluster.history().allowsChanges());
@@ -113,8 +115,8 @@ class MovingAddressesTest {
         scene.assertWorks();
     }
 
-    private static boolean reaches(SimulatedNode from, SimulatedNode to) {
+    private static boolean reaches(MembershipScene scene, SimulatedNode from, SimulatedNode to) {
         SimulatedProcess process = from.process();
-        return process != null && process.isReachable(to.id());
+        return process != null && scene.cluster.network().reaches(process.transport(), to.id());
     }
 }

@@ -9,7 +9,9 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 import io.paxos.simulation.property.Property;
 import io.paxos.simulation.trace.TraceEvent;
+import java.io.IOException;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -102,7 +104,7 @@ class SnapshotScenesTest {
      * starting empty.
      */
     @Test
-    void aVoterWhoseSnapshotsAreGoneFetchesTheStateAndKeepsItsVotes() {
+    void aVoterWhoseSnapshotsAreGoneFetchesTheStateAndKeepsItsVotes() throws IOException {
         int fetched = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             Scene scene = new Scene(seed, OPTIONS.withNodes(3, 3), new CounterWorkload());
@@ -110,7 +112,7 @@ class SnapshotScenesTest {
             SimulatedNode node = scene.node(2);
             node.crash(true);
             node.markDamaged();
-            boolean gone = node.disk().removeSnapshots();
+            boolean gone = removeSnapshots(node.disk());
             node.tryToStart();
             assertTrue(node.isUp(), "seed " + seed);
             scene.runMillis(1_000);
@@ -118,5 +120,16 @@ class SnapshotScenesTest {
             fetched += gone && scene.cluster.snapshotCounters().installed > 0 ? 1 : 0;
         }
         assertTrue(fetched >= 4, "fetched in " + fetched + " runs");
+    }
+
+    /** Deletes all snapshots, and returns whether there were any. */
+    private static boolean removeSnapshots(SimulatedDisk disk) throws IOException {
+        List<String> found =
+                disk.list().stream().filter(file -> file.endsWith(".snap")).toList();
+        for (String file : found) {
+            disk.delete(file);
+        }
+        disk.force();
+        return !found.isEmpty();
     }
 }

@@ -149,10 +149,7 @@ final class JournalMutants {
                                 "io.paxos.journal.DirectoryLockTest#identityOfAnotherProcessIsNotOverwritten",
                                 "simulated processes never share a directory"),
                 Mutant.of("deferred-write-reported", "S2", "a write that waits for space is reported as forced")
-                        .in("runtime/JournalWriter", "return deferred == null;", "return true;")
-                        .caughtBy(
-                                "io.paxos.runtime.JournalWriterTest#writeThatLacksSpaceIsNeitherReportedNorPassed",
-                                "the simulator has its own journal writer"),
+                        .in("node/JournalTasks", "return deferred == null ? driver", "return true ? driver"),
                 Mutant.of("history-before-earlier-records", "S16", "the membership history overtakes earlier records")
                         .in(
                                 "journal/SegmentedJournal",

@@ -108,8 +108,13 @@ final class SessionMutants {
                         .caughtBy(
                                 "io.paxos.driver.RestoredDirectoryTest#theCopyStopsBeforeItAcknowledgesACommand",
                                 "the simulator never restores a directory"),
+                Mutant.of("open-lookup-reported-lost", "C4", "a lookup calls a command lost that can still take effect")
+                        .in(
+                                "driver/OutcomeQueries",
+                                "case NOT_YET, FORGOTTEN -> unknown;",
+                                "case NOT_YET, FORGOTTEN -> NodeOutcomes.LOST;"),
                 Mutant.of("copy-not-marked", "S20", "a node that stopped as a copy can be started again")
-                        .in("driver/EffectExecutor", "ports.markAsCopy();", "")
+                        .in("driver/EffectExecutor", "workers.markAsCopy();", "")
                         .caughtBy(
                                 "io.paxos.driver.RestoredDirectoryTest#theCopyStopsBeforeItAcknowledgesACommand",
                                 "the simulator never restores a directory"),

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.SnapshotReadRequest;
+import io.paxos.driver.JournalRead;
+import io.paxos.driver.SnapshotPorts;
+import io.paxos.driver.WorkerPorts;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.Founding;
+import io.paxos.model.Membership;
+import io.paxos.model.Proposal;
+import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Collects the driver's tasks for the workers during an iteration, so that each queue receives them in one batch. */
+final class IterationOutput implements WorkerPorts, SnapshotPorts {
+
+    private final NodeWorkers workers;
+    private List<JournalWrite> writes = new ArrayList<>();
+    private List<ApplyTask> applyTasks = new ArrayList<>();
+
+    /** The slots that follow the last of {@link #applyTasks}. */
+    private List<Proposal> chosen = new ArrayList<>();
+
+    /** Reads and snapshot tasks, in order. */
+    private final List<Consumer<WorkQueues>> fileTasks = new ArrayList<>();
+
+    IterationOutput(NodeWorkers workers) {
+        this.workers = workers;
+    }
+
+    /**
+     * The writes come first, so that the leader's force overlaps with sending. The snapshot tasks come last, because
+     * the installation of a snapshot must follow the slots of this iteration.
+     */
+    void dispatchTo(WorkQueues queues) {
+        if (!writes.isEmpty()) {
+            List<JournalWrite> batch = writes;
+            writes = new ArrayList<>(batch.size());
+            queues.queueWrites(batch);
+        }
+        queues.flushFrames();
+        flushChosen();
+        if (!applyTasks.isEmpty()) {
+            List<ApplyTask> batch = applyTasks;
+            applyTasks = new ArrayList<>(batch.size());
+            queues.queueApplyTasks(batch);
+        }
+        for (int i = 0; i < fileTasks.size(); i++) {
+            fileTasks.get(i).accept(queues);
+        }
+        fileTasks.clear();
+    }
+
+    private void flushChosen() {
+        if (!chosen.isEmpty()) {
+            applyTasks.add(new ApplyTask.Slots(chosen));
+            chosen = new ArrayList<>(chosen.size());
+        }
+    }
+
+    private void addAfterSlots(ApplyTask task) {
+        flushChosen();
+        applyTasks.add(task);
+    }
+
+    private void addSnapshotTask(SnapshotTask task) {
+        fileTasks.add(queues -> queues.queueSnapshotTask(task));
+    }
+
+    @Override
+    public void append(long writeSequence, List<DurableRecord> records) {
+        writes.add(new JournalWrite(writeSequence, records));
+    }
+
+    @Override
+    public void readChosen(JournalRead read) {
+        fileTasks.add(queues -> queues.queueLogRead(read));
+    }
+
+    @Override
+    public void markAsCopy() {
+        workers.journal().markAsCopy();
+    }
+
+    @Override
+    public void onFounded(Membership membership) {
+        workers.applier().state().setFoundingMembership(membership);
+    }
+
+    @Override
+    public void apply(List<Proposal> proposals) {
+        chosen.addAll(proposals);
+    }
+
+    @Override
+    public void read(ApplyTask.Reads reads) {
+        addAfterSlots(reads);
+    }
+
+    @Override
+    public void lookUp(ApplyTask.StatusLookup lookup) {
+        addAfterSlots(lookup);
+    }
+
+    @Override
+    public SnapshotPorts snapshots() {
+        return this;
+    }
+
+    @Override
+    public void take(Founding founding) {
+        addAfterSlots(new ApplyTask.Take(founding));
+    }
+
+    @Override
+    public void readPiece(SnapshotReadRequest read) {
+        fileTasks.add(queues -> queues.queueSnapshotRead(read));
+    }
+
+    @Override
+    public void hold(SnapshotId id) {
+        addSnapshotTask(new SnapshotTask.Hold(id));
+    }
+
+    @Override
+    public void receive(SnapshotId id) {
+        addSnapshotTask(new SnapshotTask.Receive(id));
+    }
+
+    @Override
+    public void store(SnapshotId id, long offset, Value piece) {
+        addSnapshotTask(new SnapshotTask.Store(id, offset, piece));
+    }
+
+    @Override
+    public void stopReceiving() {
+        addSnapshotTask(new SnapshotTask.StopReceiving());
+    }
+
+    @Override
+    public void install(SnapshotId id) {
+        addSnapshotTask(new SnapshotTask.Finish(id));
+    }
+}

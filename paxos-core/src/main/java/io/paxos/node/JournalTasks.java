@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import io.paxos.driver.JournalRead;
+import io.paxos.journal.Journal;
+import io.paxos.journal.JournalSpace;
+import io.paxos.journal.UnknownSlotsException;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.Proposal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends the driver's writes to the journal in order, and reads chosen values from it.
+ * <pre>
+ * write ──▶ appended and forced ──▶ reported ── no further append ──▶ idle mark
+ *   └── a resource is missing ──▶ deferred ── shortage ends ──▶ appended and forced
+ * </pre>
+ *
+ * <p>An <i>idle mark</i> is a record that proves that the last batch was forced. See {@link Journal#markIdle}.
+ *
+ * <p>Any thread may call {@link #read} and {@link #markAsCopy}. The other methods allow one thread at a time. If one of
+ * them throws, the node must stop before the next call.
+ */
+public final class JournalTasks {
+
+    /** Measures or traces appends, on the appending thread. */
+    public interface Observer {
+        Observer NONE = new Observer() {};
+
+        default void beforeAppend(List<DurableRecord> records) {}
+
+        /** @param forced the leading records that were forced; the others are deferred */
+        default void afterAppend(List<DurableRecord> forced) {}
+    }
+
+    private final Journal journal;
+    private final ReportInbox inbox;
+    private final LongSupplier clockMillis;
+
+    private boolean idleMarkWritten = true;
+    private long lastAppendEndMillis;
+    private long ownershipCheckedMillis;
+
+    /**
+     * The records that wait for disk space, with the sequence of their last write. No other write may overtake them.
+     */
+    private @Nullable JournalWrite deferred;
+
+    /** Whether the last report to the driver was a shortage. */
+    private boolean reportedShortage;
+
+    /** @param clockMillis a monotonic clock */
+    public JournalTasks(Journal journal, ReportInbox inbox, LongSupplier clockMillis) {
+        this.journal = journal;
+        this.inbox = inbox;
+        this.clockMillis = clockMillis;
+        this.ownershipCheckedMillis = clockMillis.getAsLong();
+    }
+
+    /**
+     * Appends the deferred records and these writes with one force. The host passes the report to the inbox itself, so
+     * that it can first release a lock.
+     *
+     * @param writes may be empty
+     * @return the report that all of them are forced, or null if records are deferred or there were none
+     */
+    public @Nullable DriverInput append(List<JournalWrite> writes, Observer observer) throws IOException {
+        JournalWrite batch = merge(deferred, writes);
+        if (deferred != null && journal.space().isShort()) {
+            deferred = batch;
+            return null;
+        }
+        if (batch == null) {
+            return null;
+        }
+        List<DurableRecord> records = batch.records();
+        checkOwnershipIfDue(clockMillis.getAsLong());
+        observer.beforeAppend(records);
+        int forcedCount = journal.tryAppend(records);
+        lastAppendEndMillis = clockMillis.getAsLong();
+        idleMarkWritten &= forcedCount == 0;
+        boolean isComplete = forcedCount == records.size();
+        long sequence = batch.sequence();
+        deferred = isComplete
+                ? null
+                : new JournalWrite(sequence, new ArrayList<>(records.subList(forcedCount, records.size())));
+        observer.afterAppend(isComplete ? records : records.subList(0, forcedCount));
+        return deferred == null ? driver -> driver.onForced(sequence) : null;
+    }
+
+    /**
+     * Combines writes into one with the last sequence number. Reporting that number as forced also confirms all earlier
+     * writes. Adds to the records of {@code earlier} in place.
+     */
+    private static @Nullable JournalWrite merge(@Nullable JournalWrite earlier, List<JournalWrite> writes) {
+        if (writes.isEmpty()) {
+            return earlier;
+        }
+        if (earlier == null && writes.size() == 1) {
+            return writes.get(0);
+        }
+        List<DurableRecord> records = earlier == null ? new ArrayList<>() : earlier.records();
+        for (JournalWrite write : writes) {
+            records.addAll(write.records());
+        }
+        return new JournalWrite(writes.get(writes.size() - 1).sequence(), records);
+    }
+
+    /** Returns whether records wait for a resource. The host must then call {@link #append} even without new writes. */
+    public boolean hasDeferred() {
+        return deferred != null;
+    }
+
+    /** Returns whether the last append still lacks its idle mark. */
+    public boolean needsIdleMark() {
+        return !idleMarkWritten;
+    }
+
+    /**
+     * Writes the idle mark, reserves resources and checks the directory lock, as far as these are due. The host calls
+     * this method after its appends, and when the returned time has passed.
+     *
+     * @return the milliseconds until more work is due
+     */
+    public long runPeriodicWork() throws IOException {
+        long nowMillis = clockMillis.getAsLong();
+        checkOwnershipIfDue(nowMillis);
+        long untilMarkMillis = lastAppendEndMillis + Journal.IDLE_MARK_MILLIS - nowMillis;
+        if (untilMarkMillis <= 0) {
+            markIdle();
+        }
+        if (deferred != null && journal.space().isShort()) {
+            reportSpace(); // the driver must see a shortage until the deferred records are written
+        }
+        journal.prepare(); // also when idle, because another process can fill the disk
+        if (deferred == null) {
+            reportSpace();
+        }
+        long untilCheckMillis = ownershipCheckedMillis + Journal.OWNERSHIP_CHECK_MILLIS - nowMillis;
+        if (!idleMarkWritten) {
+            return Math.min(untilCheckMillis, untilMarkMillis);
+        }
+        return reportedShortage ? Math.min(untilCheckMillis, Journal.SPACE_RETRY_MILLIS) : untilCheckMillis;
+    }
+
+    /**
+     * Writes the idle mark if the last append lacks it. The host calls this method at an orderly stop, so that recovery
+     * can distinguish damage to the last batch from an interrupted write.
+     *
+     * <p>The host drops the writes that are still queued then, which is safe because the node has not acknowledged
+     * them. Appending them could leave a gap, because the stop may already have dropped an earlier write.
+     */
+    public void markIdle() throws IOException {
+        if (!idleMarkWritten) {
+            journal.markIdle();
+            idleMarkWritten = true;
+        }
+    }
+
+    /**
+     * Checks at intervals that no other process has taken over the directory. Each append calls this method too.
+     * Otherwise a process that resumes after a long suspension could write before its next periodic check.
+     */
+    private void checkOwnershipIfDue(long nowMillis) throws IOException {
+        if (nowMillis - ownershipCheckedMillis >= Journal.OWNERSHIP_CHECK_MILLIS) {
+            journal.checkOwnership();
+            ownershipCheckedMillis = nowMillis;
+        }
+    }
+
+    private void reportSpace() {
+        JournalSpace space = journal.space();
+        if (space.isShort() != reportedShortage) {
+            reportedShortage = space.isShort();
+            inbox.put(driver -> driver.onJournalSpace(!space.isShort(), space.detail()));
+        }
+    }
+
+    /**
+     * Reads chosen values and reports them. After an exception nothing is reported, so the host may repeat the call.
+     *
+     * @param lossObserver sees that the first requested values are lost; the driver then fetches them from a peer
+     */
+    public void read(JournalRead read, Consumer<UnknownSlotsException> lossObserver) throws IOException {
+        try {
+            List<Proposal> page = journal.readChosen(read.slots(), read.bytesMax());
+            inbox.put(driver -> driver.onChosenRead(read, page));
+        } catch (UnknownSlotsException unknown) {
+            lossObserver.accept(unknown);
+            inbox.put(driver -> driver.onChosenLost(read, unknown.slots()));
+        }
+    }
+
+    void markAsCopy() {
+        journal.markAsCopy();
+    }
+}

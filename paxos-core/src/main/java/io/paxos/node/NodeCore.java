@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import io.paxos.driver.Driver;
+import io.paxos.driver.DriverOptions;
+import io.paxos.driver.DriverPorts;
+import io.paxos.driver.SubmissionLimiter;
+import io.paxos.model.FoundingPlan;
+import io.paxos.protocol.Replica;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Assembles the {@link Driver} of a node, connects it to the workers, and runs it in iterations. The host calls
+ * {@link #runIteration} and then {@link #dispatchOutput}, from one thread at a time.
+ */
+public final class NodeCore {
+
+    private final IterationOutput output;
+    private final Driver driver;
+
+    /**
+     * @param plan the members and quorums that are configured for the cluster's first start
+     * @param joining whether the node joins a running cluster, in which case the plan only names the nodes to contact
+     * @param limiter limits the submitted commands in flight; the host reserves capacity before it submits a command
+     * @param ports the network, and the receiver of events
+     */
+    public NodeCore(
+            NodeWorkers workers,
+            FoundingPlan plan,
+            boolean joining,
+            DriverOptions options,
+            SubmissionLimiter limiter,
+            DriverPorts ports,
+            NodeSeeds seeds) {
+        Replica replica = new Replica(
+                workers.recovered(),
+                plan,
+                seeds.foundingId(),
+                options.timing(),
+                options.limits(),
+                options.leases(),
+                seeds.replica(),
+                joining);
+        this.output = new IterationOutput(workers);
+        this.driver = new Driver(
+                replica, workers.recovered(), workers.restored(), options, limiter, ports, output, seeds.driver());
+        driver.snapshots().resumeFrom(workers.partialSnapshot());
+    }
+
+    public Driver driver() {
+        return driver;
+    }
+
+    /**
+     * Passes the inputs to the driver in one iteration. If this method throws, the node must stop.
+     *
+     * @param nowMillis the time of the workers' clock; no input may be newer
+     * @return false if the node stopped before all inputs were processed; the output must then be dropped
+     */
+    public boolean runIteration(long nowMillis, List<DriverInput> inputs, BooleanSupplier isStopped) {
+        driver.beginIteration(nowMillis);
+        for (int i = 0; i < inputs.size(); i++) {
+            if (isStopped.getAsBoolean()) {
+                return false;
+            }
+            inputs.get(i).applyTo(driver);
+        }
+        driver.endIteration();
+        return true;
+    }
+
+    /** Passes the tasks that the driver has produced since the last call to the host's queues. */
+    public void dispatchOutput(WorkQueues queues) {
+        output.dispatchTo(queues);
+    }
+}

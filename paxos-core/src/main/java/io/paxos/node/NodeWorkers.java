@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import io.paxos.apply.LogApplier;
+import io.paxos.apply.RestorePoint;
+import io.paxos.apply.StartupState;
+import io.paxos.journal.Journal;
+import io.paxos.model.DurableState;
+import io.paxos.model.SnapshotId;
+import io.paxos.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The three workers of a node, and the state from which they start. The host runs them when it has queued tasks.
+ *
+ * @param recovered what the journal held when it was opened
+ * @param restored the position of the state machine at the start
+ * @param partialSnapshot the snapshot that an earlier process received in part, or {@link SnapshotId#NONE}
+ */
+public record NodeWorkers(
+        JournalTasks journal,
+        TaskApplier applier,
+        SnapshotTasks snapshots,
+        DurableState recovered,
+        RestorePoint restored,
+        SnapshotId partialSnapshot) {
+
+    /**
+     * Creates the workers, and restores the state machine from the newest intact snapshot.
+     *
+     * @param logApplier has applied nothing yet
+     * @param clockMillis the monotonic clock that also times the driver's iterations
+     * @param startupObserver sees the selected snapshot before it is restored
+     * @throws IOException if a verified snapshot cannot be read, or the state machine rejects it
+     */
+    public static NodeWorkers assemble(
+            Journal journal,
+            SnapshotStore store,
+            LogApplier logApplier,
+            ReportInbox inbox,
+            LongSupplier clockMillis,
+            SnapshotTasks.Host snapshotHost,
+            Consumer<StartupState> startupObserver)
+            throws IOException {
+        DurableState recovered = journal.recovered();
+        SnapshotTasks snapshots = new SnapshotTasks(store, inbox, snapshotHost);
+        StartupState startup = StartupState.find(store, recovered);
+        startupObserver.accept(startup);
+        RestorePoint restored = startup.restore(logApplier, snapshots.files(), recovered);
+        return new NodeWorkers(
+                new JournalTasks(journal, inbox, clockMillis),
+                new TaskApplier(logApplier, snapshots, inbox, clockMillis),
+                snapshots,
+                recovered,
+                restored,
+                startup.partial());
+    }
+}

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import io.paxos.apply.SnapshotContent;
+import io.paxos.model.Founding;
+import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
+
+/** A change of the snapshot files. {@link SnapshotTasks} runs these tasks in order. */
+public sealed interface SnapshotTask {
+
+    /** Writes this node's own snapshot. Whichever code takes the task from its queue must release the capture. */
+    record Write(Founding founding, SnapshotContent capture) implements SnapshotTask {}
+
+    /** Retains the snapshot that another member is fetching, and releases the previously retained one. */
+    record Hold(SnapshotId id) implements SnapshotTask {}
+
+    /** Starts or resumes receiving a snapshot. */
+    record Receive(SnapshotId id) implements SnapshotTask {}
+
+    /** Stores a piece of the incoming snapshot. */
+    record Store(SnapshotId id, long offset, Value piece) implements SnapshotTask {}
+
+    /** Verifies the received snapshot, makes it durable, and queues its installation. */
+    record Finish(SnapshotId id) implements SnapshotTask {}
+
+    /** Closes the file of the incoming snapshot. */
+    record StopReceiving() implements SnapshotTask {}
+}

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import io.paxos.apply.AppliedReport;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.CommandStatus;
+import io.paxos.apply.InstallResult;
+import io.paxos.apply.LogApplier;
+import io.paxos.apply.ReadBatchResult;
+import io.paxos.model.Proposal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * Applies chosen slots in order, and runs the tasks between them: snapshots, reads, lookups and session attachments.
+ * One thread at a time may run it. If {@link #run} throws, the node must stop before the next call.
+ */
+public final class TaskApplier {
+
+    /**
+     * Maximum number of slots to apply before their results are reported to the core. Without a limit, the first
+     * results of a long batch would wait for its last slot.
+     */
+    public static final int SLOTS_PER_REPORT = 64;
+
+    /** Controls and observes a batch, on the applying thread. */
+    public interface Host {
+
+        /** Returns whether the node has stopped. The rest of the batch is then dropped. */
+        boolean isStopped();
+
+        /** Returns whether the applying thread will run the core after this batch in any case. */
+        default boolean runsCoreNext() {
+            return false;
+        }
+
+        default void beforeSlots(List<Proposal> slots) {}
+
+        /** Precedes the delivery of the report. */
+        default void afterSlots(AppliedReport report) {}
+
+        /** @param name names a call that blocks further slots, such as "a query" */
+        default void beforeCall(String name) {}
+
+        default void afterCall() {}
+
+        /** Runs a read that is safe to repeat, because it changes nothing until it has opened all its files. */
+        default void readFiles(FileTask read) throws IOException {
+            read.run();
+        }
+
+        /** Precedes the delivery of the report. */
+        default void afterInstall(InstallResult report) {}
+
+        /** Follows each task that does not apply slots. */
+        default void afterTask() {}
+    }
+
+    private final LogApplier logApplier;
+    private final SnapshotTasks snapshots;
+    private final ReportInbox inbox;
+    private final LongSupplier clockMillis;
+
+    /** @param clockMillis the clock that also times the driver's iterations */
+    public TaskApplier(LogApplier logApplier, SnapshotTasks snapshots, ReportInbox inbox, LongSupplier clockMillis) {
+        this.logApplier = logApplier;
+        this.snapshots = snapshots;
+        this.inbox = inbox;
+        this.clockMillis = clockMillis;
+    }
+
+    /** Returns the applied state. Only the applying thread may read it. */
+    public LogApplier state() {
+        return logApplier;
+    }
+
+    /**
+     * Runs the tasks in order. Consecutive slots share their reports.
+     *
+     * @throws IOException if a received snapshot cannot be restored
+     */
+    public void run(List<ApplyTask> batch, Host host) throws IOException {
+        if (batch.size() == 1 && batch.get(0) instanceof ApplyTask.Slots only) {
+            apply(only.chosen(), host);
+            return;
+        }
+        List<Proposal> slots = new ArrayList<>();
+        for (ApplyTask task : batch) {
+            if (task instanceof ApplyTask.Slots more) {
+                slots.addAll(more.chosen());
+                continue;
+            }
+            apply(slots, host);
+            slots.clear();
+            if (host.isStopped()) {
+                return;
+            }
+            runTask(task, host);
+            host.afterTask();
+        }
+        apply(slots, host);
+    }
+
+    private void apply(List<Proposal> slots, Host host) {
+        for (int from = 0; from < slots.size() && !host.isStopped(); from += SLOTS_PER_REPORT) {
+            List<Proposal> chunk = slots.size() <= SLOTS_PER_REPORT
+                    ? slots
+                    : slots.subList(from, Math.min(slots.size(), from + SLOTS_PER_REPORT));
+            host.beforeSlots(chunk);
+            AppliedReport report = logApplier.apply(chunk);
+            host.afterSlots(report);
+            // The core completes the futures, so it must run at once if a caller waits for these results.
+            if (report.concernsOwnSession() && !host.runsCoreNext()) {
+                inbox.putAndRun(driver -> driver.onApplied(report));
+            } else {
+                inbox.putWithoutWakeup(driver -> driver.onApplied(report));
+            }
+        }
+    }
+
+    private void runTask(ApplyTask task, Host host) throws IOException {
+        if (task instanceof ApplyTask.Take take) {
+            host.beforeCall("snapshot()");
+            snapshots.capture(take.founding(), logApplier);
+            host.afterCall();
+        } else if (task instanceof ApplyTask.Install install) {
+            host.beforeCall("restore()");
+            host.readFiles(() -> install(install, host));
+            host.afterCall();
+        } else if (task instanceof ApplyTask.Reads reads) {
+            host.beforeCall("a query");
+            ReadBatchResult report = reads.readAll(logApplier.applied(), clockMillis);
+            host.afterCall();
+            inbox.putAndRun(driver -> driver.onReadsDone(report));
+        } else if (task instanceof ApplyTask.Attach attach) {
+            logApplier.attach(attach.session(), attach.boot(), attach.receiver());
+        } else if (task instanceof ApplyTask.Detach detach) {
+            logApplier.detach(detach.session(), detach.receiver());
+        } else if (task instanceof ApplyTask.StatusLookup lookup) {
+            CommandStatus status = logApplier.statusOf(lookup.session(), lookup.boot(), lookup.sequence());
+            inbox.put(driver -> driver.completeLookup(lookup.id(), status));
+        } else {
+            throw new IllegalArgumentException("unknown task: " + task);
+        }
+    }
+
+    private void install(ApplyTask.Install install, Host host) throws IOException {
+        InstallResult report = snapshots.files().restore(install.id(), null, logApplier);
+        host.afterInstall(report);
+        inbox.put(driver -> driver.snapshots().onInstallFinished(report));
+    }
+}

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.apply.LogApplier;
+import io.paxos.model.DurableState;
+import io.paxos.model.SessionId;
+import io.paxos.node.NodeWorkers;
+import io.paxos.runtime.NodeThreads.ThreadRole;
+import java.io.IOException;
+import java.util.List;
+
+/** Gives each of a node's {@link NodeWorkers} a queue and a thread. */
+record WorkerThreads(
+        NodeWorkers tasks, JournalWriter journal, ApplyWorker apply, DiskReader reader, SnapshotWorker snapshots) {
+
+    /**
+     * Creates the workers, and restores the state machine. Starts no thread.
+     *
+     * @throws IOException if a verified snapshot cannot be read, or the state machine rejects it
+     */
+    static WorkerThreads assemble(
+            NodeComponents components,
+            CoreInbox inbox,
+            CallbackExecutor callbacks,
+            StopSignal stop,
+            NodeInstruments instruments)
+            throws IOException {
+        DurableState recovered = components.journal().recovered();
+        String node = recovered.self().node().toString();
+        var throttle = new DutyCycleThrottle(components.settings().snapshotWritePercentMax(), stop);
+        var snapshots = new SnapshotWorker(node, callbacks, stop, throttle, instruments);
+        var startup = new StartupReporter(node, recovered.floor());
+        NodeWorkers tasks = NodeWorkers.assemble(
+                components.journal(),
+                components.snapshots(),
+                new LogApplier(components.application(), SessionId.ofNode(recovered.self()), recovered.boot()),
+                inbox,
+                instruments.clock()::nowMillis,
+                snapshots,
+                startup::beforeRestore);
+        startup.afterRestore();
+        return new WorkerThreads(
+                tasks,
+                new JournalWriter(tasks.journal(), inbox, stop, instruments),
+                new ApplyWorker(node, tasks.applier(), components.application().appliesQuickly(), stop, instruments),
+                new DiskReader(tasks.journal(), tasks.snapshots(), stop),
+                snapshots);
+    }
+
+    /** Creates the threads without starting them. */
+    void addTo(NodeThreads threads) {
+        threads.add(ThreadRole.JOURNAL, journal::run);
+        threads.add(ThreadRole.APPLY, apply::run);
+        threads.add(ThreadRole.READ, reader::run);
+        threads.add(ThreadRole.SNAPSHOT, () -> snapshots.run(tasks.snapshots(), apply::put));
+    }
+
+    /**
+     * Does the small work that the calling thread's iteration has left. Writes to the journal before it applies chosen
+     * slots, because other members wait for this node's vote.
+     */
+    void runOnBorrowedThread() throws IOException {
+        journal.appendReserved();
+        apply.tryApplyHere();
+    }
+
+    /** Returns the actions that close the queues, so that the threads can end. */
+    List<NodeThreads.Body> queueClosers() {
+        return List.of(journal::close, apply::close, reader::close, snapshots::close);
+    }
+}

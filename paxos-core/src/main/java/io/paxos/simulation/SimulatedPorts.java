@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.driver.Divergence;
+import io.paxos.driver.DriverPorts;
+import io.paxos.driver.PeerPorts;
+import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
+import io.paxos.model.NodeId;
+import io.paxos.protocol.Notice;
+import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.transport.Peer;
+import java.util.List;
+import java.util.Set;
+
+/** Connects the driver of one process to the simulated network, and records its events. */
+final class SimulatedPorts implements DriverPorts {
+
+    private final SimulatedProcess process;
+    private final SimulatedNode node;
+    private final SimulatedCluster cluster;
+    private final SimulatedTransport transport;
+    private final PeerPorts peers;
+
+    SimulatedPorts(
+            SimulatedProcess process,
+            SimulatedNode node,
+            SimulatedCluster cluster,
+            SimulatedTransport transport,
+            long boot) {
+        this.process = process;
+        this.node = node;
+        this.cluster = cluster;
+        this.transport = transport;
+        this.peers = cluster.network().addresses().newPorts(node, boot, transport, cluster.network());
+    }
+
+    @Override
+    public void send(NodeId to, Frame frame) {
+        if (!process.isDead()) {
+            cluster.network().send(transport, to, frame);
+        }
+    }
+
+    @Override
+    public int frameVersion(NodeId peer) {
+        return node.runsOldRelease() || cluster.node(peer).runsOldRelease()
+                ? FrameCodec.MEMBERSHIP_VERSION - 1
+                : FrameCodec.VERSION_MAX;
+    }
+
+    @Override
+    public boolean isReachable(NodeId peer) {
+        return cluster.network().reaches(transport, peer);
+    }
+
+    @Override
+    public Set<NodeId> backloggedPeers() {
+        return node.runsOldRelease() ? Set.of() : cluster.network().backloggedSenders(node);
+    }
+
+    @Override
+    public PeerPorts peers() {
+        return peers;
+    }
+
+    @Override
+    public void setPeers(List<Peer> members) {
+        cluster.network().connections().setPeers(transport, members);
+    }
+
+    @Override
+    public void onNotice(Notice notice) {
+        if (notice instanceof Notice.LeaderChanged changed) {
+            cluster.recorder()
+                    .record(new TraceEvent.LeaderChanged(
+                            cluster.nowMicros(), node.id(), changed.leader(), changed.leadsHere()));
+        } else if (notice instanceof Notice.CommandsRefused refused) {
+            process.onCommandsRefused(refused);
+        }
+    }
+
+    @Override
+    public void onDiverged(Divergence divergence) {
+        process.fail(divergence.toString(), false); // always a bug: no fault excuses replicas that differ
+    }
+
+    @Override
+    public void mustStop(String reason) {
+        process.fail(reason, node.hasCauseToStop());
+    }
+}

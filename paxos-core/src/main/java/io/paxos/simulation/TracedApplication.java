@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.apply.Application;
+import io.paxos.apply.CapturedState;
+import io.paxos.apply.MemberTable;
+import io.paxos.apply.RestorePoint;
+import io.paxos.model.Entry;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.Proposal;
+import io.paxos.simulation.trace.Fingerprint;
+import io.paxos.simulation.trace.TraceEvent;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** Wraps the workload's state machine in one process, and records what it applies and restores. */
+final class TracedApplication implements Application {
+
+    private final SimulatedNode node;
+    private final SimulatedCluster cluster;
+    private final SimulatedRelease release;
+    private final long boot;
+    private final StateMachine machine;
+
+    /** A running hash of all applied slots. Snapshots include it, so it is comparable between all nodes. */
+    private long appliedHash;
+
+    TracedApplication(SimulatedNode node, SimulatedCluster cluster, SimulatedRelease release, long boot) {
+        this.node = node;
+        this.cluster = cluster;
+        this.release = release;
+        this.boot = boot;
+        this.machine = cluster.newStateMachine();
+    }
+
+    /** Records a slot before its commands are applied. */
+    void recordSlot(Proposal proposal) {
+        appliedHash = new Fingerprint()
+                .add(appliedHash)
+                .add(proposal.slot())
+                .add(proposal.value().checksum())
+                .add(proposal.value().length())
+                .value();
+        cluster.recorder().record(new TraceEvent.Applied(cluster.nowMicros(), node.id(), boot, proposal, appliedHash));
+    }
+
+    void recordRestore(RestorePoint point) {
+        cluster.recorder()
+                .record(new TraceEvent.Restored(cluster.nowMicros(), node.id(), boot, point.slot(), appliedHash));
+        checkMembers(point.slot(), point.members());
+    }
+
+    /**
+     * Checks the applied membership against the one that the simulator derives from all nodes' votes. The checks of the
+     * trace cannot do this, because they see only the membership that a node writes to its journal.
+     */
+    void checkMembers(long appliedSlot, @Nullable MemberTable members) {
+        MembershipHistory expected = cluster.recorder().historyAsOf(appliedSlot);
+        MembershipHistory actual = members == null ? cluster.recorder().historyAsOf(0) : members.history();
+        if (!actual.equals(expected)) {
+            cluster.recorder()
+                    .reportViolation(
+                            "OneMembershipPerSlot",
+                            node.id() + " has applied slot " + appliedSlot + " with " + actual
+                                    + ", but the log results in " + expected);
+        }
+    }
+
+    byte[] query(byte[] query) {
+        return machine.query(query);
+    }
+
+    @Override
+    public byte[] apply(Entry entry) {
+        long operation = OperationPayload.operationOf(entry.command());
+        byte[] result = machine.apply(new Entry(
+                entry.position(),
+                entry.agreedTimeMillis(),
+                entry.session(),
+                OperationPayload.commandOf(entry.command())));
+        cluster.recorder()
+                .recordExecuted(
+                        new TraceEvent.Executed(
+                                cluster.nowMicros(),
+                                node.id(),
+                                boot,
+                                operation,
+                                entry.position(),
+                                OperationPayload.checksumOf(result)),
+                        entry.agreedTimeMillis());
+        return release.mark(result);
+    }
+
+    @Override
+    public int release() {
+        return release.releaseOf(machine);
+    }
+
+    @Override
+    public OptionalLong digest() {
+        return release.digestOf(machine);
+    }
+
+    @Override
+    public CapturedState capture() {
+        Snapshot snapshot = machine.snapshot();
+        long capturedHash = appliedHash;
+        return new CapturedState() {
+            @Override
+            public void writeTo(DataOutput out) throws IOException {
+                out.writeLong(capturedHash);
+                snapshot.writeTo(out);
+            }
+
+            @Override
+            public void release() {
+                snapshot.releaseCapture();
+            }
+        };
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        appliedHash = in.readLong();
+        machine.restore(in);
+    }
+}
