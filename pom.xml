@@ -118,7 +118,12 @@
     <!-- Many tests wait for timeouts and disks, so four JVMs are needed to use two cores. -->
     <test.forks>4</test.forks>
     <it.forks>2</it.forks>
-    <!-- These tests measure cost or time, or need the optimizing JIT. They run after the others, in one JVM. -->
+    <!-- These tests only compute. They share one JVM and two threads, so that the JIT compiles their code once. -->
+    <test.simulations>none</test.simulations>
+    <!-- With the default inlining, the JIT takes as much processor time as the simulations. -->
+    <test.simulations.jit>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6
+      -XX:LoopOptsCount=5</test.simulations.jit>
+    <!-- These tests measure cost or time. They run after the others, in one JVM with the default JIT. -->
     <test.exclusive>**/*CostTest.java</test.exclusive>
     <it.exclusive>none</it.exclusive>
     <!-- Each library module lists the classes of its test jar in test.shared. -->
@@ -584,8 +589,29 @@
                   <argLine>${test.jvm} ${test.jvm.jit} -XX:+EnableDynamicAgentLoading</argLine>
                   <excludes>
                     <exclude>**/*$*</exclude>
+                    <exclude>${test.simulations}</exclude>
                     <exclude>${test.exclusive}</exclude>
                   </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>simulations</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <!-- Each of the two threads needs the heap of one test JVM. -->
+                  <argLine>${test.jvm} -Xmx2g -Xmn256m ${test.simulations.jit}</argLine>
+                  <includes>
+                    <include>${test.simulations}</include>
+                  </includes>
+                  <properties>
+                    <configurationParameters>${test.configuration}
+                      junit.jupiter.execution.parallel.enabled = true
+                      junit.jupiter.execution.parallel.mode.classes.default = concurrent
+                      junit.jupiter.execution.parallel.config.strategy = fixed
+                      junit.jupiter.execution.parallel.config.fixed.parallelism = 2</configurationParameters>
+                  </properties>
                 </configuration>
               </execution>
               <execution>
@@ -656,6 +682,7 @@
         <test.forks>2</test.forks>
         <it.forks>1</it.forks>
         <test.jvm.jit/>
+        <test.simulations.jit/>
         <errorprone.irrelevant/>
       </properties>
     </profile>

@@ -29,7 +29,7 @@
       **/cost/Costs*,
       **/cost/CountedStorage*,
       **/cost/ThreadCosts*</test.shared>
-    <test.exclusive>**/*CostTest.java, **/simulation/*Test.java, **/explore/*Test.java</test.exclusive>
+    <test.simulations>**/simulation/*Test.java, **/explore/*Test.java, **/RecordedSeedsTest.java</test.simulations>
   </properties>
 
   <dependencies>

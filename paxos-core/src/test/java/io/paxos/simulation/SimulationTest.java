@@ -17,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -26,9 +25,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
 
     private static final SimulationOptions QUIET = SimulationOptions.DEFAULT.withFaults(FaultPlan.none());
@@ -172,15 +174,16 @@ class SimulationTest {
         assertTrue(foundOut >= putBack / 2, foundOut + " of " + putBack + " were detected");
     }
 
-    private static List<SimulationResult> runs(FaultClass fault, int seeds) {
+    /** Runs each seed on demand, because the traces of all seeds together would fill the heap. */
+    private static Iterable<SimulationResult> runs(FaultClass fault, int seeds) {
         SimulationOptions options = SimulationOptions.DEFAULT
                 .withFaults(FaultPlan.only(fault))
                 .withNodes(3, 5)
                 .withTrace(10, 1_000_000);
-        return LongStream.rangeClosed(1, seeds)
+        return () -> LongStream.rangeClosed(1, seeds)
                 .mapToObj(seed ->
                         Simulation.of(new KeyValueWorkload(3)).with(options).run(seed))
-                .toList();
+                .iterator();
     }
 
     @Test

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -78,21 +77,6 @@ class PlantedBugsTest {
         System.out.printf(
                 "%-36s %-4s %s, %d ms%n", mutant.id(), mutant.hazard(), by, (System.nanoTime() - began) / 1_000_000);
         return null;
-    }
-
-    /** A seed proves nothing if it also fails without the bug. */
-    @Test
-    @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
-    void everyRecordedSeedPassesWithoutItsBug() throws IOException {
-        Map<String, Kill> recorded = Kill.readAll();
-        for (boolean changesMembers : List.of(false, true)) {
-            LongFunction<String[]> untouched = MutantLibrary.untouched(changesMembers);
-            Ledger.all().stream()
-                    .filter(mutant -> mutant.changesMembers() == changesMembers && recorded.containsKey(mutant.id()))
-                    .mapToLong(mutant -> recorded.get(mutant.id()).seed())
-                    .distinct()
-                    .forEach(seed -> assertEquals(List.of(), List.of(untouched.apply(seed)), () -> "seed " + seed));
-        }
     }
 
     @Test
