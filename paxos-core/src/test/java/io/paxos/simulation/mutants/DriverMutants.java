@@ -30,8 +30,8 @@ final class DriverMutants {
                 Mutant.of("refusal-taken-for-final", "C4", "a change that still waits is reported as refused")
                         .in(
                                 "driver/PendingChanges",
-                                "each.progress = open;",
-                                "each.progress = open; outcome = new ChangeOutcome.Refused(open.reason(), \"\");")
+                                "if (removed) {",
+                                "outcome = new ChangeOutcome.Refused(open.reason(), \"\"); if (removed) {")
                         .caughtBy(CHANGES + "changeBetweenTheTwoStepsLeavesALearner", NO_SEED),
                 Mutant.of("done-before-complete", "M4", "a change is done as soon as it is chosen")
                         .in("driver/PendingChanges", "current.version() > plan.finalVersion() ||", "true ||")
