@@ -68,7 +68,11 @@ final class NodeShutdown {
 
     /** The body of the stop thread. The supplier returns the number of iterations that the core has completed. */
     void run(LongSupplier iterations, NodeThreads.Body periodicWork) {
-        watchCore(iterations, periodicWork);
+        try {
+            watchCore(iterations, periodicWork);
+        } catch (Throwable thrown) { // Even a wait allocates, so it fails if the heap is exhausted.
+            stop.fail("watching the core", thrown);
+        }
         shutDown();
     }
 
@@ -104,6 +108,15 @@ final class NodeShutdown {
 
     /** Completes all open requests, ends the threads, and closes the transport and the journal. */
     void shutDown() {
+        try {
+            runSteps();
+        } finally {
+            stop.endedLatch().countDown(); // An application that waits for the end must be able to exit.
+        }
+        attempt(callbacks::runRemaining); // This step is last, because a callback may block this thread.
+    }
+
+    private void runSteps() {
         StopSignal.Stop reason = stop.reason();
         attempt(requests.publisher()::end);
         if (reason != null && reason.kind() == StopSignal.Kind.FAILED) {
@@ -138,8 +151,6 @@ final class NodeShutdown {
         }
         attempt(() -> LOG.info("{}: {}", node, applyEnded ? "ended" : "ended, but the state machine is still running"));
         attempt(() -> shutdownFinished.complete(true));
-        stop.endedLatch().countDown();
-        attempt(callbacks::runRemaining); // This step is last, because a callback may block this thread.
     }
 
     private void reportLeadershipEnd() {

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.paxos.driver.DriverOptions;
+import io.paxos.protocol.ProtocolLimits;
+import io.paxos.protocol.Timing;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class NodeShutdownTest {
+
+    /** With an exhausted heap, any line of the stop thread can throw. Here its missing parts have that effect. */
+    @Test
+    void theNodeEndsEvenIfTheStopThreadFailsBeforeAndDuringTheShutdown() {
+        StopSignal stop = new StopSignal();
+        DriverOptions options = DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000);
+        var settings = new NodeSettings(null, null, false, options, 1, 1, 1, 1, 1);
+        var components = new NodeComponents(settings, null, null, null, null, null, null, null);
+        var shutdown = new NodeShutdown("n1", components, stop, null, null, null, null, List.of());
+        OutOfMemoryError planted = new OutOfMemoryError("planted");
+
+        assertThrows(
+                NullPointerException.class,
+                () -> shutdown.run(
+                        () -> {
+                            throw planted;
+                        },
+                        () -> {}));
+
+        assertSame(planted, stop.reason().cause());
+        assertEquals(0, stop.endedLatch().getCount());
+    }
+}
