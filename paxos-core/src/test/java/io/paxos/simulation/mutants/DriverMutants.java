@@ -157,14 +157,18 @@ final class DriverMutants {
                                 "if (local != null) {\n                attached.result(local, result);"),
                 Mutant.of("unknown-called-refused", "C4", "a sent command is reported as refused at its deadline")
                         .in(
-                                "driver/NodeSession",
+                                "driver/OwnCommands",
                                 "finish(pending, NodeOutcomes.timedOut(id, boot, pending.sequence));",
                                 "finish(pending, NodeOutcomes.NO_LEADER);"),
                 Mutant.of("refused-elsewhere-forgotten", "C4", "commands that another node refused are not resent")
                         .in(
                                 "driver/NodeSession",
                                 "sendAgainFrom(firstSequence);\n            pause(reason, nowMillis);",
-                                "sent.clear(); cursor = nextSequence;")
+                                "commands.forgetSent(); cursor = commands.nextSequence();")
+                        .in(
+                                "driver/OwnCommands",
+                                "boolean hasSent() {",
+                                "void forgetSent() { sent.clear(); } boolean hasSent() {")
                         .thatStalls());
     }
 }
