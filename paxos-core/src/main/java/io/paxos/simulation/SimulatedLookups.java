@@ -43,8 +43,7 @@ final class SimulatedLookups {
                 return;
             }
             process.lookUpOutcome(command, random.nextLong(1, 4 * electionMillis), outcome -> {
-                boolean isOpen = outcome instanceof CommandOutcome.Unknown || outcome instanceof CommandOutcome.Failed;
-                if (!isOpen) {
+                if (isFinal(outcome)) {
                     check(operation, node, outcome);
                 } else if (attemptsLeft > 1) {
                     schedule(operation, command, submitter, attemptsLeft - 1);
@@ -53,13 +52,20 @@ final class SimulatedLookups {
         });
     }
 
+    /** Any other refusal than LOST concerns the lookup, for example because the node was closed. */
+    private static boolean isFinal(CommandOutcome outcome) {
+        return outcome instanceof CommandOutcome.Refused refused
+                ? refused.reason() == CommandOutcome.Reason.LOST
+                : outcome instanceof CommandOutcome.Applied || outcome instanceof CommandOutcome.ResultGone;
+    }
+
     private void check(long operation, SimulatedNode node, CommandOutcome outcome) {
         TraceEvent.Executed executed = executions.get(operation);
         String claim = node.id() + " reports that operation " + operation;
-        if (outcome instanceof CommandOutcome.Refused refused) {
+        if (outcome instanceof CommandOutcome.Refused) {
             reportedLost.add(operation);
             if (executed != null) {
-                report(claim + " had no effect (" + refused.reason() + "), but it ran at " + executed.position());
+                report(claim + " had no effect, but it ran at " + executed.position());
             }
         } else if (executed == null) {
             report(claim + " took effect, but no node has executed it");
