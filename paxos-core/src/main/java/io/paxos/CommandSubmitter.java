@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.driver.NodeOutcomes;
 import io.paxos.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.Optional;
@@ -65,16 +66,11 @@ final class CommandSubmitter {
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
         CompletableFuture<Outcome> future = new CompletableFuture<>();
         runtime.lookUpOutcome(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
-            Outcome answer = outcomeMapper.outcomeOf(outcome, true);
-            // Only LOST proves that the command had no effect. Any other refusal concerns the lookup, for example
-            // because this node has stopped, so the command's outcome stays unknown.
-            boolean unknown = answer instanceof Outcome.Unknown
-                    || (answer instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.LOST);
             future.complete(
-                    unknown
-                            ? new Outcome.Unknown(
-                                    Optional.of(token), "this node does not know the outcome of the command")
-                            : answer);
+                    NodeOutcomes.settlesLookup(outcome)
+                            ? outcomeMapper.outcomeOf(outcome, true)
+                            : new Outcome.Unknown(
+                                    Optional.of(token), "this node does not know the outcome of the command"));
         });
         return future;
     }

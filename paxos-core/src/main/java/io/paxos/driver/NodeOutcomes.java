@@ -41,6 +41,16 @@ public final class NodeOutcomes {
         return new CommandOutcome.Unknown(session, boot, sequence, DEADLINE_PASSED);
     }
 
+    /**
+     * Returns whether the answer to a lookup reveals the command's outcome. Of the refusals, only {@link #LOST} does.
+     * Any other one concerns the lookup, for example because the node was closed.
+     */
+    public static boolean settlesLookup(CommandOutcome answer) {
+        return answer instanceof Refused refused
+                ? refused.reason() == Reason.LOST
+                : answer instanceof CommandOutcome.Applied || answer instanceof CommandOutcome.ResultGone;
+    }
+
     /** Returns the reason that a client receives when a member refuses its commands. */
     public static SessionReceiver.Refusal refusalOf(RefusalReason reason) {
         return reason == RefusalReason.OVERLOADED

@@ -71,7 +71,7 @@ public final class TaskApplier {
         this.clockMillis = clockMillis;
     }
 
-    /** Returns the applied state. Only the applying thread may read it. */
+    /** Returns the applied state. Only the applying thread may use it, unless a method allows others. */
     public LogApplier state() {
         return logApplier;
     }

@@ -5,7 +5,6 @@ import io.paxos.driver.JournalRead;
 import io.paxos.journal.Journal;
 import io.paxos.model.DurableRecord;
 import io.paxos.node.DriverInput;
-import io.paxos.node.FileTask;
 import io.paxos.node.JournalTasks;
 import io.paxos.node.JournalWrite;
 import io.paxos.simulation.trace.TraceEvent;
@@ -118,7 +117,11 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
     }
 
     private void runPeriodicWork() {
-        runOrFail(() -> wakeWithin(tasks.runPeriodicWork()));
+        try {
+            wakeWithin(tasks.runPeriodicWork());
+        } catch (IOException | RuntimeException failed) {
+            fail(failed);
+        }
     }
 
     private void wakeWithin(long millis) {
@@ -144,14 +147,6 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
         }
     }
 
-    private void runOrFail(FileTask task) {
-        try {
-            task.run();
-        } catch (IOException | RuntimeException failed) {
-            fail(failed);
-        }
-    }
-
     private void fail(Exception failed) {
         process.fail("the journal failed: " + failed.getMessage(), node.disk().hasFailed());
     }
@@ -169,7 +164,11 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
 
     /** Writes the last idle mark, as a process does at an orderly stop. */
     void close() {
-        runOrFail(tasks::markIdle);
+        try {
+            tasks.markIdle();
+        } catch (IOException injected) {
+            // The process ends anyway, and recovery does not need the mark.
+        }
     }
 
     /** Performs a random part of the current append, as a killed process would. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.driver.NodeOutcomes;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Map;
@@ -43,20 +44,13 @@ final class SimulatedLookups {
                 return;
             }
             process.lookUpOutcome(command, random.nextLong(1, 4 * electionMillis), outcome -> {
-                if (isFinal(outcome)) {
+                if (NodeOutcomes.settlesLookup(outcome)) {
                     check(operation, node, outcome);
                 } else if (attemptsLeft > 1) {
                     schedule(operation, command, submitter, attemptsLeft - 1);
                 }
             });
         });
-    }
-
-    /** Any other refusal than LOST concerns the lookup, for example because the node was closed. */
-    private static boolean isFinal(CommandOutcome outcome) {
-        return outcome instanceof CommandOutcome.Refused refused
-                ? refused.reason() == CommandOutcome.Reason.LOST
-                : outcome instanceof CommandOutcome.Applied || outcome instanceof CommandOutcome.ResultGone;
     }
 
     private void check(long operation, SimulatedNode node, CommandOutcome outcome) {
