@@ -6,6 +6,7 @@ import static io.paxos.protocol.Given.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.MemberId;
 import io.paxos.model.SessionId;
@@ -26,6 +27,9 @@ import org.junit.jupiter.api.Test;
  * </ul>
  */
 class PendingCommandsTest {
+
+    /** Limits a batch and the whole queue to 1 KiB. */
+    private static final ProtocolLimits ONE_KIB = new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4);
 
     private static Command one(MemberId owner, long boot, long sequence) {
         return new Command(Command.Kind.COMMAND, SessionId.ofNode(owner), boot, sequence, 0, new byte[] {1});
@@ -66,6 +70,17 @@ class PendingCommandsTest {
         assertEquals(List.of(), pending.offer(of(A, 2, 3, 4, 5)));
 
         assertEquals(List.of(4L, 5L), drained(pending));
+    }
+
+    /** A new leader first sees a session in the middle of its numbering. */
+    @Test
+    void duplicateOfTheFirstCommandOfARunIsDropped() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        pending.offer(of(A, 4, 5));
+        drained(pending);
+        pending.offer(of(A, 4, 5, 6));
+
+        assertEquals(List.of(6L), drained(pending));
     }
 
     /** Commands 1 to 3 were lost in transit, so every applier skipped commands 4 to 6. */
@@ -146,6 +161,28 @@ class PendingCommandsTest {
         assertEquals(List.of(opening(0), opening(1)), pending.takeBatch());
     }
 
+    /** A node's session never expires, so its opening is no keepalive. */
+    @Test
+    void proposedOpeningOfANodeIsNotQueuedAgain() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        Command opening = new Command(Command.Kind.SESSION_OPEN, SessionId.ofNode(A), 1, 1, 0, new byte[8]);
+        pending.offer(List.of(opening));
+        assertEquals(List.of(1L), drained(pending));
+        pending.offer(List.of(opening));
+
+        assertEquals(List.of(), drained(pending));
+    }
+
+    /** A remembered opening uses memory outside the byte limit. The queue cannot recognize a copy without it. */
+    @Test
+    void oversizedOpeningIsNotRemembered() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        Command opening = new Command(Command.Kind.SESSION_OPEN, new SessionId(0, 7), 1, 1, 0, new byte[65]);
+        pending.offer(List.of(opening, opening));
+
+        assertEquals(List.of(1L, 1L), drained(pending));
+    }
+
     private static Command opening(int variant) {
         byte[] payload = new byte[32];
         payload[31] = (byte) variant;
@@ -178,6 +215,20 @@ class PendingCommandsTest {
 
         assertEquals(SessionQueues.SESSIONS_MAX + 3, drained(pending).size());
         assertEquals(0, pending.bytes());
+    }
+
+    @Test
+    void recentlyUsedSessionIsNotEvicted() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        for (int boot = 1; boot <= SessionQueues.SESSIONS_MAX; boot++) {
+            pending.offer(List.of(one(A, boot, 1)));
+        }
+        pending.offer(of(A, 2));
+        pending.offer(of(B, 1));
+        drained(pending);
+        pending.offer(of(A, 1, 2));
+
+        assertEquals(List.of(), drained(pending));
     }
 
     @Test
@@ -250,7 +301,7 @@ class PendingCommandsTest {
 
     @Test
     void aListThatDoesNotFitIsNotTakenAndNotRemembered() {
-        PendingCommands pending = new PendingCommands(new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4));
+        PendingCommands pending = new PendingCommands(ONE_KIB);
         List<Command> two = List.of(large(1), large(2));
         assertEquals(List.of(), pending.offer(two));
         assertFalse(pending.offer(List.of(large(2), large(3))).isEmpty());
@@ -263,7 +314,7 @@ class PendingCommandsTest {
 
     @Test
     void requeuedCommandsCountTowardsTheByteLimit() {
-        PendingCommands pending = new PendingCommands(new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4));
+        PendingCommands pending = new PendingCommands(ONE_KIB);
         assertEquals(List.of(), pending.offer(List.of(large(2))));
         assertEquals(List.of(2L), drained(pending));
         assertEquals(List.of(), pending.offer(List.of(large(3))));
@@ -272,6 +323,54 @@ class PendingCommandsTest {
         assertEquals(List.of(), pending.offer(List.of(large(1), large(2))));
 
         assertEquals(List.of(1L, 2L), drained(pending));
+    }
+
+    @Test
+    void commandsAfterAnotherOpeningCountTowardsTheByteLimit() {
+        PendingCommands pending = new PendingCommands(ONE_KIB);
+        Command second = new Command(Command.Kind.COMMAND, new SessionId(0, 7), 1, 2, 0, new byte[600]);
+        assertEquals(List.of(), pending.offer(List.of(opening(0), second)));
+
+        assertEquals(List.of(opening(1)), pending.offer(List.of(opening(1), second)));
+    }
+
+    @Test
+    void commandsWithoutASessionCountTowardsTheByteLimit() {
+        PendingCommands pending = new PendingCommands(ONE_KIB);
+        for (int i = 0; i < 1_024 / Command.OVERHEAD_BYTES; i++) {
+            assertEquals(List.of(), pending.offer(List.of(Command.tick())));
+        }
+
+        assertEquals(List.of(Command.tick()), pending.offer(List.of(Command.tick())));
+    }
+
+    /** Command 4 would fit, but it would follow a gap. */
+    @Test
+    void refusalCoversTheLaterCommandsOfItsSessionOnly() {
+        PendingCommands pending = new PendingCommands(ONE_KIB);
+        pending.offer(List.of(large(1), large(2)));
+
+        assertEquals(List.of(large(3)), pending.offer(List.of(large(3), one(B, 1, 21), one(A, 1, 4))));
+        assertEquals(List.of(1L, 2L, 21L), drained(pending));
+    }
+
+    @Test
+    void commandMayFillAWholeBatch() {
+        PendingCommands pending = new PendingCommands(ONE_KIB);
+        byte[] payload = new byte[1_024 - Batch.HEADER_BYTES - Command.OVERHEAD_BYTES];
+        List<Command> full = List.of(new Command(Command.Kind.COMMAND, SessionId.ofNode(A), 1, 1, 0, payload));
+        assertEquals(List.of(), pending.offer(full));
+
+        assertEquals(full, pending.takeBatch());
+    }
+
+    @Test
+    void membershipCommandIsRefused() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        List<Command> change = List.of(new Command(Command.Kind.MEMBERSHIP, SessionId.NONE, 0, 0, 0, new byte[1]));
+
+        assertEquals(change, pending.offer(change));
+        assertEquals(List.of(), drained(pending));
     }
 
     private static Command large(long sequence) {
