@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.paxos.driver.NodeOutcomes;
+import io.paxos.model.SessionId;
+import io.paxos.session.client.CommandOutcome;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class NodeCoreTest {
+
+    /** The sequence number of the first command after the opening of the session. */
+    private static final long FIRST = 2;
+
+    private final SoleVoter node = new SoleVoter();
+    private final List<CommandOutcome> answers = new ArrayList<>();
+
+    private DriverInput lookUp(SessionId session, long boot) {
+        return driver -> driver.lookUpOutcome(session, boot, FIRST, 60_000, answers::add);
+    }
+
+    @Test
+    void noInputFollowsAStop() {
+        List<String> ran = new ArrayList<>();
+        List<DriverInput> inputs = List.of(driver -> ran.add("first"), driver -> ran.add("second"));
+        assertFalse(node.core.runIteration(0, inputs, () -> !ran.isEmpty()));
+        assertEquals(List.of("first"), ran);
+    }
+
+    @Test
+    void lookupSeesTheSlotsThatWereChosenEarlierInItsIteration() throws IOException {
+        node.start();
+        node.submit(60_000);
+        node.force();
+        node.iterate(lookUp(SoleVoter.SESSION, SoleVoter.BOOT));
+        node.runMillis(100);
+        assertEquals(1, answers.size());
+        assertInstanceOf(CommandOutcome.Applied.class, answers.get(0));
+    }
+
+    /** Each process numbers its commands from 1, so the number alone does not identify a command. */
+    @Test
+    void lookupForAnotherProcessIsNotAnsweredWithAnOwnCommandOfTheSameNumber() throws IOException {
+        node.start();
+        List<CommandOutcome> own = node.submit(10);
+        node.nowMillis += 10;
+        node.iterate();
+        assertEquals(List.of(NodeOutcomes.timedOut(SoleVoter.SESSION, SoleVoter.BOOT, FIRST)), own);
+        node.runMillis(100);
+
+        SessionId otherNode = new SessionId(2, 22);
+        node.iterate(lookUp(SoleVoter.SESSION, SoleVoter.BOOT + 1), lookUp(otherNode, SoleVoter.BOOT));
+        node.runMillis(100);
+        assertEquals(
+                List.of(
+                        NodeOutcomes.timedOut(SoleVoter.SESSION, SoleVoter.BOOT + 1, FIRST),
+                        NodeOutcomes.timedOut(otherNode, SoleVoter.BOOT, FIRST)),
+                answers);
+    }
+
+    /** The client's session may have expired after its command took effect. */
+    @Test
+    void commandOfAForgottenSessionStaysUnknown() throws IOException {
+        node.start();
+        SessionId client = new SessionId(0, 77);
+        node.iterate(lookUp(client, 1));
+        node.runMillis(100);
+        assertEquals(List.of(NodeOutcomes.timedOut(client, 1, FIRST)), answers);
+    }
+}

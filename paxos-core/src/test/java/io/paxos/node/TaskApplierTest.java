@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.apply.ApplyTask;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TaskApplierTest {
+
+    private final SoleVoter node = new SoleVoter();
+
+    /** The stop may have dropped the slots that the task must see. */
+    @Test
+    void noTaskRunsAfterAStop() throws IOException {
+        TaskApplier applier = node.workers.applier();
+        var lookup = new ApplyTask.StatusLookup(1, SoleVoter.SESSION, SoleVoter.BOOT, 2);
+        applier.run(
+                List.of(SoleVoter.slot(1), lookup, SoleVoter.slot(2)),
+                () -> applier.state().applied() == 1);
+        assertEquals(1, applier.state().applied());
+        assertEquals(1, node.reports.size(), "only the first slot is reported");
+    }
+}
