@@ -4,6 +4,7 @@ package io.paxos.protocol;
 import io.paxos.model.Command;
 import java.util.ArrayList;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +38,11 @@ final class SessionQueue {
     /** The client's opening with which this queue began, if any. */
     private final @Nullable Command opening;
 
-    /** The queued commands begin at {@link #head}. Their sequence numbers ascend. */
+    /** The commands that arrived in order. They begin at {@link #head}, and their sequence numbers ascend. */
     private final ArrayList<@Nullable Command> commands = new ArrayList<>(0);
+
+    /** The commands that arrived after a higher one. Inserting them into the list would take quadratic time. */
+    private final TreeMap<Long, Command> late = new TreeMap<>();
 
     private int head;
     private long firstProposed;
@@ -54,8 +58,8 @@ final class SessionQueue {
     }
 
     /**
-     * Whether the command may reopen an expired session, whose numbering then restarts. It needs a new queue, so that
-     * it cannot pass commands of the expired session. They would otherwise take effect in the new one.
+     * Whether the command is another opening with this session id. It may come from a client whose id collides, and
+     * whose numbering starts again. It needs a new queue, so that the commands of the two clients do not mix.
      */
     boolean isReplacedBy(Command command) {
         return isOpeningOfClient(command) && !Objects.equals(command, opening);
@@ -63,7 +67,10 @@ final class SessionQueue {
 
     /** Whether a command with this sequence number is queued. */
     boolean isQueued(Command command) {
-        return !command.session().isNone() && indexOf(command.sequence()) >= 0;
+        long sequence = command.sequence();
+        return !command.session().isNone()
+                && !isAfterAll(sequence)
+                && (late.containsKey(sequence) || isListed(sequence));
     }
 
     /** Whether the command was proposed, and no queued command suggests that it followed a gap. */
@@ -78,21 +85,25 @@ final class SessionQueue {
 
     /** Queues the command unless it is a duplicate. Returns whether it was queued. */
     boolean add(Command command) {
-        int index = command.session().isNone() ? ~commands.size() : indexOf(command.sequence());
-        if (index >= 0 || isProposed(command)) {
+        if (isQueued(command) || isProposed(command)) {
             return false;
         }
-        commands.add(~index, command);
+        if (command.session().isNone() || isAfterAll(command.sequence())) {
+            commands.add(command);
+        } else {
+            late.put(command.sequence(), command);
+        }
         return true;
     }
 
-    /** Returns the index of the sequence number, or the complement of the index at which to insert it. */
-    private int indexOf(long sequence) {
+    /** The highest queued command is always in the list, because it leaves last. */
+    private boolean isAfterAll(long sequence) {
+        return isEmpty() || get(commands.size() - 1).sequence() < sequence;
+    }
+
+    private boolean isListed(long sequence) {
         int low = head;
         int high = commands.size() - 1;
-        if (isEmpty() || get(high).sequence() < sequence) {
-            return ~commands.size();
-        }
         while (low < high) {
             int middle = (low + high) >>> 1;
             if (get(middle).sequence() < sequence) {
@@ -101,7 +112,7 @@ final class SessionQueue {
                 high = middle;
             }
         }
-        return get(low).sequence() == sequence ? low : ~low;
+        return get(low).sequence() == sequence;
     }
 
     private Command get(int index) {
@@ -114,7 +125,11 @@ final class SessionQueue {
 
     /** Returns the command with the lowest sequence number. The queue must not be empty. */
     Command first() {
-        return get(head);
+        return isLateFirst() ? late.firstEntry().getValue() : get(head);
+    }
+
+    private boolean isLateFirst() {
+        return !late.isEmpty() && late.firstKey() < get(head).sequence();
     }
 
     /** Removes the first command, and records it as proposed. */
@@ -124,6 +139,10 @@ final class SessionQueue {
             firstProposed = sequence;
         }
         lastProposed = sequence;
+        if (isLateFirst()) {
+            late.pollFirstEntry();
+            return;
+        }
         commands.set(head++, null);
         if (isEmpty()) {
             commands.clear();

@@ -52,6 +52,14 @@ class PendingCommandsTest {
     }
 
     @Test
+    void lateCommandsMergeWithTheQueuedOnesAndAreQueuedOnce() {
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
+        assertEquals(List.of(), pending.offer(of(A, 2, 5, 7)));
+        assertEquals(List.of(), pending.offer(of(A, 6, 1, 3, 4, 3, 6, 5, 8)));
+        assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L), drained(pending));
+    }
+
+    @Test
     void duplicateOfAQueuedCommandIsDropped() {
         PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         assertEquals(List.of(), pending.offer(of(A, 1, 2, 3)));
@@ -140,7 +148,7 @@ class PendingCommandsTest {
         assertEquals(List.of(1L), drained(pending));
     }
 
-    /** Command 3 of the expired session must not take effect in the new session. */
+    /** The ids of two clients collide. Their commands must not mix. */
     @Test
     void anotherOpeningRestartsTheNumberingAfterTheQueuedCommands() {
         PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
