@@ -201,9 +201,15 @@ final class ApplyWorker implements TaskApplier.Host {
             stop.fail("apply of " + node, thrown);
             throw thrown;
         } finally {
-            applyLock.lock(); // Wait for a borrowed thread. Any later one sees the stop, and applies nothing.
-            applyLock.unlock();
+            awaitBorrowedThread();
         }
+    }
+
+    /** Waits for a batch on a borrowed thread. Any later thread sees the stop, and applies nothing. */
+    @SuppressWarnings("LockNotBeforeTry") // there is nothing to run with the lock
+    private void awaitBorrowedThread() {
+        applyLock.lock();
+        applyLock.unlock();
     }
 
     // ---- with the lock ---------------------------------------------------------------------------------------------

@@ -19,7 +19,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Runs the {@linkplain NodeCore core} in iterations. The core is the {@link Driver} with the protocol logic inside it,
- * and does no I/O itself. An iteration processes all waiting inputs, and passes its output to the {@link WorkerThreads}.
+ * and does no I/O itself. An iteration processes all waiting inputs, and passes its output to the
+ * {@link WorkerThreads}.
  *
  * <p>The core thread runs at least one iteration per tick, which is a fixed interval. A thread that delivers an input
  * may also run one itself. See {@link CoreLock}.

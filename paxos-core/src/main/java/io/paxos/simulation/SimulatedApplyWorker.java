@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the {@link TaskApplier} of one process in virtual time. Each batch runs after a delay. It holds either all queued
- * tasks, or only the work for one report, so that the core also runs between two tasks.
+ * Runs the {@link TaskApplier} of one process in virtual time. Each batch runs after a delay. It holds either all
+ * queued tasks, or only the work for one report, so that the core also runs between two tasks.
  */
 final class SimulatedApplyWorker implements TaskApplier.Host {
 
