@@ -34,7 +34,7 @@ public final class JournalTasks {
 
         default void beforeAppend(List<DurableRecord> records) {}
 
-        /** @param forced the leading records that were forced; the others are deferred */
+        /** Receives the leading records, which were forced. The others are deferred. */
         default void afterAppend(List<DurableRecord> forced) {}
     }
 

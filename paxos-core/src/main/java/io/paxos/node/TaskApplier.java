@@ -41,7 +41,7 @@ public final class TaskApplier {
         /** Precedes the delivery of the report. */
         default void afterSlots(AppliedReport report) {}
 
-        /** @param name names a call that blocks further slots, such as "a query" */
+        /** Precedes a call that blocks further slots. Its name is for the operator, such as "a query". */
         default void beforeCall(String name) {}
 
         default void afterCall() {}
