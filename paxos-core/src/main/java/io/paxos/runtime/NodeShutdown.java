@@ -46,6 +46,9 @@ final class NodeShutdown {
     private final CompletableFuture<Boolean> shutdownFinished = new CompletableFuture<>();
     private volatile boolean coreEnded;
 
+    /** Whether a thread still used the directory at the timeout. Only the thread of the shutdown uses this field. */
+    private boolean journalLeftOpen;
+
     /** @param queueClosers close the queues that the node's threads wait on */
     NodeShutdown(
             String node,
@@ -113,7 +116,18 @@ final class NodeShutdown {
         } finally {
             stop.endedLatch().countDown(); // An application that waits for the end must be able to exit.
         }
-        attempt(callbacks::runRemaining); // This step is last, because a callback may block this thread.
+        attempt(callbacks::runRemaining); // This step is late, because a callback may block this thread.
+        if (journalLeftOpen && awaitDiskThreads(System.nanoTime() + Long.MAX_VALUE / 2)) {
+            attempt(components.journal()::close);
+            attempt(() -> LOG.info("{}: the disk operation has ended, and the directory is unlocked", node));
+        }
+    }
+
+    /** Returns whether the threads that use the directory have ended by the deadline. */
+    private boolean awaitDiskThreads(long deadlineNanos) {
+        return threads.awaitEnd(ThreadRole.READ, deadlineNanos)
+                && threads.awaitEnd(ThreadRole.SNAPSHOT, deadlineNanos)
+                && threads.awaitEnd(ThreadRole.JOURNAL, deadlineNanos);
     }
 
     private void runSteps() {
@@ -142,12 +156,11 @@ final class NodeShutdown {
         attempt(() -> requests.reads().failAll(StopSignal.CLOSED.readFailure()));
         boolean applyEnded = threads.awaitEnd(ThreadRole.APPLY, deadline);
         attempt(requests.clients()::end);
-        boolean readEnded = threads.awaitEnd(ThreadRole.READ, deadline);
-        boolean snapshotEnded = threads.awaitEnd(ThreadRole.SNAPSHOT, deadline);
-        if (threads.awaitEnd(ThreadRole.JOURNAL, deadline) && readEnded && snapshotEnded) {
+        if (awaitDiskThreads(deadline)) {
             attempt(components.journal()::close);
         } else {
-            attempt(() -> LOG.warn("{}: a disk operation did not end; the directory stays locked", node));
+            journalLeftOpen = true;
+            attempt(() -> LOG.warn("{}: a disk operation did not end; the directory stays locked until it does", node));
         }
         attempt(() -> LOG.info("{}: {}", node, applyEnded ? "ended" : "ended, but the state machine is still running"));
         attempt(() -> shutdownFinished.complete(true));

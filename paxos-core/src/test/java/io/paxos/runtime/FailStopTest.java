@@ -3,6 +3,7 @@ package io.paxos.runtime;
 
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -153,6 +154,25 @@ class FailStopTest {
         assertInstanceOf(CommandOutcome.Failed.class, outcomes.poll(1, TimeUnit.SECONDS));
         never.countDown();
         node.close();
+    }
+
+    /** Otherwise a restart in the same process would find the directory locked. The close waits for five seconds. */
+    @Test
+    void aDiskOperationThatOutlastsTheCloseUnlocksTheDirectoryWhenItEnds() throws Exception {
+        CountDownLatch appending = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
+        FaultyParts parts = new FaultyParts(1, new RecordLog(), 1);
+        parts.onAppend = () -> {
+            appending.countDown();
+            awaitUninterruptibly(release);
+        };
+        NodeRuntime node = parts.assemble();
+        node.start();
+        assertTrue(appending.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+        node.close();
+        assertFalse(parts.journalClosed);
+        release.countDown();
+        eventually("the journal is closed", () -> parts.journalClosed);
     }
 
     @Test
