@@ -235,15 +235,7 @@ final class NodeSession {
         commands.completeApplied(report.results());
         if (!report.results().isEmpty()) {
             open = true;
-            cursor = Math.max(cursor, commands.firstUnapplied());
-            backoff.reset();
-            if (pausedUntilMillis > nowMillis) {
-                pausedUntilMillis = Math.min(pausedUntilMillis, nowMillis + backoff.nextMillis());
-            }
-            probeAtMillis = commands.hasSent() ? nowMillis + backoff.nextMillis() : Long.MAX_VALUE;
-            if (isNextProbeDue()) {
-                probeAtMillis = nowMillis;
-            }
+            restartRetries(nowMillis);
         }
         long gap = report.missingSequence();
         if (gap >= commands.firstUnapplied() && gap < commands.nextSequence() && gap != lastResentGap) {
@@ -261,10 +253,22 @@ final class NodeSession {
     void onSnapshotInstalled(long restoredNextSequence, List<SessionResult> cachedResults, long nowMillis) {
         commands.completeBelow(restoredNextSequence, cachedResults);
         open = restoredNextSequence > 1;
-        cursor = Math.max(cursor, commands.firstUnapplied());
         cursorAfterProbe = 0;
         lastResentGap = 0;
+        restartRetries(nowMillis); // The node saw no results while it waited, so its timeouts proved nothing.
+    }
+
+    /** Returns to the shortest delays, because the applied state has advanced. */
+    private void restartRetries(long nowMillis) {
+        cursor = Math.max(cursor, commands.firstUnapplied());
+        backoff.reset();
+        if (pausedUntilMillis > nowMillis) {
+            pausedUntilMillis = Math.min(pausedUntilMillis, nowMillis + backoff.nextMillis());
+        }
         probeAtMillis = commands.hasSent() ? nowMillis + backoff.nextMillis() : Long.MAX_VALUE;
+        if (isNextProbeDue()) {
+            probeAtMillis = nowMillis;
+        }
     }
 
     /** Completes the commands whose deadline has passed. */

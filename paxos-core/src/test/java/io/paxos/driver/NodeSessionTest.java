@@ -316,6 +316,21 @@ class NodeSessionTest {
         assertEquals(List.of(5L), sequences(handOn()));
     }
 
+    /** A node that waits for a snapshot sees no results, so its timeouts say nothing about the leader. */
+    @Test
+    void afterASnapshotTheRemainingCommandsAreResentWithTheShortestDelay() {
+        open();
+        submit(2);
+        handOn();
+        for (int timeout = 0; timeout < 5; timeout++) {
+            nowMillis += 800;
+            assertEquals(List.of(2L, 3L), sequences(handOn()));
+        }
+        session.onSnapshotInstalled(3, List.of(result(2)), nowMillis);
+        nowMillis += RETRY_MILLIS;
+        assertEquals(List.of(3L), sequences(handOn()));
+    }
+
     /** The snapshot is from before this boot opened its session. */
     @Test
     void aSnapshotFromBeforeTheOpeningLosesNothing() {

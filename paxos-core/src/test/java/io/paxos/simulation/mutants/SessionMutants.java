@@ -113,6 +113,11 @@ final class SessionMutants {
                                 "driver/OutcomeQueries",
                                 "case NOT_YET, FORGOTTEN -> unknown;",
                                 "case NOT_YET, FORGOTTEN -> NodeOutcomes.LOST;"),
+                Mutant.of("backoff-outlives-snapshot", "V4", "a node resends late after it has waited for a snapshot")
+                        .in("driver/NodeSession", "lastResentGap = 0; restartRetries(nowMillis);", "lastResentGap = 0;")
+                        .caughtBy(
+                                "io.paxos.driver.NodeSessionTest#afterASnapshotTheRemainingCommandsAreResentWithTheShortestDelay",
+                                "the delay exceeds the limit in one run of 30,000"),
                 Mutant.of("copy-not-marked", "S20", "a node that stopped as a copy can be started again")
                         .in("driver/EffectExecutor", "workers.markAsCopy();", "")
                         .caughtBy(
