@@ -4,6 +4,7 @@ package io.paxos.runtime;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.session.client.CommandOutcome;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -37,6 +38,7 @@ final class CallbackExecutor {
     private final RuntimeListener listener;
     private final StopSignal stop;
     private final CallbackDispatcher completions;
+    private final boolean usesOwnThreads;
     private final int backlogMax;
     private final ThreadPoolExecutor listenerExecutor;
     private final Queue<Runnable> awaitingStatus = new ConcurrentLinkedQueue<>();
@@ -49,6 +51,7 @@ final class CallbackExecutor {
         this.stop = stop;
         this.completions =
                 new CallbackDispatcher("paxos-" + node, executor, error -> stop.fail("completing a future", error));
+        this.usesOwnThreads = executor == null;
         this.backlogMax = backlogMax;
         this.listenerExecutor = new ThreadPoolExecutor(
                 1,
@@ -75,6 +78,16 @@ final class CallbackExecutor {
     /** Delivers the outcome of a command. */
     void complete(SubmittedCommand.Completion completion, CommandOutcome outcome) {
         run(() -> completion.complete(outcome));
+    }
+
+    /** Runs tasks that complete one future each, with one wake-up for all. The caller keeps the list. */
+    void runAll(List<Runnable> tasks) {
+        completions.executeAll(tasks);
+    }
+
+    /** Returns whether the callbacks run on the library's threads, and not inline or on the application's executor. */
+    boolean usesOwnThreads() {
+        return usesOwnThreads;
     }
 
     /** Runs a task that completes one future. */

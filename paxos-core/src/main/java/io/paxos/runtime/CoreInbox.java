@@ -132,6 +132,11 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
         queue.putWithoutWakeup(input);
     }
 
+    /** Runs the core on the calling thread if inputs wait, unless another thread is running it. */
+    void runCore() {
+        runCore(false);
+    }
+
     private void runCore(boolean mayWait) {
         CoreLock lock = coreLock;
         if (lock == null) {

@@ -35,6 +35,7 @@ final class CoreLoop {
     private final StopSignal stop;
     private final BooleanSupplier isStopped;
     private final CallbackExecutor callbacks;
+    private final OpenSubmissions submissions;
     private final NodeInstruments instruments;
     private final long tickNanos;
     private final StatusPublisher publisher;
@@ -52,6 +53,7 @@ final class CoreLoop {
             TransportPorts ports,
             StopSignal stop,
             CallbackExecutor callbacks,
+            OpenSubmissions submissions,
             NodeInstruments instruments,
             long tickMillis) {
         this.core = core;
@@ -62,6 +64,7 @@ final class CoreLoop {
         this.stop = stop;
         this.isStopped = stop::isRequested;
         this.callbacks = callbacks;
+        this.submissions = submissions;
         this.instruments = instruments;
         this.tickNanos = TimeUnit.MILLISECONDS.toNanos(tickMillis);
         this.publisher = new StatusPublisher(driver.status(), tickMillis);
@@ -104,8 +107,13 @@ final class CoreLoop {
         long nowMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);
         instruments.commands().beginGroup();
         instruments.protocol().onIteration(nowNanos);
-        if (!core.runIteration(nowMillis, inputs, isStopped)) {
-            return;
+        submissions.beginIteration();
+        try {
+            if (!core.runIteration(nowMillis, inputs, isStopped)) {
+                return;
+            }
+        } finally {
+            submissions.endIteration();
         }
         // Do not block a thread on the leader's own fsync, because the followers can form a quorum.
         mayWaitForDisk = mayWait && !driver.isLeading();

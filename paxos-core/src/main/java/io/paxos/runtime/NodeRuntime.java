@@ -13,6 +13,7 @@ import io.paxos.model.DurableState;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
+import io.paxos.node.DriverInput;
 import io.paxos.node.NodeCore;
 import io.paxos.node.NodeSeeds;
 import io.paxos.runtime.NodeThreads.ThreadRole;
@@ -84,13 +85,13 @@ public final class NodeRuntime {
         int resultsMax = settings.submittedCommandsMax() + settings.readsMax();
         this.callbacks =
                 new CallbackExecutor(node, components.completionExecutor(), resultsMax, components.listener(), stop);
-        this.submissions = new OpenSubmissions(callbacks, instruments.commands());
         this.reads = new OpenReads(settings.readsMax(), callbacks);
         this.inbox = new CoreInbox(
                 settings.inboxBytesMax(),
                 components.transport().lendsThreads(),
                 stop,
                 instruments.protocol()::onMessage);
+        this.submissions = new OpenSubmissions(callbacks, instruments.commands(), inbox::runCore);
         WorkerThreads workers = WorkerThreads.assemble(components, inbox, callbacks, stop, instruments);
         this.snapshotWorker = workers.snapshots();
         this.applyWorker = workers.apply();
@@ -134,7 +135,7 @@ public final class NodeRuntime {
                 limiter,
                 ports,
                 NodeSeeds.draw(new SecureRandom()));
-        return new CoreLoop(core, inbox, workers, ports, stop, callbacks, instruments, tickMillis);
+        return new CoreLoop(core, inbox, workers, ports, stop, callbacks, submissions, instruments, tickMillis);
     }
 
     /**
@@ -205,7 +206,12 @@ public final class NodeRuntime {
             return NodeOutcomes.OVERLOADED;
         }
         OpenSubmissions.Ticket ticket = submissions.open(completion);
-        inbox.put(driver -> driver.submit(new SubmittedCommand(payload, timeoutMillis, ticket)));
+        DriverInput input = driver -> driver.submit(new SubmittedCommand(payload, timeoutMillis, ticket));
+        if (submissions.willRunCore()) {
+            inbox.putWithoutWakeup(input);
+        } else {
+            inbox.put(input);
+        }
         shutdown.completeIfMissed(ticket);
         return null;
     }

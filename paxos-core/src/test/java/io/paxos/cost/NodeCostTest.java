@@ -40,7 +40,7 @@ class NodeCostTest {
             String name = commands + " at once";
             String allocated = "bytes allocated per command";
             String look = "StepCostTest first, which knows the part; else CoreLoop, Applier, OpenSubmissions";
-            String disk = "JournalWriter, and unbatched calls of DriverPorts.append";
+            String disk = "JournalWriter, and unbatched calls of WorkerPorts.append";
             String wakes = "waits in queues and locks per command, of all threads of the three nodes";
             return new Bounds(
                     new Bound(name + ", leader", allocated, leader, look),

@@ -33,8 +33,8 @@ class CallbackExecutorTest {
 
     @Test
     void everySubmissionCompletesOnce() {
-        OpenSubmissions open =
-                new OpenSubmissions(callbacks(2), new CommandMeter(new NodeClock(), new TimingObservers("n1")));
+        OpenSubmissions open = new OpenSubmissions(
+                callbacks(2), new CommandMeter(new NodeClock(), new TimingObservers("n1")), () -> {});
         open.open(outcome -> completed.add("a")).complete(NodeOutcomes.NO_LEADER);
         OpenSubmissions.Ticket late = open.open(outcome -> completed.add("b"));
         open.completeAll(NodeOutcomes.CLOSED);
