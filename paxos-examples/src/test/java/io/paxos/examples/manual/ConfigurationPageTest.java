@@ -98,6 +98,9 @@ class ConfigurationPageTest {
             String listed = rows.get(setter.getName()).defaultValue();
             if (setter.getName().equals("leasedReads")) { // No argument turns leases off.
                 assertTrue(before.contains("leases=" + listed), before);
+            } else if (setter.getName().equals("sendBufferBytes")) { // Any argument fixes the size.
+                assertEquals("follows the link", listed);
+                assertTrue(before.contains("sendBufferBytes=262144, sendBufferBytesMax=16777216"), before);
             } else {
                 call(builder, setter, List.of(listed.split(", ", -1)));
                 assertEquals(before, stateOf(builder), "default of " + setter.getName());

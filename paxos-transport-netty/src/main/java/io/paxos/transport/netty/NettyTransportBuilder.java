@@ -30,6 +30,7 @@ public final class NettyTransportBuilder {
     private @Nullable Address advertise;
     private int frameBytesMax = TransportLimits.DEFAULT.frameBytesMax();
     private int sendBufferBytes = TransportLimits.DEFAULT.sendBufferBytes();
+    private int sendBufferBytesMax = TransportLimits.DEFAULT.sendBufferBytesMax();
     private long peerBudgetBytesMax = TransportLimits.DEFAULT.peerBudgetBytesMax();
     private int unidentifiedConnectionsMax = TransportLimits.DEFAULT.unidentifiedConnectionsMax();
     private int ioThreads = TransportLimits.DEFAULT.ioThreads();
@@ -151,12 +152,13 @@ public final class NettyTransportBuilder {
     }
 
     /**
-     * Sets the socket's send buffer for each peer. Range: 16 KiB to 64 MiB. Default: 256 KiB. Linux limits it to
-     * {@code net.core.wmem_max}. A larger buffer allows more bytes per round trip, but delays heartbeats on a slow
-     * link.
+     * Sets a fixed size for the socket's send buffer for each peer. Range: 16 KiB to 64 MiB. By default, the buffer
+     * follows the link, between 256 KiB and 16 MiB. Linux limits it to {@code net.core.wmem_max}. A larger buffer
+     * allows more bytes per round trip, but delays heartbeats on a slow link.
      */
     public NettyTransportBuilder sendBufferBytes(int bytes) {
         sendBufferBytes = bytes;
+        sendBufferBytesMax = bytes;
         return this;
     }
 
@@ -261,6 +263,7 @@ public final class NettyTransportBuilder {
                 frameBytesMax,
                 peerBudgetBytesMax,
                 sendBufferBytes,
+                sendBufferBytesMax,
                 unidentifiedConnectionsMax,
                 ioThreads,
                 connectTimeoutMillis,

@@ -34,7 +34,8 @@ final class OutboundConnection extends ByteToMessageDecoder {
 
     /** Receives the events of a connection, on its event loop. */
     interface Owner {
-        void onWelcome(Channel channel, HandshakeInfo answer);
+        /** Reports the open connection. Its handshakes have measured an upper bound of the round trip. */
+        void onWelcome(Channel channel, HandshakeInfo answer, long roundTripNanos);
 
         void onReceipt();
 
@@ -64,6 +65,8 @@ final class OutboundConnection extends ByteToMessageDecoder {
 
     private Announcement sentAnnouncement = Announcement.NONE;
     private long createdNanos;
+    private long connectNanos;
+    private long helloSentNanos;
     private @Nullable Future<?> timeout;
 
     OutboundConnection(TransportContext local, NodeId peer, Owner owner) {
@@ -79,6 +82,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) throws Exception {
+        connectNanos = ctx.executor().ticker().nanoTime() - createdNanos;
         int millis = local.limits().helloTimeoutMillis();
         timeout = ctx.executor().schedule(() -> onTimeout(ctx, millis), millis, TimeUnit.MILLISECONDS);
         tlsMayBeRejected = ConnectionSecurity.of(ctx.channel()) == ConnectionSecurity.TLS;
@@ -120,6 +124,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
         HandshakeInfo greeting = local.greetingFor(peer);
         sentAnnouncement = greeting.announcement();
         ControlFrame hello = new ControlFrame.Hello(greeting);
+        helloSentNanos = ctx.executor().ticker().nanoTime();
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(hello)));
     }
 
@@ -151,7 +156,8 @@ final class OutboundConnection extends ByteToMessageDecoder {
         }
         state = State.OPEN;
         cancelTimeout();
-        owner.onWelcome(ctx.channel(), answer);
+        long helloNanos = ctx.executor().ticker().nanoTime() - helloSentNanos;
+        owner.onWelcome(ctx.channel(), answer, Math.min(connectNanos, helloNanos));
     }
 
     private void onRefusal(ChannelHandlerContext ctx, ControlFrame.Refusal refusal) {

@@ -3,6 +3,8 @@ package io.paxos.transport.netty;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
@@ -77,6 +79,9 @@ final class OutboundLink implements PeerConnector.Listener {
     private SendQueue values = new SendQueue(VALUES_IN_SOCKET_BYTES_MAX);
 
     private SendQueue bulk = new SendQueue(BULK_IN_SOCKET_BYTES_MAX);
+
+    /** The sizer of the open connection. Belongs to the event loop. */
+    private @Nullable SendBufferSizer sizer;
 
     OutboundLink(TransportContext local, NodeId peer, EventLoop loop, Executor resolver) {
         this.local = local;
@@ -303,6 +308,9 @@ final class OutboundLink implements PeerConnector.Listener {
                 bytesInFlight.addAndGet(-bytes);
                 local.metrics().framesSent.add(count);
                 local.metrics().bytesSent.add(bytes);
+                if (sizer != null) {
+                    sizer.onWritten(bytes, System.nanoTime());
+                }
             } else {
                 drop(count, bytes);
             }
@@ -340,13 +348,27 @@ final class OutboundLink implements PeerConnector.Listener {
     }
 
     @Override
-    public void onConnected(Channel channel, HandshakeInfo answer) {
+    public void onConnected(Channel channel, HandshakeInfo answer, long roundTripNanos) {
         int version = local.greeting().commonVersion(answer);
         int frameBytesMax = Math.min(local.limits().frameBytesMax(), answer.frameBytesMax());
         PeerWatchdog watchdog = new PeerWatchdog(local, peer, channel, version);
         watchdog.start();
+        sizer = new SendBufferSizer(
+                local.limits().sendBufferBytes(),
+                local.limits().sendBufferBytesMax(),
+                roundTripNanos,
+                System.nanoTime(),
+                bytes -> resizeSendBuffer(channel, bytes));
         frameVersion = version;
         open = new OpenConnection(channel, frameBytesMax, version, ConnectionSecurity.of(channel), watchdog);
+    }
+
+    private void resizeSendBuffer(Channel channel, int bytes) {
+        try {
+            channel.config().setOption(ChannelOption.SO_SNDBUF, bytes);
+        } catch (ChannelException refused) { // the socket is closing, or the system does not allow this size
+            LOG.debug("{}: the send buffer for {} cannot hold {} bytes", local.nodeName(), peer, bytes, refused);
+        }
     }
 
     @Override
@@ -360,6 +382,7 @@ final class OutboundLink implements PeerConnector.Listener {
     @Override
     public void onDisconnected() {
         open = null;
+        sizer = null;
         drop(values.takeAll());
         drop(bulk.takeAll());
         values = new SendQueue(VALUES_IN_SOCKET_BYTES_MAX);

@@ -57,7 +57,7 @@ final class PeerConnector implements OutboundConnection.Owner {
 
     /** Receives the results, on the event loop. */
     interface Listener {
-        void onConnected(Channel channel, HandshakeInfo answer);
+        void onConnected(Channel channel, HandshakeInfo answer, long roundTripNanos);
 
         void onReceipt();
 
@@ -282,7 +282,7 @@ final class PeerConnector implements OutboundConnection.Owner {
     }
 
     @Override
-    public void onWelcome(Channel openChannel, HandshakeInfo answer) {
+    public void onWelcome(Channel openChannel, HandshakeInfo answer, long roundTripNanos) {
         if (state != State.CONNECTING) {
             openChannel.close();
             return;
@@ -312,7 +312,7 @@ final class PeerConnector implements OutboundConnection.Owner {
                 address,
                 ConnectionSecurity.of(openChannel) == ConnectionSecurity.TLS ? "TLS" : "plain TCP",
                 local.greeting().commonVersion(answer));
-        listener.onConnected(openChannel, answer);
+        listener.onConnected(openChannel, answer, roundTripNanos);
     }
 
     @Override

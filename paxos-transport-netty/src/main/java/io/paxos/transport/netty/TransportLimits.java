@@ -9,6 +9,7 @@ record TransportLimits(
         int frameBytesMax,
         long peerBudgetBytesMax,
         int sendBufferBytes,
+        int sendBufferBytesMax,
         int unidentifiedConnectionsMax,
         int ioThreads,
         int connectTimeoutMillis,
@@ -18,7 +19,7 @@ record TransportLimits(
         int reconnectMillisMax) {
 
     static final TransportLimits DEFAULT =
-            new TransportLimits(4 << 20, 16L << 20, 256 << 10, 64, 1, 2_000, 3_000, 5_000, 50, 2_000);
+            new TransportLimits(4 << 20, 16L << 20, 256 << 10, 16 << 20, 64, 1, 2_000, 3_000, 5_000, 50, 2_000);
 
     /** No frame above this size is {@linkplain FramePriority#URGENT urgent}. */
     static final int SMALL_FRAME_BYTES_MAX = 512;

@@ -226,7 +226,7 @@ class MemberTlsTest {
         List<Boolean> rejections = new ArrayList<>();
         OutboundConnection.Owner owner = new OutboundConnection.Owner() {
             @Override
-            public void onWelcome(Channel channel, HandshakeInfo answer) {}
+            public void onWelcome(Channel channel, HandshakeInfo answer, long roundTripNanos) {}
 
             @Override
             public void onReceipt() {}

@@ -132,7 +132,7 @@ class PeerConnectionTest {
         CompletableFuture<Channel> connected = new CompletableFuture<>();
         PeerConnector.Listener listener = new PeerConnector.Listener() {
             @Override
-            public void onConnected(Channel channel, HandshakeInfo answer) {
+            public void onConnected(Channel channel, HandshakeInfo answer, long roundTripNanos) {
                 connected.complete(channel);
             }
 
