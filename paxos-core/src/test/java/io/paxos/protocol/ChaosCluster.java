@@ -97,7 +97,7 @@ final class ChaosCluster {
             boot++;
             DurableState remembered = fold(id, boot, durable);
             lastHandedOut = remembered.knownChosen();
-            return Replicas.create(
+            return new Replica(
                     remembered,
                     plan,
                     new FoundingId(random.nextLong(1, Long.MAX_VALUE), 7),

@@ -57,7 +57,7 @@ class FoundingCounterExampleTest {
         Node(DurableState remembered) {
             self = remembered.self();
             long seed = self.incarnation().bits();
-            replica = Replicas.create(
+            replica = new Replica(
                     remembered, PLAN, new FoundingId(seed, seed), Timing.DEFAULT, ProtocolLimits.DEFAULT, seed);
         }
     }

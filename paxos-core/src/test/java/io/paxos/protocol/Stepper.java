@@ -36,7 +36,7 @@ final class Stepper {
 
     Stepper(DurableState remembered, FoundingPlan plan, ProtocolLimits limits, long seed) {
         this.self = remembered.self();
-        this.replica = Replicas.create(remembered, plan, Given.FOUNDING, Timing.DEFAULT, limits, seed);
+        this.replica = new Replica(remembered, plan, Given.FOUNDING, Timing.DEFAULT, limits, seed);
     }
 
     static Stepper leased(Given.Memory memory, LeaseTerms terms) {

@@ -15,7 +15,7 @@ import io.paxos.protocol.Effects.Envelope;
 import io.paxos.protocol.Event;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.ProtocolLimits;
-import io.paxos.protocol.Replicas;
+import io.paxos.protocol.Replica;
 import io.paxos.protocol.Timing;
 import io.paxos.protocol.transcript.Network.Letter;
 import io.paxos.protocol.transcript.Network.Selection;
@@ -111,8 +111,7 @@ final class Cluster {
         long boot = member.nextBoot();
         long nodeSeed = seed * 1_000_003 + member.node().number() * 1_009L + boot;
         member.handedOutUpTo(member.disk().durable().knownChosen());
-        member.start(
-                Replicas.create(member.disk().recovered(boot), plan, candidateOf(member), timing, limits, nodeSeed));
+        member.start(new Replica(member.disk().recovered(boot), plan, candidateOf(member), timing, limits, nodeSeed));
         step(member, new Event.TimeIsNow(member.nowMillis()));
     }
 

@@ -34,7 +34,6 @@ import io.paxos.protocol.Notice;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Replica;
 import io.paxos.protocol.ReplicaStatus;
-import io.paxos.protocol.Replicas;
 import io.paxos.protocol.Timing;
 import io.paxos.simulation.explore.Move.Sent;
 import io.paxos.simulation.explore.ReplicaNode.History;
@@ -197,7 +196,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     /** Rebuilds a replica by replaying its events. */
     private Replica replica(int member, ReplicaDisk atStart, long boot, History history) {
         MemberId self = members.get(member);
-        Replica replica = Replicas.create(
+        Replica replica = new Replica(
                 atStart.remembered(self, founding, boot, 10L * (member + 1)),
                 plan,
                 founding.id(),
