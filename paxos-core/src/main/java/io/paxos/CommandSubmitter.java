@@ -2,8 +2,12 @@
 package io.paxos;
 
 import io.paxos.driver.NodeOutcomes;
+import io.paxos.driver.SubmittedCommand;
 import io.paxos.runtime.NodeRuntime;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,8 +27,24 @@ final class CommandSubmitter {
     }
 
     CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        long timeoutMillis =
-                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        return submit(command, millisOf(timeout), true);
+    }
+
+    List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
+        long timeoutMillis = millisOf(timeout);
+        List<CompletableFuture<byte[]>> futures = new ArrayList<>(commands.size());
+        for (byte[] command : List.copyOf(commands)) { // the copy rejects a null before any command is submitted
+            futures.add(submit(command, timeoutMillis, false));
+        }
+        runtime.flushSubmissions();
+        return Collections.unmodifiableList(futures);
+    }
+
+    private static long millisOf(Duration timeout) {
+        return NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+    }
+
+    private CompletableFuture<byte[]> submit(byte[] command, long timeoutMillis, boolean flushes) {
         if (command.length > configuration.commandBytesMax()) {
             runtime.instruments().commands().onRefused();
             return CompletableFuture.failedFuture(new CommandTooLargeException(tooLargeMessage(command)));
@@ -36,13 +56,15 @@ final class CommandSubmitter {
             return CompletableFuture.failedFuture(invalid);
         }
         CompletableFuture<byte[]> future = new CompletableFuture<>();
-        var refusal = runtime.submit(copy, timeoutMillis, outcome -> outcomeMapper.complete(future, outcome));
+        SubmittedCommand.Completion completion = outcome -> outcomeMapper.complete(future, outcome);
+        var refusal = flushes
+                ? runtime.submit(copy, timeoutMillis, completion)
+                : runtime.submitWithoutFlush(copy, timeoutMillis, completion);
         return refusal == null ? future : CompletableFuture.failedFuture(outcomeMapper.exceptionOf(refusal, false));
     }
 
     CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        long timeoutMillis =
-                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        long timeoutMillis = millisOf(timeout);
         if (command.length > configuration.commandBytesMax()) {
             runtime.instruments().commands().onRefused();
             return CompletableFuture.completedFuture(
@@ -62,8 +84,7 @@ final class CommandSubmitter {
     }
 
     CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
-        long timeoutMillis =
-                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        long timeoutMillis = millisOf(timeout);
         CompletableFuture<Outcome> future = new CompletableFuture<>();
         runtime.lookUpOutcome(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
             future.complete(

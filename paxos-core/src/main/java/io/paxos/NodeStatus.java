@@ -51,6 +51,7 @@ public final class NodeStatus {
     }
 
     private final DriverStatus status;
+    private final Role reportedRole;
     private final boolean live;
     private final List<JournalDamage> damage;
     private final List<SlotRange> unknownSlots;
@@ -71,6 +72,7 @@ public final class NodeStatus {
         this.snapshotAgeMillis = snapshotAgeMillis;
         this.reachable = reachable;
         this.status = status;
+        this.reportedRole = Role.valueOf(status.replica().role().name());
         this.live = live;
         this.damage = List.copyOf(damage);
         this.unknownSlots = List.copyOf(unknownSlots);
@@ -100,10 +102,9 @@ public final class NodeStatus {
 
     /** Returns the role. A leader or candidate is a {@link Role#FOLLOWER} once it has stopped, or while it hangs. */
     public Role role() {
-        Role last = Role.valueOf(status.replica().role().name());
-        return switch (last) {
-            case CANVASSING, PREPARING, RECOVERING, LEADING, HANDING_OVER -> canLead() ? last : Role.FOLLOWER;
-            case FOUNDING, FOLLOWER, FOLLOWER_WITHOUT_VOTE, LEARNER, REMOVED -> last;
+        return switch (reportedRole) {
+            case CANVASSING, PREPARING, RECOVERING, LEADING, HANDING_OVER -> canLead() ? reportedRole : Role.FOLLOWER;
+            case FOUNDING, FOLLOWER, FOLLOWER_WITHOUT_VOTE, LEARNER, REMOVED -> reportedRole;
         };
     }
 

@@ -2,16 +2,13 @@
 package io.paxos;
 
 import io.paxos.callback.CallbackDispatcher;
-import io.paxos.driver.DriverStatus;
 import io.paxos.model.ClusterId;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.runtime.CommandMeter;
-import io.paxos.runtime.NodeInstruments;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.ProtocolMeter;
-import io.paxos.runtime.StallReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -55,12 +51,14 @@ public final class PaxosNode implements AutoCloseable {
     private final OutcomeMapper outcomeMapper;
     private final CommandSubmitter submitter;
     private final NodeClientGateway gateway;
+    private final StatusSource statusSource;
     private final Object metricsLock = new Object();
     private @Nullable NodeMetrics metrics;
 
     private PaxosNode(NodeConfiguration configuration, NodeRuntime runtime) {
         this.configuration = configuration;
         this.runtime = runtime;
+        this.statusSource = new StatusSource(runtime, configuration.transport());
         this.outcomeMapper = new OutcomeMapper(this::health);
         this.submitter = new CommandSubmitter(configuration, runtime, outcomeMapper);
         StateMachine machine = configuration.stateMachine();
@@ -134,6 +132,23 @@ public final class PaxosNode implements AutoCloseable {
      */
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
         return submitter.submit(command, timeout);
+    }
+
+    /** Calls {@link #submitAll(List, Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
+    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands) {
+        return submitAll(commands, configuration.submitTimeout());
+    }
+
+    /**
+     * Submits the commands in order, each like {@link #submit(byte[], Duration)}. The node is woken only once, so the
+     * commands usually share slots and forces.
+     *
+     * <p>This is no transaction. Each command has its own outcome, and the node may refuse one and accept the next.
+     *
+     * @return one future for each command, in the same order
+     */
+    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
+        return submitter.submitAll(commands, timeout);
     }
 
     /** Calls {@link #execute(byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
@@ -387,17 +402,7 @@ public final class PaxosNode implements AutoCloseable {
 
     /** Returns the latest status. Never blocks, and also works after the node has stopped. */
     public NodeStatus status() {
-        DriverStatus status = runtime.status();
-        boolean live = runtime.stopOutcome() == null;
-        NodeInstruments instruments = runtime.instruments();
-        return new NodeStatus(
-                status,
-                live,
-                runtime.damage(),
-                runtime.unknownSlots(),
-                live ? instruments.stallReport() : StallReport.NONE,
-                instruments.snapshotAgeMillis(),
-                live ? MembershipViews.reachable(status, configuration.transport()) : Set.of());
+        return statusSource.get();
     }
 
     /** Returns the cluster's name. */

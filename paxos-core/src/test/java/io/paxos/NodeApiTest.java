@@ -8,15 +8,19 @@ import static io.paxos.LocalCluster.text;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.function.UnaryOperator;
@@ -61,6 +65,43 @@ class NodeApiTest {
         assertEquals(Optional.of(new NodeId(1)), node.leader());
         node.close();
         assertEquals(Optional.empty(), node.leader());
+    }
+
+    @Test
+    void submitAllAnswersEachCommandSeparately() throws Exception {
+        PaxosNode node = start(builder -> builder);
+
+        var futures = node.submitAll(List.of(bytes("a"), new byte[64 << 20], bytes("b")));
+
+        assertEquals("a", text(futures.get(0).get()));
+        assertInstanceOf(
+                CommandTooLargeException.class,
+                assertThrows(ExecutionException.class, futures.get(1)::get).getCause());
+        assertEquals("b", text(futures.get(2).get()));
+        assertEquals(List.of(), node.submitAll(List.of()));
+    }
+
+    @Test
+    void submitAllKeepsTheOrder() {
+        List<String> applied = new CopyOnWriteArrayList<>();
+        PaxosNode node = start(builder -> builder.stateMachine(entry -> {
+            applied.add(text(entry.command()));
+            return entry.command();
+        }));
+
+        node.submitAll(List.of(bytes("a"), bytes("b"), bytes("c"))).forEach(CompletableFuture::join);
+
+        assertEquals(List.of("a", "b", "c"), applied);
+    }
+
+    @Test
+    void submitAllWithANullSubmitsNothing() {
+        PaxosNode node = start(builder -> builder);
+
+        assertThrows(NullPointerException.class, () -> node.submitAll(Arrays.asList(bytes("a"), null)));
+
+        node.submitAndWait(bytes("b"), PATIENCE);
+        assertEquals(1, node.counts().commandsApplied());
     }
 
     @Test

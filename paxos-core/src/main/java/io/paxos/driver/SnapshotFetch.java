@@ -90,6 +90,10 @@ final class SnapshotFetch {
 
     private long lastProgressMillis;
     private long notBeforeMillis;
+
+    /** Whether {@link #notBeforeMillis} only waits for the name of the leader. */
+    private boolean awaitsLeader;
+
     private long startedMillis;
     private long startOffset;
     private long budgetRefilledAtMillis;
@@ -143,6 +147,10 @@ final class SnapshotFetch {
     /** Sets the leader, which is asked last to spare it the load. */
     void leader(NodeId current) {
         leader = current;
+        if (awaitsLeader && !current.isNone()) {
+            awaitsLeader = false;
+            notBeforeMillis = 0;
+        }
     }
 
     /**
@@ -153,6 +161,11 @@ final class SnapshotFetch {
     void onSnapshotNeeded(NodeId from, long trimmedSlot, long applied, long nowMillis) {
         if (trimmedSlot <= applied || state == State.INSTALLING) {
             return;
+        }
+        if (applied == 0 && floor == 0 && leader.isNone() && !from.isNone() && members.size() > 1) {
+            // A new member learns of the trimmed log before its first heartbeat, and could pick the leader unknowingly.
+            awaitsLeader = true;
+            notBeforeMillis = nowMillis + timeoutMillis;
         }
         floor = Math.max(floor, trimmedSlot);
         if (state == State.NONE && nowMillis >= notBeforeMillis) {
@@ -203,6 +216,7 @@ final class SnapshotFetch {
             return; // the cluster has no other member
         }
         state = State.ASKING;
+        awaitsLeader = false;
         source = target;
         backlog.clear();
         sourceAnswered = false;

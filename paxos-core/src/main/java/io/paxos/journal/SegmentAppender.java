@@ -4,9 +4,7 @@ package io.paxos.journal;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.FoundingId;
-import io.paxos.storage.StorageIo;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -16,15 +14,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentAppender {
 
-    private static final int BUFFER_BYTES = 256 << 10;
-
     private final JournalDirectory directory;
     private final JournalOptions options;
     private final SegmentAllocator allocator;
     private final SegmentTrimmer trimmer;
     private final JournalReadView readView;
     private final LogSummary summary;
-    private final ByteBuffer buffer = StorageIo.allocateAligned(BUFFER_BYTES);
+    private final WriteBuffer buffer = new WriteBuffer();
     private final UnforcedRecords unforced;
     private @Nullable SegmentWriter writer;
     private long lastSegment;

@@ -21,9 +21,10 @@ final class SegmentWriter implements Closeable {
 
     private final StorageFile file;
     private final SegmentHeader header;
-    private final RecordHeader.Encoder headerEncoder;
-    private final ByteBuffer buffer;
+    private final WriteBuffer memory;
     private final int blockBytes;
+    private ByteBuffer buffer;
+    private RecordHeader.Encoder headerEncoder;
     private long bufferFileOffset;
     private long fileBytes;
 
@@ -31,15 +32,16 @@ final class SegmentWriter implements Closeable {
      * Begins a segment by putting its header into the buffer.
      *
      * @param file a file whose content may be overwritten
-     * @param buffer an {@linkplain StorageIo#allocateAligned aligned buffer} for this writer's exclusive use
+     * @param memory the buffer, for this writer's exclusive use
      */
-    SegmentWriter(StorageFile file, SegmentHeader header, ByteBuffer buffer) throws IOException {
+    SegmentWriter(StorageFile file, SegmentHeader header, WriteBuffer memory) throws IOException {
         this.file = file;
         this.blockBytes = file.blockBytes();
         this.fileBytes = file.size();
         this.header = header;
+        this.memory = memory;
+        this.buffer = memory.bytes().clear();
         this.headerEncoder = new RecordHeader.Encoder(header.salt(), buffer);
-        this.buffer = buffer.clear();
         header.encode(buffer);
     }
 
@@ -63,7 +65,7 @@ final class SegmentWriter implements Closeable {
     long add(EncodedRecord record, long sequence, Ballot promised, long highestSlot, long forcedUpTo)
             throws IOException {
         if (buffer.remaining() < RecordHeader.BYTES) {
-            spill();
+            makeSpace();
         }
         long offset = size();
         Value payload = record.payload();
@@ -82,7 +84,7 @@ final class SegmentWriter implements Closeable {
         int copiedBytes = 0;
         while (copiedBytes < bytes.length) {
             if (!buffer.hasRemaining()) {
-                spill();
+                makeSpace();
             }
             int part = Math.min(buffer.remaining(), bytes.length - copiedBytes);
             buffer.put(bytes, copiedBytes, part);
@@ -98,9 +100,14 @@ final class SegmentWriter implements Closeable {
         write(buffer.position(), end);
     }
 
-    /** Frees buffer space by writing the complete blocks. */
-    private void spill() throws IOException {
-        write(buffer.position() & -blockBytes, buffer.position());
+    /** Enlarges the buffer, or else writes its complete blocks. */
+    private void makeSpace() throws IOException {
+        if (memory.tryGrow()) {
+            buffer = memory.bytes();
+            headerEncoder = new RecordHeader.Encoder(header.salt(), buffer);
+        } else {
+            write(buffer.position() & -blockBytes, buffer.position());
+        }
     }
 
     /**

@@ -150,6 +150,11 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
         return value.buffer().getLong(TIME_OFFSET);
     }
 
+    /** Returns the number of commands that an encoded batch announces, or 0 if it has no header. */
+    public static int commandCountOf(Value value) {
+        return value.length() < HEADER_BYTES ? 0 : value.buffer().getInt(HEADER_BYTES - Integer.BYTES);
+    }
+
     /** Returns the feature level of an encoded batch without decoding it. */
     static int featureLevelOf(Value value) {
         requireHeader(value);

@@ -25,6 +25,9 @@ public final class TaskApplier {
      */
     public static final int SLOTS_PER_REPORT = 64;
 
+    /** A report also ends with the slot that reaches this total size. */
+    static final int BYTES_PER_REPORT = 128 << 10;
+
     /** Controls and observes a batch, on the applying thread. */
     public interface Host {
 
@@ -104,10 +107,11 @@ public final class TaskApplier {
     }
 
     private void apply(List<Proposal> slots, Host host) {
-        for (int from = 0; from < slots.size() && !host.isStopped(); from += SLOTS_PER_REPORT) {
-            List<Proposal> chunk = slots.size() <= SLOTS_PER_REPORT
-                    ? slots
-                    : slots.subList(from, Math.min(slots.size(), from + SLOTS_PER_REPORT));
+        int from = 0;
+        while (from < slots.size() && !host.isStopped()) {
+            int to = endOfReport(slots, from);
+            List<Proposal> chunk = to - from == slots.size() ? slots : slots.subList(from, to);
+            from = to;
             host.beforeSlots(chunk);
             AppliedReport report = logApplier.apply(chunk);
             host.afterSlots(report);
@@ -118,6 +122,15 @@ public final class TaskApplier {
                 inbox.putWithoutWakeup(driver -> driver.onApplied(report));
             }
         }
+    }
+
+    private static int endOfReport(List<Proposal> slots, int from) {
+        int to = from;
+        long bytes = 0;
+        while (to < slots.size() && to - from < SLOTS_PER_REPORT && bytes < BYTES_PER_REPORT) {
+            bytes += slots.get(to++).value().length();
+        }
+        return to;
     }
 
     private void runTask(ApplyTask task, Host host) throws IOException {

@@ -123,9 +123,14 @@ final class PendingCommands {
 
     /** Removes and returns as many commands as fit into one batch. */
     List<Command> takeBatch() {
+        return takeBatch(limits.batchBytesMax());
+    }
+
+    /** Works like {@link #takeBatch()}, but ends the batch as soon as it has {@code enoughBytes}. */
+    List<Command> takeBatch(int enoughBytes) {
         List<Command> batch = new ArrayList<>();
         int batchBytes = Batch.HEADER_BYTES;
-        while (!arrivals.isEmpty() && batch.size() < limits.batchCommandsMax()) {
+        while (!arrivals.isEmpty() && batch.size() < limits.batchCommandsMax() && batchBytes < enoughBytes) {
             Command next = arrivals.getFirst().first();
             if (batchBytes + next.encodedLength() > limits.batchBytesMax()) {
                 break;

@@ -28,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotWindow {
 
+    /**
+     * The size at which a batch ends while slots are plentiful. In one large slot, a burst would be sent, forced and
+     * applied in turn. In several slots, these steps overlap.
+     */
+    static final int PIPELINED_BATCH_BYTES = 128 << 10;
+
     private final ProtocolLimits limits;
     private final Memberships memberships;
     private final BallotScope scope;
@@ -149,7 +155,7 @@ final class SlotWindow {
                 propose(MembershipCommands.batchOf(membershipCommand, clock.takeTimestamp(nextSlot)), out);
                 membershipCommand = null;
             } else if (!pending.isEmpty() && mayPropose(nextSlot)) {
-                propose(pending.takeBatch(), out);
+                propose(takeBatch(), out);
             } else if (expiry.isDue(clock.peek(nextSlot)) && mayPropose(nextSlot)) {
                 propose(List.of(Command.tick()), out);
             } else if (nextSlot < memberships.history().effectiveFrom() && mayPropose(nextSlot)) {
@@ -158,6 +164,12 @@ final class SlotWindow {
                 return;
             }
         }
+    }
+
+    /** Once half of the window is open, each further slot takes as much as it can hold. */
+    private List<Command> takeBatch() {
+        int windowSlots = Math.min(limits.inFlightSlotsMax(), scope.membership().alpha());
+        return inFlight.size() < windowSlots / 2 ? pending.takeBatch(PIPELINED_BATCH_BYTES) : pending.takeBatch();
     }
 
     private void propose(List<Command> commands, EffectsBuilder out) {

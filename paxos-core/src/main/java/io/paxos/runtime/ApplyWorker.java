@@ -5,6 +5,7 @@ import io.paxos.apply.AppliedReport;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogApplier;
+import io.paxos.model.Batch;
 import io.paxos.model.Proposal;
 import io.paxos.node.FileTask;
 import io.paxos.node.TaskApplier;
@@ -36,7 +37,10 @@ final class ApplyWorker implements TaskApplier.Host {
     private static final Logger LOG = LoggerFactory.getLogger(ApplyWorker.class);
 
     /** Maximum size of a batch on a borrowed thread. A larger batch justifies a thread switch. */
-    private static final long INLINE_BYTES_MAX = 16 << 10;
+    private static final long INLINE_BYTES_MAX = 128 << 10;
+
+    /** Maximum number of commands in such a batch. A fast state machine applies them within a few milliseconds. */
+    private static final int INLINE_COMMANDS_MAX = 360;
 
     /** Maximum number of consecutive batches on a borrowed thread. */
     private static final int INLINE_BATCHES_MAX = 4;
@@ -166,14 +170,16 @@ final class ApplyWorker implements TaskApplier.Host {
 
     private static boolean isSmallBatch(List<ApplyTask> batch) {
         long bytes = 0;
+        int commands = 0;
         for (ApplyTask each : batch) {
             if (!(each instanceof ApplyTask.Slots slots)) {
                 return false;
             }
             for (Proposal chosen : slots.chosen()) {
                 bytes += chosen.value().length();
+                commands += Batch.commandCountOf(chosen.value());
             }
-            if (bytes > INLINE_BYTES_MAX) {
+            if (bytes > INLINE_BYTES_MAX || commands > INLINE_COMMANDS_MAX) {
                 return false;
             }
         }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class JournalWriter implements JournalTasks.Observer {
 
     /** Maximum size of the values that a borrowed thread appends at once. */
-    private static final long RESERVED_BYTES_MAX = 16 << 10;
+    private static final long RESERVED_BYTES_MAX = 128 << 10;
 
     /** Bytes that borrowed threads may append before the journal thread must run to preallocate disk space. */
     private static final long RESERVED_BYTES_IN_A_ROW_MAX = 256 << 10;

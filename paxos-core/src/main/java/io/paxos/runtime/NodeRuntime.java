@@ -196,6 +196,24 @@ public final class NodeRuntime {
      * @return the refusal, or null if the node accepted the command
      */
     public @Nullable CommandOutcome submit(byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion) {
+        return submit(payload, timeoutMillis, completion, !submissions.willRunCore());
+    }
+
+    /** Works like {@link #submit}, but the command may wait for {@link #flushSubmissions} or the core's next tick. */
+    public @Nullable CommandOutcome submitWithoutFlush(
+            byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion) {
+        return submit(payload, timeoutMillis, completion, false);
+    }
+
+    /** Lets the core take the submitted commands. */
+    public void flushSubmissions() {
+        if (!submissions.willRunCore() && !coreLock.isHeldByCurrentThread()) {
+            inbox.wakeCore();
+        }
+    }
+
+    private @Nullable CommandOutcome submit(
+            byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion, boolean wakesCore) {
         StopSignal.Stop earlierStop = stop.reason();
         if (earlierStop != null) {
             instruments.commands().onRefused();
@@ -207,10 +225,10 @@ public final class NodeRuntime {
         }
         OpenSubmissions.Ticket ticket = submissions.open(completion);
         DriverInput input = driver -> driver.submit(new SubmittedCommand(payload, timeoutMillis, ticket));
-        if (submissions.willRunCore()) {
-            inbox.putWithoutWakeup(input);
-        } else {
+        if (wakesCore) {
             inbox.put(input);
+        } else {
+            inbox.putWithoutWakeup(input);
         }
         shutdown.completeIfMissed(ticket);
         return null;

@@ -97,6 +97,29 @@ class SnapshotFetchTest {
     }
 
     @Test
+    void newMemberWaitsForTheNameOfTheLeaderAndAsksAnotherMember() {
+        fetch.onSnapshotNeeded(A, 25, 0, 0);
+        fetch.onTime(PATIENCE / 2);
+        assertEquals(List.of(), takeAsked());
+
+        fetch.leader(A);
+        fetch.onTime(PATIENCE / 2);
+
+        assertEquals(List.of(B), takeAsked().stream().map(Asked::whom).toList());
+    }
+
+    @Test
+    void newMemberFetchesAfterOneTimeoutIfThereIsNoLeader() {
+        fetch.onSnapshotNeeded(A, 25, 0, 0);
+        fetch.onSnapshotNeeded(B, 25, 0, PATIENCE - 1);
+        assertEquals(List.of(), takeAsked());
+
+        fetch.onTime(PATIENCE);
+
+        assertEquals(List.of(A), takeAsked().stream().map(Asked::whom).toList());
+    }
+
+    @Test
     void silentMemberIsSkippedInTheNextRoundOnly() {
         fetch.onSnapshotNeeded(A, 25, 3, 0);
         for (long now = PATIENCE; asked.size() < 6; now += PATIENCE) {

@@ -4,13 +4,18 @@ package io.paxos.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.build.Effort;
+import io.paxos.cost.CountedStorage;
 import io.paxos.model.DurableRecord;
+import io.paxos.storage.Storage;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Block writes produce the same bytes as unaligned writes, padded with zeros to the end of the last block. */
 final class SegmentWriterTest {
@@ -24,7 +29,7 @@ final class SegmentWriterTest {
                 Samples.knownChosen(slot));
     }
 
-    private static SegmentedJournal founded(MemoryStorage storage, JournalOptions options) throws IOException {
+    private static SegmentedJournal founded(Storage storage, JournalOptions options) throws IOException {
         SegmentedJournal.format(storage, Samples.CLUSTER, Samples.A.node(), Samples.A.incarnation());
         SegmentedJournal journal = SegmentedJournal.open(storage, Samples.CLUSTER, Samples.A.node(), options);
         journal.append(Samples.founding());
@@ -32,7 +37,7 @@ final class SegmentWriterTest {
     }
 
     /**
-     * Compares after each append, because any append may be the last. Segments of 1 MiB allow batches that exceed the
+     * Compares after each append, because any append may be the last. Segments of 1 MiB allow batches that enlarge the
      * write buffer and end anywhere in it.
      */
     @RepeatedTest(8)
@@ -53,6 +58,31 @@ final class SegmentWriterTest {
                 }
                 assertSameSegments(bytewise, inBlocks);
             }
+        }
+    }
+
+    /** Each direct write waits for the disk. */
+    @ParameterizedTest
+    @CsvSource({"1, 1", "30, 1", "50, 2"})
+    void aBatchNeedsOneWriteForEachFullBuffer(int values, int writes) throws IOException {
+        MemoryStorage files = new MemoryStorage(BLOCK_BYTES);
+        CountedStorage counted = new CountedStorage(files);
+        JournalOptions options = new JournalOptions(16 << 20);
+        List<DurableRecord> batch = new ArrayList<>();
+        for (long slot = 1; slot <= values; slot++) {
+            batch.add(Samples.accepted(slot, Samples.ballot(1, Samples.A), Samples.value(slot, 100_001)));
+        }
+        try (SegmentedJournal journal = founded(counted, options)) {
+            long before = counted.writes();
+            journal.append(batch);
+            assertEquals(writes, counted.writes() - before);
+        }
+        try (SegmentedJournal reopened = SegmentedJournal.open(files, Samples.CLUSTER, Samples.A.node(), options)) {
+            assertEquals(
+                    batch,
+                    reopened.recovered().votes().stream()
+                            .map(DurableRecord.Accepted::new)
+                            .toList());
         }
     }
 

@@ -78,8 +78,12 @@ public final class SoleVoter implements DriverPorts, Application {
 
     /** Returns a task with one slot of the node's own session. Slot 1 opens the session. */
     public static ApplyTask slot(long slot) {
+        return slot(slot, 0);
+    }
+
+    static ApplyTask slot(long slot, int payloadBytes) {
         Command.Kind kind = slot == 1 ? Command.Kind.SESSION_OPEN : Command.Kind.COMMAND;
-        Batch batch = new Batch(0, 0, 0, List.of(new Command(kind, SESSION, BOOT, slot, 0, new byte[0])));
+        Batch batch = new Batch(0, 0, 0, List.of(new Command(kind, SESSION, BOOT, slot, 0, new byte[payloadBytes])));
         return new ApplyTask.Slots(List.of(new Proposal(slot, new Ballot(1, SELF), batch.encode())));
     }
 

@@ -12,6 +12,18 @@ class TaskApplierTest {
 
     private final SoleVoter node = new SoleVoter();
 
+    @Test
+    void resultsOfLargeSlotsDoNotWaitForTheWholeBatch() throws IOException {
+        int half = TaskApplier.BYTES_PER_REPORT / 2;
+        List<ApplyTask> slots =
+                List.of(SoleVoter.slot(1), SoleVoter.slot(2, half), SoleVoter.slot(3, half), SoleVoter.slot(4, half));
+
+        node.workers.applier().run(slots, () -> false);
+
+        assertEquals(4, node.workers.applier().state().applied());
+        assertEquals(2, node.reports.size());
+    }
+
     /** The stop may have dropped the slots that the task must see. */
     @Test
     void noTaskRunsAfterAStop() throws IOException {

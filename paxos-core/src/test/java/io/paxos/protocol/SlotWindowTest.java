@@ -50,6 +50,7 @@ import io.paxos.model.SessionId;
 import io.paxos.model.Value;
 import io.paxos.protocol.ReplicaStatus.Role;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -87,6 +88,23 @@ class SlotWindowTest {
 
     private static Proposal at(long slot, Ballot ballot, Command... commands) {
         return new Proposal(slot, ballot, new Batch(0, 0, 0, List.of(commands)).encode());
+    }
+
+    @Test
+    void aBurstIsSplitIntoSlotsUntilHalfOfTheWindowIsOpen() {
+        Stepper leader =
+                Stepper.of(memory(A, members(3)), new ProtocolLimits(4, 1 << 20, 99, 9 << 20, 1 << 20, 16, 16));
+        leadAndRecover(leader, B);
+        Command[] burst = new Command[10];
+        Arrays.setAll(burst, i -> command(i + 1, "x".repeat(SlotWindow.PIPELINED_BATCH_BYTES / 2)));
+
+        List<Integer> commandsPerSlot = leader.submit(burst).writes().stream()
+                .filter(DurableRecord.Accepted.class::isInstance)
+                .map(write -> Batch.commandCountOf(
+                        ((DurableRecord.Accepted) write).proposal().value()))
+                .toList();
+
+        assertEquals(List.of(2, 2, 6), commandsPerSlot);
     }
 
     // ---- one slot -------------------------------------------------------------------------------------------

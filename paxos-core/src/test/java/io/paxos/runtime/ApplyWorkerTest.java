@@ -151,8 +151,19 @@ class ApplyWorkerTest {
     @Test
     void largeBatchRunsOnTheApplyThread() throws Exception {
         start();
-        turn(slot(2, 100_000));
+        turn(slot(2, 128 << 10));
         eventually("applied", () -> machine.count == 1);
+        assertSame(applyThread, machine.lastBy);
+    }
+
+    @Test
+    void batchOfManySmallCommandsRunsOnTheApplyThread() throws Exception {
+        start();
+        List<Command> commands = LongStream.rangeClosed(2, 401)
+                .mapToObj(sequence -> new Command(Command.Kind.COMMAND, OWN, BOOT, sequence, 0, new byte[0]))
+                .toList();
+        turn(new ApplyTask.Slots(List.of(new Proposal(2, new Ballot(1, SELF), new Batch(0, 0, 0, commands).encode()))));
+        eventually("applied", () -> machine.count == 400);
         assertSame(applyThread, machine.lastBy);
     }
 

@@ -127,8 +127,8 @@ class JournalWriterTest {
     void largeWriteGoesToTheJournalThread() throws Exception {
         thread.start();
         turnUntilOneAppendsItself();
-        assertSame(thread, turn((16 << 10) + 1, true));
-        while (turn(16 << 10, true) != Thread.currentThread()) {
+        assertSame(thread, turn((128 << 10) + 1, true));
+        while (turn(128 << 10, true) != Thread.currentThread()) {
             Thread.onSpinWait();
         }
     }
