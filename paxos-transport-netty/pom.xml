@@ -29,6 +29,12 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>
+    <!-- The library uses epoll if the application adds it. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- Applications do not need these annotations. -->
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -9,6 +9,7 @@ module io.paxos.transport.netty {
     requires io.netty.common;
     requires io.netty.handler;
     requires org.slf4j;
+    requires static io.netty.transport.classes.epoll;
     requires static jdk.net;
     requires static org.jspecify;
 

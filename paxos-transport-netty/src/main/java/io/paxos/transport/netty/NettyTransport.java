@@ -16,6 +16,7 @@ import io.paxos.transport.Transport;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.connect.NettyVersion;
+import io.paxos.transport.netty.connect.SharedLoops;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.UnidentifiedConnections;
 import java.io.IOException;
@@ -81,7 +82,8 @@ public final class NettyTransport implements Transport {
             PeerLinks links,
             Channel server,
             ChannelGroup acceptedChannels,
-            EventLoopGroup group) {}
+            EventLoopGroup group,
+            EventLoopGroup publicGroup) {}
 
     NettyTransport(TransportSettings settings) {
         this.settings = settings;
@@ -127,7 +129,7 @@ public final class NettyTransport implements Transport {
         }
         int port = ((InetSocketAddress) server.localAddress()).getPort();
         local.directory().advertise(settings.advertisedAddress(node, port));
-        Running current = new Running(local, links, server, accepted, group);
+        Running current = new Running(local, links, server, accepted, group, publicGroupFor(group, node));
         running = current;
         if (closed) {
             release(current);
@@ -136,6 +138,12 @@ public final class NettyTransport implements Transport {
         warnIfUnprotected((InetSocketAddress) server.localAddress());
         applyMembers();
         server.config().setAutoRead(true);
+    }
+
+    private EventLoopGroup publicGroupFor(EventLoopGroup group, NodeId node) {
+        return settings.selectedEpoll()
+                ? new SharedLoops(group, settings.limits().ioThreads(), "paxos-" + node + "-nio")
+                : group;
     }
 
     private TransportContext newContext(Introduction self, Receiver receiver) {
@@ -239,6 +247,9 @@ public final class NettyTransport implements Transport {
      * Returns the transport's event loops. A client endpoint that shares them saves one thread switch in each
      * direction. Event loops that the transport created end when it closes.
      *
+     * <p>Without a {@link NettyTransportBuilder#sockets} setting, the group accepts the application's NIO channels. If
+     * the transport has selected epoll, these channels get separate threads.
+     *
      * @throws IllegalStateException if the node has not started the transport yet
      */
     public EventLoopGroup eventLoopGroup() {
@@ -246,7 +257,7 @@ public final class NettyTransport implements Transport {
         if (current == null) {
             throw new IllegalStateException("transport: it is not started yet; build and start the node first");
         }
-        return current.group();
+        return current.publicGroup();
     }
 
     @Override
@@ -370,6 +381,9 @@ public final class NettyTransport implements Transport {
         current.server().close();
         current.acceptedChannels().close();
         shutDown(current.local(), current.group(), current.links());
+        if (current.publicGroup() instanceof SharedLoops nioLoops && settings.selectedEpoll()) {
+            EventLoops.shutDown(nioLoops, CLOSE_SECONDS_MAX);
+        }
         if (settings.eventLoopGroup() != null && !EventLoops.isOnLoopOf(current.group())) {
             // The application's event loops continue, so wait for the sockets themselves.
             EventLoops.awaitClosed(List.of(current.server()), CLOSE_SECONDS_MAX);

@@ -6,7 +6,9 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.NativeSockets;
 import io.paxos.transport.netty.connect.SettingRange;
+import io.paxos.transport.netty.connect.SharedLoops;
 import io.paxos.transport.netty.tls.CertificateReloader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +42,7 @@ public final class NettyTransportBuilder {
     private int reconnectMillisMin = TransportLimits.DEFAULT.reconnectMillisMin();
     private int reconnectMillisMax = TransportLimits.DEFAULT.reconnectMillisMax();
     private ByteBufAllocator allocator = PooledByteBufAllocator.DEFAULT;
-    private Sockets sockets = Sockets.NIO;
+    private @Nullable Sockets sockets;
     private @Nullable EventLoopGroup eventLoopGroup;
     private @Nullable TlsFiles tlsFiles;
     private @Nullable TlsMode tlsMode;
@@ -238,13 +240,16 @@ public final class NettyTransportBuilder {
         return this;
     }
 
-    /** Sets the socket implementation, which must match any {@link #eventLoopGroup}. Default: {@link Sockets#NIO}. */
+    /**
+     * Sets the socket implementation, which must match any {@link #eventLoopGroup}. Default: NIO or epoll to match that
+     * group, and otherwise {@link Sockets#preferred()}.
+     */
     public NettyTransportBuilder sockets(Sockets implementation) {
         sockets = implementation;
         return this;
     }
 
-    /** Uses the application's event loops, which must match {@link #sockets}. The transport does not shut them down. */
+    /** Uses the application's event loops. The transport does not shut them down. */
     public NettyTransportBuilder eventLoopGroup(EventLoopGroup group) {
         eventLoopGroup = group;
         return this;
@@ -272,8 +277,19 @@ public final class NettyTransportBuilder {
                 reconnectMillisMin,
                 reconnectMillisMax);
         boolean plainByDefault = tlsFiles == null && tlsMode == null;
+        EventLoopGroup loops = sockets == null ? SharedLoops.unwrap(eventLoopGroup) : eventLoopGroup;
+        Sockets selected = sockets != null ? sockets : NativeSockets.suits(loops) ? Sockets.preferred() : Sockets.NIO;
         return new NettyTransport(new TransportSettings(
-                bind, advertise, peers, limits, allocator, sockets, eventLoopGroup, loadTls(), plainByDefault));
+                bind,
+                advertise,
+                peers,
+                limits,
+                allocator,
+                selected,
+                sockets == null && loops == null && NativeSockets.isAvailable(),
+                loops,
+                loadTls(),
+                plainByDefault));
     }
 
     private @Nullable TlsSettings loadTls() {

@@ -8,14 +8,12 @@ import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.paxos.transport.netty.connect.NativeSockets;
 import java.util.Objects;
 
 /**
- * Selects Netty's socket implementation for a transport, an endpoint or a client. The default, {@link #NIO}, runs
- * everywhere. With Netty's native library on the class path, an application can use epoll:
- * <pre>{@code
- * new Sockets(EpollIoHandler.newFactory(), EpollSocketChannel::new, EpollServerSocketChannel::new)
- * }</pre>
+ * Selects Netty's socket implementation for a transport, an endpoint or a client. Without this setting, they use
+ * {@link #preferred()}, or the implementation that matches the application's event loops.
  *
  * <p>Immutable and shareable. The three factories must be thread-safe and belong to one implementation.
  *
@@ -32,9 +30,24 @@ public record Sockets(
     public static final Sockets NIO =
             new Sockets(NioIoHandler.newFactory(), NioSocketChannel::new, NioServerSocketChannel::new);
 
+    /**
+     * Returns Netty's epoll transport if it is on the class path and its native library loads. Otherwise returns
+     * {@link #NIO}.
+     */
+    public static Sockets preferred() {
+        return Preferred.SOCKETS;
+    }
+
     public Sockets {
         Objects.requireNonNull(ioHandlers, "ioHandlers");
         Objects.requireNonNull(dialling, "dialling");
         Objects.requireNonNull(listening, "listening");
+    }
+
+    /** Loads the native library only if an application uses the default. */
+    private static final class Preferred {
+        static final Sockets SOCKETS = NativeSockets.isAvailable()
+                ? new Sockets(NativeSockets.ioHandlers(), NativeSockets::newChannel, NativeSockets::newServerChannel)
+                : NIO;
     }
 }

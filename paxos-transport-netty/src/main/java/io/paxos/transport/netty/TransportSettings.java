@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param bind the listening address, or null to take it from the peers
  * @param advertise the address that this node announces, or null for the default
  * @param peers the members' addresses, which may include this node's
+ * @param selectedEpoll whether the transport creates epoll loops, although the application has not asked for them
  * @param eventLoopGroup the application's event loops, or null if the transport creates its own
  * @param tls null in mode {@link TlsMode#OFF}
  * @param plainByDefault whether the application set neither TLS files nor a mode
@@ -28,6 +29,7 @@ record TransportSettings(
         TransportLimits limits,
         ByteBufAllocator allocator,
         Sockets sockets,
+        boolean selectedEpoll,
         @Nullable EventLoopGroup eventLoopGroup,
         @Nullable TlsSettings tls,
         boolean plainByDefault) {

@@ -9,7 +9,9 @@ import io.paxos.transport.netty.client.endpoint.EndpointLimits;
 import io.paxos.transport.netty.client.endpoint.EndpointTls;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.NativeSockets;
 import io.paxos.transport.netty.connect.SettingRange;
+import io.paxos.transport.netty.connect.SharedLoops;
 import io.paxos.transport.netty.tls.CertificateReloader;
 import io.paxos.transport.netty.tls.CredentialFiles;
 import io.paxos.transport.netty.tls.TlsCredentials;
@@ -43,7 +45,7 @@ public final class NettyClientEndpointBuilder {
     private long bufferBytesMax = EndpointLimits.DEFAULT.bufferBytesMax();
     private int helloTimeoutMillis = EndpointLimits.DEFAULT.helloTimeoutMillis();
     private int ioThreads = EndpointLimits.DEFAULT.ioThreads();
-    private Sockets sockets = Sockets.NIO;
+    private @Nullable Sockets sockets;
     private @Nullable EventLoopGroup eventLoopGroup;
 
     NettyClientEndpointBuilder(Address bind) {
@@ -193,7 +195,10 @@ public final class NettyClientEndpointBuilder {
         return this;
     }
 
-    /** Sets the socket implementation, which must match the {@link #eventLoopGroup}. Default: {@link Sockets#NIO}. */
+    /**
+     * Sets the socket implementation, which must match any {@link #eventLoopGroup}. Default: NIO or epoll to match that
+     * group, and otherwise {@link Sockets#preferred()}.
+     */
     public NettyClientEndpointBuilder sockets(Sockets sockets) {
         this.sockets = sockets;
         return this;
@@ -236,6 +241,8 @@ public final class NettyClientEndpointBuilder {
         TlsFactory tls = credentials == null
                 ? contextTls
                 : new EndpointTls(node.node(), addresses.getOrDefault(node.node(), bind), credentials, tlsReloadMillis);
-        return new NettyClientEndpoint(bind, node, limits, addresses, tls, sockets, eventLoopGroup);
+        EventLoopGroup loops = sockets == null ? SharedLoops.unwrap(eventLoopGroup) : eventLoopGroup;
+        Sockets selected = sockets != null ? sockets : NativeSockets.suits(loops) ? Sockets.preferred() : Sockets.NIO;
+        return new NettyClientEndpoint(bind, node, limits, addresses, tls, selected, loops);
     }
 }

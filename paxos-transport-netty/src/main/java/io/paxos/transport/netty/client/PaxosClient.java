@@ -16,6 +16,7 @@ import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.connect.SettingRange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -178,6 +179,25 @@ public final class PaxosClient implements AutoCloseable {
             }
         });
         return result;
+    }
+
+    /** Same as {@link #submitAll(List, Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
+    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands) {
+        return submitAll(commands, defaultTimeout);
+    }
+
+    /**
+     * Submits the commands in order, each like {@link #submit(byte[], Duration)}. This is no transaction: each command
+     * has its own outcome.
+     *
+     * @return one future for each command, in the same order
+     */
+    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
+        requireTimeout(timeout);
+        // The copy rejects a null before any command is submitted.
+        return List.copyOf(commands).stream()
+                .map(command -> submit(command, timeout))
+                .toList();
     }
 
     /**

@@ -50,7 +50,7 @@ public final class PaxosClientBuilder {
 
     PaxosClientBuilder() {
         NettyVersion.require();
-        sockets = Sockets.NIO;
+        sockets = Sockets.preferred();
     }
 
     /**
@@ -102,7 +102,7 @@ public final class PaxosClientBuilder {
         return this;
     }
 
-    /** Sets the socket implementation. Default: {@link Sockets#NIO}. */
+    /** Sets the socket implementation. Default: {@link Sockets#preferred()}. */
     public PaxosClientBuilder sockets(Sockets sockets) {
         this.sockets = sockets;
         return this;

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.connect;
 
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
+import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
@@ -23,6 +24,10 @@ public final class FailureText {
     /** Newer JDKs put the name of the TLS alert before the reason. The log lines must be the same on every JDK. */
     private static final Pattern ALERT_PREFIX = Pattern.compile("^\\([a-z_]+\\) ");
 
+    /** Epoll puts the system call before the reason. The log lines must be the same as with NIO. */
+    private static final Pattern NATIVE_PREFIX =
+            Pattern.compile("^\\w+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ");
+
     private FailureText() {}
 
     /** Returns the reason of a failure, such as "unknown host". The caller adds the address or file name. */
@@ -39,6 +44,9 @@ public final class FailureText {
         String message = unwrapped.getMessage();
         if (message != null && unwrapped instanceof SSLException) {
             message = ALERT_PREFIX.matcher(message).replaceFirst("");
+        }
+        if (message != null && unwrapped instanceof IOException) {
+            message = NATIVE_PREFIX.matcher(message).replaceFirst("");
         }
         return printable(message == null || message.isBlank() ? unwrapped.toString() : message);
     }

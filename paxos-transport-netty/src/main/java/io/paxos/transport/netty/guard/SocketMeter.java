@@ -10,6 +10,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.nio.AbstractNioChannel;
 import io.paxos.transport.netty.connect.EventLoops;
+import io.paxos.transport.netty.connect.NativeSockets;
 
 /** Measures the traffic of a socket for a {@link MemoryAccount}. It is the first handler of the pipeline. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
@@ -85,9 +86,8 @@ final class SocketMeter extends ChannelDuplexHandler {
 
     /** Returns whether the client has sent or read enough since this method last returned true. */
     boolean checkProgress() {
-        if (unsentBytes() > 0 && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio) {
-            // Linux reports a socket as writable only when a third of its buffer is free. That hides a slow reader.
-            nio.forceFlush();
+        if (unsentBytes() > 0) {
+            flushNow();
         }
         ChannelOutboundBuffer output = channel.unsafe().outboundBuffer();
         long bytes = receivedAndWrittenBytes - unsentBytes() + (output == null ? 0 : output.currentProgress());
@@ -96,6 +96,15 @@ final class SocketMeter extends ChannelDuplexHandler {
         }
         bytesAtLastProgress = bytes;
         return true;
+    }
+
+    /** Linux reports a socket as writable only when a third of its buffer is free. That would hide a slow reader. */
+    private void flushNow() {
+        if (channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio) {
+            nio.forceFlush();
+        } else {
+            NativeSockets.flushNow(channel);
+        }
     }
 
     /** Closes the socket without the closing handshake of TLS, which would wait for the client. */

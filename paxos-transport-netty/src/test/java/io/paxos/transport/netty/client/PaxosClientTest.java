@@ -167,6 +167,12 @@ class PaxosClientTest {
                             .handle((result, failure) -> failure)
                             .join());
             assertThrows(CommandTooLargeException.class, () -> client.submitAndWait(new byte[101], LONG));
+            assertEquals(
+                    List.of(true, false, true),
+                    client.submitAll(List.of(bytes("x"), bytes("bad"), bytes("y"))).stream()
+                            .map(future -> future.handle((result, failure) -> failure == null)
+                                    .join())
+                            .toList());
             PaxosException read = assertThrows(
                     RemoteReadException.class, () -> client.queryAndWait(ReadLevel.LOCAL, bytes("bad"), LONG));
             assertFalse(read.mayHaveBeenApplied());
@@ -181,7 +187,7 @@ class PaxosClientTest {
     @Test
     void clientAndNodeShareTheirMethodsForCommandsAndQueries() {
         assertEquals(sharedSignatures(PaxosNode.class), sharedSignatures(PaxosClient.class));
-        assertEquals(12, sharedSignatures(PaxosClient.class).size());
+        assertEquals(14, sharedSignatures(PaxosClient.class).size());
     }
 
     private static List<String> sharedSignatures(Class<?> type) {
