@@ -152,7 +152,7 @@ public final class BenchCommand implements Callable<Integer> {
     /** Describes the planned run and its maximum duration. */
     static String announcement(BenchOptions options, LoadPlan plan, long rawSpanMillis) {
         long millis = Math.round(RAW_SPAN_COUNT * rawSpanMillis)
-                + CLUSTER_START_MILLIS * options.rounds() * options.memberTls().size();
+                + CLUSTER_START_MILLIS * options.rounds() * options.clustersPerRound();
         String summary;
         if (options.kills() > 0) {
             millis += plan.warmUpMillis() + options.kills() * MILLIS_PER_KILL;
@@ -161,10 +161,8 @@ public final class BenchCommand implements Callable<Integer> {
             millis += plan.warmUpMillis() + TimeUnit.MINUTES.toMillis(options.soakMinutes());
             summary = "steady load for " + options.soakMinutes() + " min";
         } else {
-            millis += plan.millisMax() * options.memberTls().size();
-            int loads = plan.loads().size()
-                    * Math.max(1, plan.prefills().size())
-                    * options.memberTls().size();
+            millis += plan.millisMax() * options.clustersPerRound();
+            int loads = plan.loads().size() * Math.max(1, plan.prefills().size()) * options.clustersPerRound();
             summary = loads + (loads == 1 ? " load of " : " loads of ") + options.seconds() + " s"
                     + (plan.rounds() == 1 ? "" : " in " + plan.rounds() + " rounds");
         }

@@ -127,6 +127,14 @@ final class BenchFlags {
     private String memberTls = "off";
 
     @Option(
+            names = "--settings",
+            paramLabel = "MODE",
+            description = "Settings of the nodes: defaults, tuned, or both to compare them in every round. Tuned means"
+                    + " completeInline() and appliesQuickly() (default: both; tuned with --kills, --soak, --prefill or"
+                    + " --member-tls both).")
+    private @Nullable String settings;
+
+    @Option(
             names = "--jvm-options",
             paramLabel = "OPTIONS",
             defaultValue = "-Xms256m -Xmx2g",
@@ -197,6 +205,7 @@ final class BenchFlags {
                 prefills,
                 snapshotEveryBytes(),
                 memberTls(),
+                tunings(),
                 jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.strip().split("\\s+")),
                 data,
                 out == null ? Path.of("paxos-bench-" + fileTimestamp()) : out);
@@ -210,9 +219,11 @@ final class BenchFlags {
             boolean given = flag.equals("--kills") ? kills != null : soak != null;
             rejectIfBoth(flag, given, "--reads", reads);
             rejectIfBoth(flag, given, "--member-tls both", memberTls.equals("both"));
+            rejectIfBoth(flag, given, "--settings both", "both".equals(settings));
             rejectIfBoth(flag, given, "--rounds", rounds != null);
             rejectIfBoth(flag, given, "--prefill", !prefills.isEmpty());
         }
+        rejectIfBoth("--member-tls both", memberTls.equals("both"), "--settings both", "both".equals(settings));
         rejectIfBoth("--kills", kills != null, "--in-process", inProcess != null);
         rejectIfBoth("--kills", kills != null, "--rate", !rates.isEmpty());
         rejectIfBoth("--prefill", !prefills.isEmpty(), "--snapshot-every", snapshotEvery != null && snapshotEvery > 0);
@@ -272,6 +283,17 @@ final class BenchFlags {
             throw new BadFlagException("--member-tls needs at least two nodes");
         }
         return tlsPerCluster;
+    }
+
+    private List<Tuning> tunings() throws BadFlagException {
+        boolean hasOtherPurpose = kills != null || soak != null || !prefills.isEmpty() || memberTls.equals("both");
+        String mode = settings != null ? settings : hasOtherPurpose ? "tuned" : "both";
+        return switch (mode) {
+            case "tuned" -> List.of(Tuning.TUNED);
+            case "defaults" -> List.of(Tuning.DEFAULTS);
+            case "both" -> List.of(Tuning.TUNED, Tuning.DEFAULTS);
+            default -> throw new BadFlagException("--settings: '" + mode + "' is none of defaults, tuned, both");
+        };
     }
 
     private long snapshotEveryBytes() throws BadFlagException {

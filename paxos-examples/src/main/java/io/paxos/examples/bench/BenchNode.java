@@ -28,8 +28,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bench node}: one measured node, controlled by {@link NodeProcess}. The node completes futures on its own
- * threads, without an executor. Its in-flight limits are raised to fit the requested load.
+ * {@code bench node}: one measured node, controlled by {@link NodeProcess}. Its in-flight limits are raised to fit the
+ * requested load.
  *
  * <p>It answers each input line with one line, and exits at the end of its input. The prefix {@link #LINE_PREFIX}
  * distinguishes its lines from the JVM's log.
@@ -81,10 +81,13 @@ final class BenchNode implements Callable<Integer> {
     @Option(names = "--tls", arity = "3", description = "Certificate, private key and CA file for member TLS.")
     private @Nullable List<Path> tls;
 
+    @Option(names = "--tuning")
+    private Tuning tuning = Tuning.TUNED;
+
     @Mixin
     private ProtocolOptions protocol = new ProtocolOptions();
 
-    private final DigestMachine machine = new DigestMachine();
+    private final DigestMachine machine = new DigestMachine(() -> tuning == Tuning.TUNED);
     private final PrintStream out = System.out;
 
     @Override
@@ -93,13 +96,7 @@ final class BenchNode implements Callable<Integer> {
         ClusterOption members = ClusterOption.parse(cluster);
         NettyTransport transport = transport(self, members);
         try (PaxosNode node = start(self, members, transport);
-                NettyClientEndpoint endpoint = NettyClientEndpoint.on("127.0.0.1", port)
-                        .gateway(node.clients())
-                        .eventLoopGroup(transport.eventLoopGroup())
-                        .commandsMax(Math.max(4_096, inFlight))
-                        .commandBytesMax(Math.max(16 << 20, inFlightBytes))
-                        .readsMax(Math.max(1_024, inFlight))
-                        .start()) {
+                NettyClientEndpoint endpoint = serve(node, transport)) {
             assert endpoint.localAddress().getPort() == port;
             BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String line = in.readLine(); line != null; line = in.readLine()) {
@@ -107,6 +104,15 @@ final class BenchNode implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    private NettyClientEndpoint serve(PaxosNode node, NettyTransport transport) throws IOException {
+        var builder = NettyClientEndpoint.on("127.0.0.1", port)
+                .gateway(node.clients())
+                .commandsMax(Math.max(4_096, inFlight))
+                .commandBytesMax(Math.max(16 << 20, inFlightBytes))
+                .readsMax(Math.max(1_024, inFlight));
+        return (tuning == Tuning.TUNED ? builder.eventLoopGroup(transport.eventLoopGroup()) : builder).start();
     }
 
     private NettyTransport transport(NodeId self, ClusterOption members) {
@@ -127,7 +133,7 @@ final class BenchNode implements Callable<Integer> {
     }
 
     private PaxosNode start(NodeId self, ClusterOption members, NettyTransport transport) {
-        return protocol.applyTo(PaxosNode.builder())
+        var builder = protocol.applyTo(PaxosNode.builder())
                 .cluster(CLUSTER)
                 .node(self)
                 .voters(members.voters())
@@ -139,15 +145,14 @@ final class BenchNode implements Callable<Integer> {
                 .submittedCommandsMax(Math.max(16_384, inFlight))
                 .submittedBytesMax(Math.max(16 << 20, inFlightBytes))
                 .leaderPendingBytesMax(Math.max(32 << 20, 2L * inFlightBytes))
-                .completeInline()
                 .listener(new NodeListener() {
                     @Override
                     public void failed(String reason, @Nullable Throwable cause) {
                         System.err.println(self + " failed: " + reason);
                         Runtime.getRuntime().halt(1);
                     }
-                })
-                .start();
+                });
+        return (tuning == Tuning.TUNED ? builder.completeInline() : builder).start();
     }
 
     private void answer(PaxosNode node, String line) {

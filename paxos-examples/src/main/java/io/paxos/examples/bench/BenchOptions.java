@@ -2,6 +2,7 @@
 package io.paxos.examples.bench;
 
 import io.paxos.examples.cli.ProtocolOptions;
+import io.paxos.transport.netty.Sockets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param prefills the log lengths, in commands, at which to run the loads; may be empty
  * @param snapshotEveryBytes bytes of log between snapshots; 0 for no snapshots
  * @param memberTls whether the members use TLS; each round measures one cluster per entry
+ * @param tunings the settings; each round measures one cluster per entry. Only this list or {@code memberTls} has two
  * @param jvmOptions the options of the nodes' JVMs
  * @param data the parent of the data directories; null for the temporary directory
  * @param outputPrefix the path of the result files, without extension
@@ -45,6 +47,7 @@ record BenchOptions(
         List<Long> prefills,
         long snapshotEveryBytes,
         List<Boolean> memberTls,
+        List<Tuning> tunings,
         List<String> jvmOptions,
         @Nullable Path data,
         Path outputPrefix) {
@@ -54,7 +57,12 @@ record BenchOptions(
         sizes = List.copyOf(sizes);
         rates = List.copyOf(rates);
         prefills = List.copyOf(prefills);
+        tunings = List.copyOf(tunings);
         jvmOptions = List.copyOf(jvmOptions);
+    }
+
+    int clustersPerRound() {
+        return memberTls.size() * tunings.size();
     }
 
     /** Describes the conditions of the measurement. */
@@ -62,6 +70,12 @@ record BenchOptions(
         List<String> facts = new ArrayList<>();
         facts.add(nodes + (nodes == 1 ? " node" : " nodes") + " as processes on one machine, every command forced on a"
                 + " quorum before it is answered");
+        for (Tuning tuning : tunings) {
+            String loads = tunings.size() > 1 && tuning == Tuning.DEFAULTS ? ", in the loads marked +defaults" : "";
+            facts.add("settings " + tuning.label() + loads + ": " + tuning.description());
+        }
+        facts.add("sockets: " + (Sockets.preferred().equals(Sockets.NIO) ? "NIO" : "epoll")
+                + "; limits on operations in flight raised to fit the load");
         if (!protocol.arguments().isEmpty()) {
             facts.add("protocol options: " + String.join(" ", protocol.arguments()));
         }

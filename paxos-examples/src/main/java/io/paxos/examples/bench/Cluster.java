@@ -38,7 +38,8 @@ final class Cluster implements AutoCloseable {
             long snapshotEveryBytes,
             int inFlightMax,
             int inFlightBytesMax,
-            boolean memberTls) {
+            boolean memberTls,
+            Tuning tuning) {
         Settings {
             jvmOptions = List.copyOf(jvmOptions);
         }
@@ -74,6 +75,7 @@ final class Cluster implements AutoCloseable {
             command.addAll(List.of("--snapshot-every", "" + settings.snapshotEveryBytes));
             command.addAll(List.of("--in-flight", "" + settings.inFlightMax));
             command.addAll(List.of("--in-flight-bytes", "" + settings.inFlightBytesMax));
+            command.addAll(List.of("--tuning", settings.tuning.name()));
             command.addAll(settings.protocol.arguments());
             if (ca != null) {
                 TlsFiles files = ca.issue(home.resolve("tls"), new ClusterId(BenchNode.CLUSTER), new NodeId(i + 1));
@@ -155,11 +157,13 @@ final class Cluster implements AutoCloseable {
     PaxosClient connect() {
         var builder = PaxosClient.builder()
                 .cluster(BenchNode.CLUSTER)
-                .completeInline()
                 .timeout(CLIENT_TIMEOUT)
                 .inFlightCommandsMax(Math.max(4_096, settings.inFlightMax))
                 .inFlightReadsMax(Math.max(4_096, settings.inFlightMax))
                 .inFlightBytesMax(Math.max(16 << 20, settings.inFlightBytesMax));
+        if (settings.tuning == Tuning.TUNED) {
+            builder.completeInline();
+        }
         for (int port : clientPorts) {
             builder.address("127.0.0.1", port);
         }

@@ -8,6 +8,7 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * A minimal state machine that reveals whether replicas applied the same commands in the same order. It hashes the
@@ -22,6 +23,13 @@ final class DigestMachine implements StateMachine {
 
     // One thread at a time writes it. Any thread may read it.
     private volatile State state = new State(0, 0);
+
+    private final BooleanSupplier declaresSpeed;
+
+    /** @param declaresSpeed supplies {@link #appliesQuickly} when the node starts */
+    DigestMachine(BooleanSupplier declaresSpeed) {
+        this.declaresSpeed = declaresSpeed;
+    }
 
     @Override
     public byte[] apply(Entry entry) {
@@ -54,7 +62,7 @@ final class DigestMachine implements StateMachine {
 
     @Override
     public boolean appliesQuickly() {
-        return true;
+        return declaresSpeed.getAsBoolean();
     }
 
     @Override

@@ -39,7 +39,8 @@ final class Figures {
             new Figure("", "failures", m -> m.result().failures(), 0, false),
             new Figure("", "seconds", m -> m.result().nanos() / 1e9, 2, false),
             new Figure("", "leader_changed", m -> m.leaderChanged() ? 1 : 0, 0, false),
-            new Figure("", "member_tls", m -> m.memberTls() ? 1 : 0, 0, false));
+            new Figure("", "member_tls", m -> m.memberTls() ? 1 : 0, 0, false),
+            new Figure("", "defaults", m -> m.tuning() == Tuning.DEFAULTS ? 1 : 0, 0, false));
 
     private Figures() {}
 

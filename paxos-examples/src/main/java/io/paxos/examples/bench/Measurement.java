@@ -9,6 +9,7 @@ package io.paxos.examples.bench;
  * @param spec the load
  * @param place the process that generated the load
  * @param memberTls whether the members used TLS
+ * @param tuning the settings of the nodes
  * @param prefill the number of commands that the log had to contain before the load; 0 for no minimum
  * @param appliedBefore the number of commands applied before the load
  * @param result throughput and latencies
@@ -23,6 +24,7 @@ record Measurement(
         LoadSpec spec,
         LoadPlace place,
         boolean memberTls,
+        Tuning tuning,
         long prefill,
         long appliedBefore,
         LoadResult result,
@@ -44,12 +46,16 @@ record Measurement(
         return spec.operation() == Operation.WRITE ? result.operationsPerSecond() / rawForcesPerSecond : Double.NaN;
     }
 
-    /** Returns "write" or "read", followed by "+tls" if the members used TLS. */
+    /** Returns "write" or "read", followed by "+tls" and "+defaults" if they apply. */
     String operationLabel() {
-        return spec.operation().label() + (memberTls ? "+tls" : "");
+        return spec.operation().label() + variant();
     }
 
     String title() {
-        return spec.title() + (memberTls ? " +tls" : "");
+        return variant().isEmpty() ? spec.title() : spec.title() + " " + variant();
+    }
+
+    private String variant() {
+        return (memberTls ? "+tls" : "") + (tuning == Tuning.DEFAULTS ? "+defaults" : "");
     }
 }

@@ -13,11 +13,12 @@ final class Medians {
 
     private Medians() {}
 
-    /** Groups measurements by load. A load with TLS follows the same load without it. */
+    /** Groups measurements by load. A load with TLS or with the defaults follows the same load without them. */
     static List<List<Measurement>> groups(List<Measurement> all) {
         Map<Integer, List<Measurement>> groups = new TreeMap<>();
         for (Measurement each : all) {
-            groups.computeIfAbsent(2 * each.loadIndex() + (each.memberTls() ? 1 : 0), unused -> new ArrayList<>())
+            int variant = (each.memberTls() ? 2 : 0) + (each.tuning() == Tuning.DEFAULTS ? 1 : 0);
+            groups.computeIfAbsent(4 * each.loadIndex() + variant, unused -> new ArrayList<>())
                     .add(each);
         }
         return List.copyOf(groups.values());

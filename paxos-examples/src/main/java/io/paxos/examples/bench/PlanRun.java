@@ -28,23 +28,26 @@ final class PlanRun {
     List<Measurement> run() throws IOException, InterruptedException {
         tsv.writeRow(ResultTsv.header());
         for (int round = 1; round <= plan.rounds(); round++) {
-            // Plain and TLS clusters alternate, so that gradual changes in the machine's speed affect both equally.
+            // The variants alternate, so that gradual changes in the machine's speed affect both equally.
             for (boolean memberTls : options.memberTls()) {
-                measureCluster(round, memberTls);
+                for (Tuning tuning : options.tunings()) {
+                    measureCluster(round, settings(options, plan, memberTls, tuning));
+                }
             }
         }
         return List.copyOf(measurements);
     }
 
-    private void measureCluster(int round, boolean memberTls) throws IOException, InterruptedException {
+    private void measureCluster(int round, Cluster.Settings settings) throws IOException, InterruptedException {
         String prefix = (plan.rounds() == 1 ? "" : "round " + round + " of " + plan.rounds() + ", ")
-                + (memberTls ? "TLS, " : "");
+                + (settings.memberTls() ? "TLS, " : "")
+                + (settings.tuning() == Tuning.DEFAULTS ? "defaults, " : "");
         progress.begin(prefix + "starting " + options.nodes() + " nodes");
-        try (Cluster cluster = Cluster.start(settings(options, plan, memberTls), leftovers);
+        try (Cluster cluster = Cluster.start(settings, leftovers);
                 LoadSource source = new LoadSource(cluster, options.place())) {
             progress.begin(prefix + "warm-up, " + plan.warmUpMillis() / 1_000 + " s at most");
             new WarmUp(source, progress).run(plan);
-            measureLoads(round, memberTls, prefix, cluster, source);
+            measureLoads(round, settings, prefix, cluster, source);
             progress.begin(prefix + "comparing the nodes");
             progress.printLine(prefix + "all nodes have applied the same " + cluster.awaitConvergence()
                     + " commands in the same order");
@@ -53,10 +56,11 @@ final class PlanRun {
 
     /** Returns the settings for a run with only one cluster. */
     static Cluster.Settings settings(BenchOptions options, LoadPlan plan) {
-        return settings(options, plan, options.memberTls().get(0));
+        return settings(
+                options, plan, options.memberTls().get(0), options.tunings().get(0));
     }
 
-    private static Cluster.Settings settings(BenchOptions options, LoadPlan plan, boolean memberTls) {
+    private static Cluster.Settings settings(BenchOptions options, LoadPlan plan, boolean memberTls, Tuning tuning) {
         return new Cluster.Settings(
                 options.nodes(),
                 options.protocol(),
@@ -64,10 +68,11 @@ final class PlanRun {
                 options.snapshotEveryBytes(),
                 plan.inFlightMax(),
                 plan.inFlightBytesMax(),
-                memberTls);
+                memberTls,
+                tuning);
     }
 
-    private void measureLoads(int round, boolean memberTls, String prefix, Cluster cluster, LoadSource source)
+    private void measureLoads(int round, Cluster.Settings settings, String prefix, Cluster cluster, LoadSource source)
             throws IOException, InterruptedException {
         int loadIndex = 0;
         for (long prefill : plan.prefills().isEmpty() ? List.of(0L) : plan.prefills()) {
@@ -84,7 +89,8 @@ final class PlanRun {
                         loadIndex++,
                         spec,
                         options.place(),
-                        memberTls,
+                        settings.memberTls(),
+                        settings.tuning(),
                         prefill,
                         appliedBefore,
                         measured.result(),

@@ -31,7 +31,7 @@ final class ResultPage {
             writeTable(out, groups);
             writeList(out, ResultTable.describeLatencyRatios(groups, nodes));
             writeList(out, ResultTable.describeLogGrowth(groups));
-            writeList(out, ResultTable.describeTlsCosts(groups));
+            writeList(out, ResultTable.describeVariants(groups));
             writeList(out, ResultTable.warnings(all));
             out.open("div", "class", "plots");
             new LoadPlots(groups).draw(out);

@@ -45,7 +45,7 @@ final class ResultTable {
         lines.addAll(describeLimits(raw));
         lines.addAll(describeLatencyRatios(groups, nodes));
         lines.addAll(describeLogGrowth(groups));
-        lines.addAll(describeTlsCosts(groups));
+        lines.addAll(describeVariants(groups));
         lines.addAll(warnings(all));
         return lines;
     }
@@ -121,17 +121,20 @@ final class ResultTable {
         return lines;
     }
 
-    /** Compares each load under member TLS with the same load over plain TCP, which is the previous group. */
-    static List<String> describeTlsCosts(List<List<Measurement>> groups) {
+    /** Compares each load under member TLS or the defaults with the same load in the previous group. */
+    static List<String> describeVariants(List<List<Measurement>> groups) {
         List<String> lines = new ArrayList<>();
         for (int i = 1; i < groups.size(); i++) {
-            List<Measurement> plain = groups.get(i - 1);
-            List<Measurement> tls = groups.get(i);
-            if (plain.get(0).loadIndex() == tls.get(0).loadIndex()) {
-                double ratio = Medians.of(tls, Figures.RATE.extractor()) / Medians.of(plain, Figures.RATE.extractor());
-                lines.add(plain.get(0).title() + ": TLS has " + Figure.formatNumber(100 * ratio, 1, false)
-                        + " % of the plain throughput; p50 " + formatMicros(Medians.of(tls, Figures.P50.extractor()))
-                        + " us instead of " + formatMicros(Medians.of(plain, Figures.P50.extractor())) + " us");
+            List<Measurement> base = groups.get(i - 1);
+            List<Measurement> variant = groups.get(i);
+            if (base.get(0).loadIndex() == variant.get(0).loadIndex()) {
+                boolean addsTls = base.get(0).memberTls() != variant.get(0).memberTls();
+                double ratio =
+                        Medians.of(variant, Figures.RATE.extractor()) / Medians.of(base, Figures.RATE.extractor());
+                lines.add(base.get(0).title() + (addsTls ? ": TLS has " : ": the defaults have ")
+                        + Figure.formatNumber(100 * ratio, 1, false) + " % of the " + (addsTls ? "plain" : "tuned")
+                        + " throughput; p50 " + formatMicros(Medians.of(variant, Figures.P50.extractor()))
+                        + " us instead of " + formatMicros(Medians.of(base, Figures.P50.extractor())) + " us");
             }
         }
         return lines;

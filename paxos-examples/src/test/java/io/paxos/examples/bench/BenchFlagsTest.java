@@ -139,7 +139,7 @@ class BenchFlagsTest {
     void howLongItTakesIsSaidBefore() throws Exception {
         BenchOptions all = options();
         assertEquals(
-                "12 loads of 8 s, after a warm-up of at most 60 s: 3 min 13 s at most",
+                "24 loads of 8 s, after a warm-up of at most 60 s: 6 min 17 s at most",
                 BenchCommand.announcement(all, LoadPlan.of(all), 1_000));
         BenchOptions filled = options("--prefill", "10,20", "--rounds", "2", "--size", "16", "--outstanding", "1");
         assertEquals(
@@ -154,6 +154,20 @@ class BenchFlagsTest {
         assertEquals(
                 "steady load for 30 min, after a warm-up of at most 60 s: 31 min 13 s at most",
                 BenchCommand.announcement(soak, LoadPlan.of(soak), 1_000));
+    }
+
+    @Test
+    void loadsRunWithBothSettingsUnlessTheRunHasAnotherPurpose() throws Exception {
+        assertEquals(List.of(Tuning.TUNED, Tuning.DEFAULTS), options().tunings());
+        assertEquals(
+                List.of(Tuning.DEFAULTS),
+                options("--settings=defaults", "--kills=1").tunings());
+        for (String flag : List.of("--settings=tuned", "--kills=1", "--soak=1", "--prefill=9", "--member-tls=both")) {
+            assertEquals(List.of(Tuning.TUNED), options(flag).tunings(), flag);
+        }
+        for (String flags : List.of("fast", "both --soak 1", "both --kills 1", "both --member-tls both")) {
+            assertThrows(BadFlagException.class, () -> options(("--settings " + flags).split(" ", -1)));
+        }
     }
 
     @Test

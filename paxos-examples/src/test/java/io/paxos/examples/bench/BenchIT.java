@@ -45,7 +45,17 @@ class BenchIT {
 
     @Test
     void writesOfAClientAreMeasuredAndNothingIsLeftBehind() throws Exception {
-        String out = run("load", "--seconds", "1", "--warm-up", "1", "--size", "64", "--outstanding", "1,16");
+        String out = run(
+                "load",
+                "--seconds",
+                "1",
+                "--warm-up",
+                "1",
+                "--size",
+                "64",
+                "--outstanding",
+                "1,16",
+                "--settings=tuned");
         assertTrue(out.contains("write    64     1 ") && out.contains("write    64    16 "), out);
         assertTrue(out.contains("2 round trips + 1 force by 3 files at once"), out);
         List<String> rows = tsv("load");
@@ -77,10 +87,18 @@ class BenchIT {
                 "--outstanding",
                 "16");
         assertTrue(out.contains("load made by the leader, inside its own JVM"), out);
+        assertTrue(out.contains("settings tuned: completeInline(), appliesQuickly()"), out);
+        assertTrue(out.contains("settings defaults, in the loads marked +defaults"), out);
+        assertTrue(out.contains("write+defaults") && out.contains("% of the tuned throughput"), out);
         List<String> rows = tsv("inside");
+        assertEquals(
+                List.of("defaults", "0", "0", "1", "1"),
+                rows.stream()
+                        .map(row -> row.substring(row.lastIndexOf('\t') + 1).replace(".0", ""))
+                        .toList());
         assertTrue(rows.get(1).startsWith("1\tleader\twrite\t64\t16\t-\t"), rows.get(1));
         assertTrue(rows.get(2).startsWith("1\tleader\tread\t8\t16\t-\t"), rows.get(2));
-        assertEquals(7, page("inside"));
+        assertEquals(9, page("inside"));
     }
 
     @Test

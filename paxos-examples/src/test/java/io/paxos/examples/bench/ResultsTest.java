@@ -57,8 +57,8 @@ class ResultsTest {
         Costs noisy = new Costs(10, 5, 2, 22, 31.7, 1, 1, 1);
         LoadResult failing =
                 new LoadResult(1, 3, "Refused: overloaded", fine.result().latencies());
-        Measurement doubtful =
-                new Measurement(2, 0, ALONE, LoadPlace.CLIENT, false, 0, 0, failing, noisy, true, 190, 6_000);
+        Measurement doubtful = new Measurement(
+                2, 0, ALONE, LoadPlace.CLIENT, false, Tuning.TUNED, 0, 0, failing, noisy, true, 190, 6_000);
         assertEquals(
                 List.of(
                         "round 2, write 256 B 1 outstanding: 3 operations failed, the last one: Refused: overloaded",
@@ -70,7 +70,7 @@ class ResultsTest {
     @Test
     void tsvHasEveryRoundInFull() {
         List<String> header = ResultTsv.header();
-        assertEquals(28, header.size());
+        assertEquals(29, header.size());
         for (Measurement each : rounds()) {
             assertEquals(header.size(), ResultTsv.row(each).size());
         }
@@ -147,6 +147,7 @@ class ResultsTest {
                 MANY,
                 LoadPlace.CLIENT,
                 false,
+                Tuning.TUNED,
                 10_000_000,
                 10_000_123,
                 Samples.measurement(1, 2, MANY, 9_700, 3_000).result(),

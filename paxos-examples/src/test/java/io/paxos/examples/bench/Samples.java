@@ -36,6 +36,7 @@ final class Samples {
                 spec,
                 LoadPlace.CLIENT,
                 tls,
+                Tuning.TUNED,
                 0,
                 1_000,
                 new LoadResult(
