@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A sorted map from byte arrays to byte arrays, which compares keys as unsigned bytes. {@link #capture} returns a
  * point-in-time view in constant time. Another thread can read that view while the map changes.
  *
- * <p>The map is a copy-on-write AVL tree, so no choice of keys makes it slow. Each capture starts a new generation, and
+ * <p>The map is a copy-on-write B+ tree, so no choice of keys makes it slow. Each capture starts a new generation, and
  * each node records the generation that created it. A capture may share the nodes of older generations, so they are
  * never modified. A change copies each such node on the path from the root to its key. The replaced nodes and values
  * stay in memory until the capture has been read. At worst, this doubles the memory.
@@ -21,24 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CapturableMap {
 
-    private static final class Node {
-        private final byte[] key;
-        private final long generation;
-        private byte[] value;
-        private @Nullable Node left;
-        private @Nullable Node right;
-        private int height = 1;
-
-        Node(byte[] key, byte[] value, long generation) {
-            this.key = key;
-            this.value = value;
-            this.generation = generation;
-        }
-
-        void updateHeight() {
-            height = 1 + Math.max(heightOf(left), heightOf(right));
-        }
-    }
+    /** A node with fewer entries takes some from a sibling, or merges with it. The root is exempt. */
+    private static final int ENTRIES_MIN = MapNode.CAPACITY / 4;
 
     /** Receives entries. It must not change the arrays. */
     @FunctionalInterface
@@ -56,11 +40,11 @@ final class CapturableMap {
     /** A capture of the map. One thread can read it, once. */
     static final class Contents {
         private final int size;
-        private @Nullable Node root;
+        private final ArrayDeque<MapNode> unvisited = new ArrayDeque<>();
 
-        private Contents(@Nullable Node root, int size) {
-            this.root = root;
+        private Contents(MapNode root, int size) {
             this.size = size;
+            unvisited.push(root);
         }
 
         int size() {
@@ -69,59 +53,58 @@ final class CapturableMap {
 
         /** Visits all entries in key order. A second call visits none. */
         void forEach(Visitor visitor) throws IOException {
-            ArrayDeque<Node> ancestors = new ArrayDeque<>();
-            Node next = root;
-            root = null; // lets the garbage collector free visited nodes
-            while (next != null || !ancestors.isEmpty()) {
-                while (next != null) {
-                    ancestors.push(next);
-                    next = next.left;
+            // Nothing else here refers to a visited node, so the garbage collector can free it.
+            for (MapNode node = unvisited.poll(); node != null; node = unvisited.poll()) {
+                for (int i = 0; i < node.count(); i++) {
+                    if (node.isLeaf()) {
+                        visitor.visit(node.key(i), node.value(i));
+                    } else {
+                        unvisited.push(node.child(node.count() - 1 - i));
+                    }
                 }
-                Node node = ancestors.pop();
-                visitor.visit(node.key, node.value);
-                next = node.right;
             }
         }
     }
 
-    private @Nullable Node root;
+    private MapNode root = new MapNode(true, 0);
     private int size;
     private long generation;
-
-    /** The value that the current operation replaces or removes. */
-    private byte @Nullable [] previousValue;
 
     int size() {
         return size;
     }
 
     byte @Nullable [] get(byte[] key) {
-        Node node = root;
-        while (node != null) {
-            int order = Arrays.compareUnsigned(key, node.key);
-            if (order == 0) {
-                return node.value;
-            }
-            node = order < 0 ? node.left : node.right;
+        MapNode node = root;
+        while (!node.isLeaf()) {
+            node = node.child(node.childIndex(key));
         }
-        return null;
+        int index = node.search(key);
+        return index < 0 ? null : node.value(index);
     }
 
     /** Returns the previous value, or null. */
     byte @Nullable [] put(byte[] key, byte[] value) {
-        previousValue = null;
-        root = insert(root, key, value);
-        return previousValue;
+        MapNode top = writableRoot();
+        if (top.count() == MapNode.CAPACITY) {
+            root = new MapNode(false, generation);
+            root.insert(0, top.key(0), top);
+            split(root, 0);
+        }
+        return insert(root, key, value);
     }
 
     /** Returns the removed value, or null. */
     byte @Nullable [] remove(byte[] key) {
-        previousValue = get(key);
-        if (previousValue != null) {
-            root = delete(root, key);
+        byte[] previous = get(key);
+        if (previous != null) {
+            delete(writableRoot(), key);
             size--;
+            if (!root.isLeaf() && root.count() == 1) {
+                root = root.child(0);
+            }
         }
-        return previousValue;
+        return previous;
     }
 
     /** Visits the entries in key order until the visitor returns false. Returns whether it accepted all of them. */
@@ -129,11 +112,13 @@ final class CapturableMap {
         return visitWhile(root, visitor);
     }
 
-    private static boolean visitWhile(@Nullable Node node, BiPredicate<byte[], byte[]> visitor) {
-        return node == null
-                || (visitWhile(node.left, visitor)
-                        && visitor.test(node.key, node.value)
-                        && visitWhile(node.right, visitor));
+    private static boolean visitWhile(MapNode node, BiPredicate<byte[], byte[]> visitor) {
+        for (int i = 0; i < node.count(); i++) {
+            if (!(node.isLeaf() ? visitor.test(node.key(i), node.value(i)) : visitWhile(node.child(i), visitor))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Visits all entries in key order. */
@@ -145,7 +130,7 @@ final class CapturableMap {
     }
 
     void clear() {
-        root = null;
+        root = new MapNode(true, generation);
         size = 0;
     }
 
@@ -161,157 +146,109 @@ final class CapturableMap {
      * @throws IOException if the keys do not ascend or the source fails; the map is then unchanged
      */
     void restore(int entries, Source source) throws IOException {
-        Node restored = new TreeBuilder(source).build(entries);
-        root = restored;
-        size = entries;
-    }
-
-    // ---- the tree ---------------------------------------------------------------------------------------------
-
-    /** Builds a balanced tree from ascending entries in linear time. */
-    private final class TreeBuilder {
-        private final Source source;
-        private byte @Nullable [] previousKey;
-
-        TreeBuilder(Source source) {
-            this.source = source;
-        }
-
-        @Nullable
-        Node build(int entries) throws IOException {
-            if (entries == 0) {
-                return null;
-            }
-            Node left = build(entries / 2);
+        CapturableMap restored = new CapturableMap();
+        restored.generation = generation;
+        byte[] previousKey = null;
+        for (int i = 0; i < entries; i++) {
             byte[] key = source.nextKey();
             if (previousKey != null && Arrays.compareUnsigned(previousKey, key) >= 0) {
                 throw new IOException(
                         "keys do not ascend: one of " + previousKey.length + " bytes, then one of " + key.length);
             }
+            restored.put(key, source.nextValue());
             previousKey = key;
-            Node node = new Node(key, source.nextValue(), generation);
-            node.left = left;
-            node.right = build(entries - 1 - entries / 2);
-            node.updateHeight();
-            return node;
         }
+        root = restored.root;
+        size = entries;
     }
 
-    private static int heightOf(@Nullable Node node) {
-        return node == null ? 0 : node.height;
+    // ---- the tree ---------------------------------------------------------------------------------------------
+
+    private MapNode writableRoot() {
+        root = root.writableIn(generation);
+        return root;
     }
 
-    /** Returns the node, or a copy if a capture shares it. */
-    private Node copyIfShared(Node node) {
-        if (node.generation == generation) {
-            return node;
+    /** Stores only a new copy, because each store into an old object is work for the garbage collector. */
+    private MapNode writableChild(MapNode parent, int index) {
+        MapNode child = parent.child(index);
+        MapNode writable = child.writableIn(generation);
+        if (writable != child) {
+            parent.setItem(index, writable);
         }
-        Node copy = new Node(node.key, node.value, generation);
-        copy.left = node.left;
-        copy.right = node.right;
-        copy.height = node.height;
-        return copy;
-    }
-
-    private Node insert(@Nullable Node node, byte[] key, byte[] value) {
-        if (node == null) {
-            size++;
-            return new Node(key, value, generation);
-        }
-        Node writable = copyIfShared(node);
-        int order = Arrays.compareUnsigned(key, writable.key);
-        if (order == 0) {
-            previousValue = writable.value;
-            writable.value = value;
-            return writable;
-        }
-        if (order < 0) {
-            writable.left = insert(writable.left, key, value);
-        } else {
-            writable.right = insert(writable.right, key, value);
-        }
-        return rebalance(writable);
-    }
-
-    /** Returns the tree without the key, which must exist. */
-    private @Nullable Node delete(@Nullable Node node, byte[] key) {
-        if (node == null) {
-            throw new IllegalStateException("the key is not in the tree");
-        }
-        int order = Arrays.compareUnsigned(key, node.key);
-        if (order == 0) {
-            return joinSubtrees(node.left, node.right);
-        }
-        Node writable = copyIfShared(node);
-        if (order < 0) {
-            writable.left = delete(writable.left, key);
-        } else {
-            writable.right = delete(writable.right, key);
-        }
-        return rebalance(writable);
-    }
-
-    private @Nullable Node joinSubtrees(@Nullable Node left, @Nullable Node right) {
-        if (left == null || right == null) {
-            return left == null ? right : left;
-        }
-        Node first = right;
-        while (first.left != null) {
-            first = first.left;
-        }
-        Node top = new Node(first.key, first.value, generation);
-        top.left = left;
-        top.right = deleteFirst(right);
-        return rebalance(top);
-    }
-
-    private @Nullable Node deleteFirst(Node node) {
-        if (node.left == null) {
-            return node.right;
-        }
-        Node writable = copyIfShared(node);
-        writable.left = deleteFirst(node.left);
-        return rebalance(writable);
-    }
-
-    /** Rebalances a node whose subtrees differ in height by at most two. */
-    private Node rebalance(Node writable) {
-        int balance = heightOf(writable.left) - heightOf(writable.right);
-        if (balance > 1 && writable.left != null) {
-            Node left = copyIfShared(writable.left);
-            writable.left = heightOf(left.left) < heightOf(left.right) ? rotateLeft(left) : left;
-            return rotateRight(writable);
-        }
-        if (balance < -1 && writable.right != null) {
-            Node right = copyIfShared(writable.right);
-            writable.right = heightOf(right.right) < heightOf(right.left) ? rotateRight(right) : right;
-            return rotateLeft(writable);
-        }
-        writable.updateHeight();
         return writable;
     }
 
-    private Node rotateRight(Node writable) {
-        if (writable.left == null) {
-            throw new IllegalStateException("the node has no left child");
+    /** Inserts below a writable node that is not full. Returns the previous value, or null. */
+    private byte @Nullable [] insert(MapNode node, byte[] key, byte[] value) {
+        if (node.isLeaf()) {
+            return insertIntoLeaf(node, key, value);
         }
-        Node top = copyIfShared(writable.left);
-        writable.left = top.right;
-        top.right = writable;
-        writable.updateHeight();
-        top.updateHeight();
-        return top;
+        int index = node.childIndex(key);
+        if (node.child(index).count() == MapNode.CAPACITY) {
+            split(node, index);
+            index = node.childIndex(key);
+        }
+        byte[] previous = insert(writableChild(node, index), key, value);
+        if (previous == null) {
+            updateKey(node, index);
+        }
+        return previous;
     }
 
-    private Node rotateLeft(Node writable) {
-        if (writable.right == null) {
-            throw new IllegalStateException("the node has no right child");
+    private byte @Nullable [] insertIntoLeaf(MapNode leaf, byte[] key, byte[] value) {
+        int index = leaf.search(key);
+        if (index < 0) {
+            leaf.insert(-index - 1, key, value);
+            size++;
+            return null;
         }
-        Node top = copyIfShared(writable.right);
-        writable.right = top.left;
-        top.left = writable;
-        writable.updateHeight();
-        top.updateHeight();
-        return top;
+        byte[] previous = leaf.value(index);
+        leaf.setItem(index, value);
+        return previous;
+    }
+
+    private void split(MapNode parent, int index) {
+        MapNode left = writableChild(parent, index);
+        MapNode right = new MapNode(left.isLeaf(), generation);
+        left.redistribute(right, left.count() / 2);
+        parent.insert(index + 1, right.key(0), right);
+    }
+
+    /** Deletes an existing key below a writable node. */
+    private void delete(MapNode node, byte[] key) {
+        if (node.isLeaf()) {
+            node.remove(node.search(key));
+            return;
+        }
+        int index = node.childIndex(key);
+        MapNode child = writableChild(node, index);
+        delete(child, key);
+        updateKey(node, index);
+        if (child.count() < ENTRIES_MIN) {
+            rebalance(node, Math.max(0, index - 1));
+        }
+    }
+
+    /** Merges a child with its right sibling, or divides their entries evenly. */
+    private void rebalance(MapNode parent, int index) {
+        MapNode left = writableChild(parent, index);
+        MapNode right = writableChild(parent, index + 1);
+        int entries = left.count() + right.count();
+        if (entries < MapNode.CAPACITY) {
+            left.redistribute(right, entries);
+            parent.remove(index + 1);
+        } else {
+            left.redistribute(right, entries / 2);
+            updateKey(parent, index + 1);
+        }
+    }
+
+    /** A parent holds the same array as its child, so identity shows whether the first key has changed. */
+    private static void updateKey(MapNode parent, int index) {
+        byte[] first = parent.child(index).key(0);
+        if (parent.key(index) != first) {
+            parent.setKey(index, first);
+        }
     }
 }

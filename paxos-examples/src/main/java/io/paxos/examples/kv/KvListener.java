@@ -15,25 +15,23 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioChannelOption;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.unix.Errors;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.connect.KeepAlive;
 import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketOption;
 import java.net.UnknownHostException;
-import java.nio.channels.SocketChannel;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -46,19 +44,18 @@ final class KvListener implements AutoCloseable {
     /** The listener stops accepting while this many refused connections are still open. */
     private static final int REFUSED_MAX = 8;
 
-    /** A probe after 60 idle seconds, then every 20 seconds. A dead connection is closed after two minutes. */
-    private static final Map<String, Integer> KEEPALIVE =
-            Map.of("TCP_KEEPIDLE", 60, "TCP_KEEPINTERVAL", 20, "TCP_KEEPCOUNT", 3);
-
     private static final AttributeKey<Boolean> REFUSED = AttributeKey.valueOf(KvListener.class, "refused");
-    private static final int THREADS = 2;
+
+    /** With few processors, one event loop forms larger batches, and leaves the others to the node. */
+    private static final int THREADS = Runtime.getRuntime().availableProcessors() < 4 ? 1 : 2;
+
     private static final int ACCEPT_BACKLOG = 511;
     private static final long CLOSE_TIMEOUT_MILLIS = 2_000;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
     private static final byte[] TOO_MANY_CLIENTS = RespReply.error("ERR max number of clients reached");
 
-    private final EventLoopGroup eventLoops =
-            new MultiThreadIoEventLoopGroup(THREADS, new DefaultThreadFactory("kv-clients"), NioIoHandler.newFactory());
+    private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(
+            THREADS, new DefaultThreadFactory("kv-clients"), Sockets.preferred().ioHandlers());
     private final ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final KvConnection.Port port;
     private final int clientsMax;
@@ -130,7 +127,7 @@ final class KvListener implements AutoCloseable {
     private InetSocketAddress bind(InetSocketAddress address) throws IOException {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoops)
-                .channel(NioServerSocketChannel.class)
+                .channelFactory(Sockets.preferred().listening())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
@@ -140,7 +137,6 @@ final class KvListener implements AutoCloseable {
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .handler(new Admission())
                 .childHandler(clientInitializer());
-        enableKeepalive(bootstrap);
         var bindResult = bootstrap.bind(address).awaitUninterruptibly();
         if (!bindResult.isSuccess()) {
             throw new IOException(
@@ -153,29 +149,12 @@ final class KvListener implements AutoCloseable {
     }
 
     private static String describe(Throwable failure, InetAddress host) {
-        if (!(failure instanceof BindException)) {
+        if (!(failure instanceof BindException || failure instanceof Errors.NativeIoException)) {
             return failure.toString();
         }
         return isLocal(host)
-                ? "the port is taken or needs privileges (" + failure.getMessage() + ")"
+                ? "the port is taken or needs privileges (" + FailureText.of(failure) + ")"
                 : host.getHostAddress() + " is not an address of this machine";
-    }
-
-    /**
-     * Enables TCP keepalive. It looks up the timing options by name, because their module {@code jdk.net} is optional.
-     * Without that module, the defaults of the operating system apply.
-     */
-    @SuppressWarnings("unchecked") // all three options take an Integer
-    private static void enableKeepalive(ServerBootstrap bootstrap) throws IOException {
-        bootstrap.childOption(ChannelOption.SO_KEEPALIVE, true);
-        try (SocketChannel socket = SocketChannel.open()) {
-            for (SocketOption<?> option : socket.supportedOptions()) {
-                Integer value = KEEPALIVE.get(option.name());
-                if (value != null) {
-                    bootstrap.childOption(NioChannelOption.of((SocketOption<Integer>) option), value);
-                }
-            }
-        }
     }
 
     /**
@@ -218,6 +197,7 @@ final class KvListener implements AutoCloseable {
                     return;
                 }
                 clients.add(channel);
+                KeepAlive.CLIENTS.applyTo(channel);
                 KvConnection.serve(channel, port);
             }
         };

@@ -5,6 +5,7 @@ import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.NodeId;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,11 @@ interface KvLog {
      * @param gate decides whether the read runs; the future completes with the gate's result
      */
     CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate);
+
+    /** Returns a view that only this event loop may use. It may pass the loop's requests to the node in batches. */
+    default KvLog viewFor(Executor eventLoop) {
+        return this;
+    }
 
     /** Decides on the apply thread whether a read runs. The node may call it more than once. */
     @FunctionalInterface

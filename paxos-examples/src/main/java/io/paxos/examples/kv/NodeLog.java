@@ -7,12 +7,20 @@ import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.kv.BatchingLog.Read;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Passes the requests of all connections to the node. Also runs the timer that polls {@link ExpiryTicker} and
  * {@link UpgradeGuard}. Thread-safe.
  */
-final class NodeLog implements KvLog, AutoCloseable {
+final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLog.class);
 
@@ -65,6 +73,7 @@ final class NodeLog implements KvLog, AutoCloseable {
     private final LongAdder boundedReads = new LongAdder();
     private final LongAdder failedReads = new LongAdder();
 
+    private final Map<Executor, KvLog> views = new ConcurrentHashMap<>();
     private volatile @Nullable Running running;
     private volatile @Nullable MemberService members;
     private volatile boolean replayed;
@@ -100,7 +109,7 @@ final class NodeLog implements KvLog, AutoCloseable {
     @Override
     public CompletableFuture<byte[]> withMembers(Function<MemberService, CompletableFuture<byte[]>> command) {
         MemberService service = members;
-        return service == null ? KvLog.super.withMembers(command) : command.apply(service);
+        return service == null ? BatchingLog.Target.super.withMembers(command) : command.apply(service);
     }
 
     private static void poll(Running running) {
@@ -138,22 +147,45 @@ final class NodeLog implements KvLog, AutoCloseable {
 
     @Override
     public CompletableFuture<byte[]> submit(KvCommand command) {
+        return submitAll(List.of(command)).get(0);
+    }
+
+    @Override
+    public List<CompletableFuture<byte[]>> submitAll(List<KvCommand> commands) {
         Running current = running;
-        if (current == null) {
-            return CompletableFuture.completedFuture(LogErrors.LOADING);
+        if (current == null || current.node.clients().isRemoved()) {
+            byte[] error = current == null ? LogErrors.LOADING : LogErrors.REMOVED;
+            return Collections.nCopies(commands.size(), CompletableFuture.completedFuture(error));
         }
-        if (current.node.clients().isRemoved()) {
-            return CompletableFuture.completedFuture(LogErrors.REMOVED);
+        List<@Nullable CompletableFuture<byte[]>> separate = new ArrayList<>(commands.size());
+        List<byte[]> together = new ArrayList<>(commands.size());
+        for (KvCommand command : commands) {
+            byte[] encoded = command.encode();
+            CompletableFuture<byte[]> result = refuseOrDelay(current, command.operation(), encoded);
+            separate.add(result);
+            if (result == null) {
+                together.add(encoded);
+            }
         }
-        byte[] encoded = command.encode();
+        Iterator<CompletableFuture<byte[]>> submitted =
+                current.node.submitAll(together).iterator();
+        boolean replaying = isReplaying();
+        List<CompletableFuture<byte[]>> replies = new ArrayList<>(commands.size());
+        for (CompletableFuture<byte[]> early : separate) {
+            CompletableFuture<byte[]> result = early == null ? submitted.next() : early;
+            replies.add(
+                    replaying ? result.exceptionally(LogErrors::replyToWrite).thenApply(this::explainLoading) : result);
+        }
+        return replies;
+    }
+
+    /** Returns null if the write can enter the log now. */
+    private @Nullable CompletableFuture<byte[]> refuseOrDelay(Running current, Operation operation, byte[] encoded) {
         byte[] refusal = storeBound.refusal(encoded, stateMachine.storeBytes());
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
-        CompletableFuture<byte[]> result = mayDelay(command.operation())
-                ? afterUpgradeCheck(current, () -> current.node.submit(encoded))
-                : current.node.submit(encoded);
-        return isReplaying() ? result.exceptionally(LogErrors::replyToWrite).thenApply(this::explainLoading) : result;
+        return mayDelay(operation) ? afterUpgradeCheck(current, () -> current.node.submit(encoded)) : null;
     }
 
     private static CompletableFuture<byte[]> afterUpgradeCheck(
@@ -170,36 +202,61 @@ final class NodeLog implements KvLog, AutoCloseable {
 
     @Override
     public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
+        return readAll(List.of(new Read(command, gate)), level).thenApply(replies -> replies.get(0));
+    }
+
+    @Override
+    public KvLog viewFor(Executor eventLoop) {
+        return views.computeIfAbsent(eventLoop, loop -> new BatchingLog(this, loop));
+    }
+
+    @Override
+    public CompletableFuture<List<byte[]>> readAll(List<Read> reads, ReadLevel level) {
         Running current = running;
         if (current == null) {
-            return CompletableFuture.completedFuture(LogErrors.LOADING);
+            return CompletableFuture.completedFuture(Collections.nCopies(reads.size(), LogErrors.LOADING));
         }
         boolean linearizable = level.equals(ReadLevel.LINEARIZABLE);
         LongAdder counter = linearizable ? linearizableReads : level.ageMillisMax() > 0 ? boundedReads : localReads;
-        Supplier<byte[]> reader =
-                () -> gate.read(() -> stateMachine.read(command, current.expiry.estimateMillis(System.nanoTime())));
+        Supplier<List<byte[]>> reader = () -> readStore(reads, current.expiry.estimateMillis(System.nanoTime()));
         boolean awaitsLoad = level.equals(ReadLevel.LOCAL) && isLoading();
-        CompletableFuture<ReadResult<byte[]>> result =
+        CompletableFuture<ReadResult<List<byte[]>>> result =
                 awaitsLoad && current.node.status().knownChosen() == 0
                         ? current.node.read(level, reader, EMPTY_NODE_TIMEOUT)
                         : current.node.read(level, reader);
         return result.handle((read, failure) -> {
             if (failure != null) {
-                counter.increment();
-                failedReads.increment();
-                return awaitsLoad
+                counter.add(reads.size());
+                failedReads.add(reads.size());
+                byte[] error = awaitsLoad
                         ? LogErrors.replyWhileLoading(failure)
                         : explainLoading(LogErrors.replyToRead(failure));
+                return Collections.nCopies(reads.size(), error);
             }
             if (linearizable && !replayed) {
                 replayed = true; // this read proves that the log is applied, even if the status lags
             }
-            byte[] reply = read.value();
-            if (reply.length > 0) { // an empty reply means a deferred read, which is counted later
-                counter.increment();
-            }
-            return reply;
+            counter.add(countAnswered(read.value()));
+            return read.value();
         });
+    }
+
+    /** Runs on the apply thread. */
+    private List<byte[]> readStore(List<Read> reads, long estimatedMillis) {
+        List<byte[]> replies = new ArrayList<>(reads.size());
+        for (Read read : reads) {
+            replies.add(read.gate().read(() -> stateMachine.read(read.command(), estimatedMillis)));
+        }
+        return replies;
+    }
+
+    /** An empty reply means a deferred read, which is counted when it is repeated. */
+    private static int countAnswered(List<byte[]> replies) {
+        int answered = 0;
+        for (byte[] reply : replies) {
+            answered += reply.length > 0 ? 1 : 0;
+        }
+        return answered;
     }
 
     @Override

@@ -20,8 +20,8 @@ final class NodeRequests {
     private final Channel channel;
     private final UnixTimeWrites writes;
 
-    NodeRequests(KvLog log, Channel channel) {
-        this.log = log;
+    NodeRequests(KvLog shared, Channel channel) {
+        this.log = shared.viewFor(channel.eventLoop());
         this.channel = channel;
         this.writes = new UnixTimeWrites(log, System::currentTimeMillis);
     }

@@ -79,6 +79,43 @@ class CapturableMapTest {
         }
     }
 
+    /** Such keys reach three levels, and differ only before, inside or after the heads that a node compares first. */
+    @Test
+    void keysWithSharedPrefixesAndZerosStayInOrderWhileTheMapGrowsAndShrinks() throws IOException {
+        for (long seed = 1; seed <= 4; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            CapturableMap map = new CapturableMap();
+            TreeMap<byte[], byte[]> plain = new TreeMap<>(Arrays::compareUnsigned);
+            List<Captured> captured = new ArrayList<>();
+            for (int step = 0; step < 20_000 || !plain.isEmpty(); step++) {
+                byte[] key = awkwardKey(random);
+                assertArrayEquals(plain.get(key), map.get(key));
+                if (step < 20_000 || random.nextInt(4) == 0) {
+                    assertArrayEquals(plain.put(key, key(step)), map.put(key, key(step)));
+                } else {
+                    byte[] next = seed % 2 == 0 ? plain.ceilingKey(key) : null;
+                    byte[] existing = (next == null ? plain.firstKey() : next).clone();
+                    assertArrayEquals(plain.remove(existing), map.remove(existing));
+                }
+                if (step % 3_001 == 0) {
+                    captured.add(new Captured(map.capture(), new TreeMap<>(plain)));
+                }
+            }
+            assertEquals(0, map.size());
+            for (Captured each : captured) {
+                assertContents(each.copy(), each.contents());
+            }
+        }
+    }
+
+    private static byte[] awkwardKey(SplittableRandom random) {
+        byte[] key = new byte[random.nextInt(28)];
+        for (int i = 0; i < key.length; i++) {
+            key[i] = (byte) (random.nextInt(4) > 0 ? 0 : random.nextInt(-1, 2));
+        }
+        return key;
+    }
+
     /** Ascending keys would turn an unbalanced tree into a list. */
     @Test
     void keysInOrderDoNotMakeItDeep() {

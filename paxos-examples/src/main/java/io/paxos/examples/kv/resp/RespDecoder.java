@@ -43,6 +43,9 @@ public final class RespDecoder extends ByteToMessageDecoder {
     /** Maximum length of a command name that a refusal reports, in bytes. */
     private static final int NAME_BYTES_MAX = 32;
 
+    /** A number with this many digits cannot overflow. */
+    private static final int SHORT_DIGITS_MAX = 9;
+
     private static final byte[] NO_NAME = {};
 
     private final RespLimits limits;
@@ -275,8 +278,24 @@ public final class RespDecoder extends ByteToMessageDecoder {
         if (digits < 1 || in.getByte(end - 1) != '\r') {
             return Long.MIN_VALUE;
         }
-        return Decimal.parse(in.toString(start, digits, StandardCharsets.ISO_8859_1))
-                .orElse(Long.MIN_VALUE);
+        long length = digits <= SHORT_DIGITS_MAX ? parseShortPositive(in, start, digits) : 0;
+        return length > 0
+                ? length
+                : Decimal.parse(in.toString(start, digits, StandardCharsets.ISO_8859_1))
+                        .orElse(Long.MIN_VALUE);
+    }
+
+    /** Parses the usual length without creating a string. Returns 0 for any other text. */
+    private static long parseShortPositive(ByteBuf in, int start, int digits) {
+        long number = 0;
+        for (int i = start; i < start + digits; i++) {
+            int digit = in.getByte(i) - '0';
+            number = 10 * number + digit;
+            if (digit < 0 || digit > 9 || number == 0) {
+                return 0;
+            }
+        }
+        return number;
     }
 
     /** Refuses the current request and drops its arguments. If it exceeds several limits, the reply names the first. */

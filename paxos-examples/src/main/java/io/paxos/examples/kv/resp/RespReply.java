@@ -36,10 +36,18 @@ public final class RespReply {
         if (value == null) {
             return ascii("$-1\r\n");
         }
-        byte[] header = ascii("$" + value.length + "\r\n");
-        byte[] reply = new byte[header.length + value.length + 2];
-        System.arraycopy(header, 0, reply, 0, header.length);
-        System.arraycopy(value, 0, reply, header.length, value.length);
+        int headerBytes = "$0\r\n".length();
+        for (int rest = value.length / 10; rest > 0; rest /= 10) {
+            headerBytes++;
+        }
+        byte[] reply = new byte[headerBytes + value.length + 2];
+        reply[0] = '$';
+        for (int at = headerBytes - 3, rest = value.length; at > 0; at--, rest /= 10) {
+            reply[at] = (byte) ('0' + rest % 10);
+        }
+        reply[headerBytes - 2] = '\r';
+        reply[headerBytes - 1] = '\n';
+        System.arraycopy(value, 0, reply, headerBytes, value.length);
         reply[reply.length - 2] = '\r';
         reply[reply.length - 1] = '\n';
         return reply;
