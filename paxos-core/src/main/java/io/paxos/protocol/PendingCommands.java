@@ -121,12 +121,7 @@ final class PendingCommands {
         return bytes;
     }
 
-    /** Removes and returns as many commands as fit into one batch. */
-    List<Command> takeBatch() {
-        return takeBatch(limits.batchBytesMax());
-    }
-
-    /** Works like {@link #takeBatch()}, but ends the batch as soon as it has {@code enoughBytes}. */
+    /** Removes and returns the commands of one batch. It ends at its limits, or once it has {@code enoughBytes}. */
     List<Command> takeBatch(int enoughBytes) {
         List<Command> batch = new ArrayList<>();
         int batchBytes = Batch.HEADER_BYTES;

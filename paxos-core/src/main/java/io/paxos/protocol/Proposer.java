@@ -313,8 +313,10 @@ final class Proposer {
             clock.advance(out.nowMillis());
             window.removeChosen();
             // Announce first. A member at its limit of open votes can vote again once it learns which slots are chosen.
-            boolean atOnce =
-                    draining || hasLeftScope() || window.hasWork() || out.nowMillis() < announcePromptlyUntilMillis;
+            boolean atOnce = draining
+                    || hasLeftScope()
+                    || window.hasWork(out.nowMillis())
+                    || out.nowMillis() < announcePromptlyUntilMillis;
             window.announce(atOnce, out);
             if (!draining) {
                 window.fill(out);

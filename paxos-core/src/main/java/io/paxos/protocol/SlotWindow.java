@@ -28,12 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotWindow {
 
-    /**
-     * The size at which a batch ends while slots are plentiful. In one large slot, a burst would be sent, forced and
-     * applied in turn. In several slots, these steps overlap.
-     */
-    static final int PIPELINED_BATCH_BYTES = 128 << 10;
-
     private final ProtocolLimits limits;
     private final Memberships memberships;
     private final BallotScope scope;
@@ -49,6 +43,7 @@ final class SlotWindow {
     private final List<Proposal> chosenInStep = new ArrayList<>();
     private final ChosenNotifier notifier;
     private final AcceptRetransmitter retransmitter;
+    private final SlotPacer pacer = new SlotPacer();
     private long bytesInFlight;
     private Ballot ballot = Ballot.NONE;
     private long nextSlot;
@@ -99,6 +94,7 @@ final class SlotWindow {
         recovered.putAll(values);
         nextSlot = firstFreeSlot;
         retransmitter.start();
+        pacer.start(Math.min(limits.inFlightSlotsMax(), scope.membership().alpha()));
         expiry.onElected();
         // A no-op at the new ballot shows that the leader can get values chosen, even without commands.
         recovered.put(nextSlot, Batch.noOp(timestamp).encode());
@@ -124,8 +120,12 @@ final class SlotWindow {
     }
 
     /** Whether {@link #fill} would propose a recovered value or queued commands. */
-    boolean hasWork() {
-        return hasCapacity() && (!recovered.isEmpty() || (!pending.isEmpty() && mayPropose(nextSlot)));
+    boolean hasWork(long nowMillis) {
+        return hasCapacity() && (!recovered.isEmpty() || hasCommandsToPropose(nowMillis));
+    }
+
+    private boolean hasCommandsToPropose(long nowMillis) {
+        return !pending.isEmpty() && mayPropose(nextSlot) && pacer.mayOpen(inFlight, pending.bytes(), nowMillis);
     }
 
     /**
@@ -154,8 +154,8 @@ final class SlotWindow {
                 membershipSlot = nextSlot;
                 propose(MembershipCommands.batchOf(membershipCommand, clock.takeTimestamp(nextSlot)), out);
                 membershipCommand = null;
-            } else if (!pending.isEmpty() && mayPropose(nextSlot)) {
-                propose(takeBatch(), out);
+            } else if (hasCommandsToPropose(out.nowMillis())) {
+                propose(pending.takeBatch(pacer.enoughBytes(inFlight.size())), out);
             } else if (expiry.isDue(clock.peek(nextSlot)) && mayPropose(nextSlot)) {
                 propose(List.of(Command.tick()), out);
             } else if (nextSlot < memberships.history().effectiveFrom() && mayPropose(nextSlot)) {
@@ -164,12 +164,6 @@ final class SlotWindow {
                 return;
             }
         }
-    }
-
-    /** Once half of the window is open, each further slot takes as much as it can hold. */
-    private List<Command> takeBatch() {
-        int windowSlots = Math.min(limits.inFlightSlotsMax(), scope.membership().alpha());
-        return inFlight.size() < windowSlots / 2 ? pending.takeBatch(PIPELINED_BATCH_BYTES) : pending.takeBatch();
     }
 
     private void propose(List<Command> commands, EffectsBuilder out) {
@@ -220,6 +214,7 @@ final class SlotWindow {
                 inFlight.remove(slot);
                 bytesInFlight -= openSlot.proposal.value().length();
                 retransmitter.onChosen(openSlot, out.nowMillis());
+                pacer.onChosen(openSlot, out.nowMillis());
                 learner.learn(openSlot.proposal, out);
                 chosenInStep.add(openSlot.proposal);
             }

@@ -46,7 +46,7 @@ class PendingCommandsTest {
     private static List<Long> drained(PendingCommands pending) {
         List<Long> sequences = new ArrayList<>();
         while (!pending.isEmpty()) {
-            pending.takeBatch().forEach(command -> sequences.add(command.sequence()));
+            pending.takeBatch(Integer.MAX_VALUE).forEach(command -> sequences.add(command.sequence()));
         }
         return sequences;
     }
@@ -166,7 +166,7 @@ class PendingCommandsTest {
         PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         pending.offer(List.of(opening(0), opening(1)));
 
-        assertEquals(List.of(opening(0), opening(1)), pending.takeBatch());
+        assertEquals(List.of(opening(0), opening(1)), pending.takeBatch(Integer.MAX_VALUE));
     }
 
     /** A node's session never expires, so its opening is no keepalive. */
@@ -244,7 +244,7 @@ class PendingCommandsTest {
         long[] sequences = LongStream.rangeClosed(1, 5_000).toArray();
         PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         pending.offer(of(A, sequences));
-        assertEquals(4_096, pending.takeBatch().size());
+        assertEquals(4_096, pending.takeBatch(Integer.MAX_VALUE).size());
         pending.offer(of(A, sequences));
 
         assertEquals(LongStream.rangeClosed(4_097, 5_000).boxed().toList(), drained(pending));
@@ -264,7 +264,7 @@ class PendingCommandsTest {
                     int to = Math.min(last, from + random.nextInt(4));
                     pending.offer(of(A, LongStream.rangeClosed(from, to).toArray()));
                 } else {
-                    pending.takeBatch().forEach(command -> log.add(command.sequence()));
+                    pending.takeBatch(Integer.MAX_VALUE).forEach(command -> log.add(command.sequence()));
                 }
             }
             pending.offer(of(A, LongStream.rangeClosed(1, last).toArray()));
@@ -369,7 +369,7 @@ class PendingCommandsTest {
         List<Command> full = List.of(new Command(Command.Kind.COMMAND, SessionId.ofNode(A), 1, 1, 0, payload));
         assertEquals(List.of(), pending.offer(full));
 
-        assertEquals(full, pending.takeBatch());
+        assertEquals(full, pending.takeBatch(Integer.MAX_VALUE));
     }
 
     @Test

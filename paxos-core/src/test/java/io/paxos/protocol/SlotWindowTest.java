@@ -25,6 +25,7 @@ import static io.paxos.protocol.Stepper.prepareIn;
 import static io.paxos.protocol.Stepper.report;
 import static io.paxos.protocol.Wanted.wanted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.message.Message;
 import io.paxos.message.Message.Accept;
@@ -49,9 +50,11 @@ import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
 import io.paxos.model.Value;
 import io.paxos.protocol.ReplicaStatus.Role;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -96,15 +99,61 @@ class SlotWindowTest {
                 Stepper.of(memory(A, members(3)), new ProtocolLimits(4, 1 << 20, 99, 9 << 20, 1 << 20, 16, 16));
         leadAndRecover(leader, B);
         Command[] burst = new Command[10];
-        Arrays.setAll(burst, i -> command(i + 1, "x".repeat(SlotWindow.PIPELINED_BATCH_BYTES / 2)));
+        Arrays.setAll(burst, i -> command(i + 1, "x".repeat(SlotPacer.PIPELINED_BATCH_BYTES / 2)));
 
-        List<Integer> commandsPerSlot = leader.submit(burst).writes().stream()
-                .filter(DurableRecord.Accepted.class::isInstance)
-                .map(write -> Batch.commandCountOf(
-                        ((DurableRecord.Accepted) write).proposal().value()))
+        List<Integer> commandsPerSlot = proposalsIn(List.of(leader.submit(burst))).stream()
+                .map(proposal -> Batch.commandCountOf(proposal.value()))
                 .toList();
 
         assertEquals(List.of(2, 2, 6), commandsPerSlot);
+    }
+
+    /** Returns the longest wait of a command for its slot, if four arrive each millisecond and slots take this long. */
+    private long longestWaitMillis(int slotMillis) {
+        Ballot mine = leadAndRecover(a, B);
+        TreeMap<Long, Integer> openedMillis = new TreeMap<>();
+        ArrayDeque<Integer> submittedMillis = new ArrayDeque<>();
+        long longest = 0;
+        long sequence = 1;
+        for (int now = 0; now < 5 * slotMillis; now++) {
+            List<Effects> steps = new ArrayList<>(List.of(a.later(1), a.force()));
+            while (!openedMillis.isEmpty() && openedMillis.firstEntry().getValue() + slotMillis <= now) {
+                steps.add(a.votes(B, mine, slot(openedMillis.pollFirstEntry().getKey())));
+            }
+            // One command measures the link first.
+            for (int i = 0; i < (now == 0 ? 1 : now > slotMillis ? 4 : 0); i++) {
+                submittedMillis.add(now);
+                steps.add(a.submit(command(sequence++, "x")));
+            }
+            for (Proposal opened : proposalsIn(steps)) {
+                openedMillis.put(opened.slot(), now);
+                for (int i = 0; i < Batch.commandCountOf(opened.value()); i++) {
+                    longest = Math.max(longest, now - submittedMillis.remove());
+                }
+            }
+        }
+        assertTrue(submittedMillis.size() <= 8, "commands still wait: " + submittedMillis);
+        return longest;
+    }
+
+    private static List<Proposal> proposalsIn(List<Effects> steps) {
+        return steps.stream()
+                .flatMap(step -> step.writes().stream())
+                .filter(DurableRecord.Accepted.class::isInstance)
+                .map(write -> ((DurableRecord.Accepted) write).proposal())
+                .toList();
+    }
+
+    /** Without pacing, the window is full after 16 ms, and commands wait for the remaining 24 ms. */
+    @Test
+    void theWindowLastsForAWholeRoundTrip() {
+        long longest = longestWaitMillis(40);
+        assertTrue(longest <= 2, "a command waited for " + longest + " ms");
+    }
+
+    @Test
+    void noCommandWaitsWhileHalfOfTheWindowSuffices() {
+        assertEquals(0, longestWaitMillis(8));
     }
 
     // ---- one slot -------------------------------------------------------------------------------------------
