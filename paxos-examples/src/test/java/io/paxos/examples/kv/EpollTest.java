@@ -3,10 +3,14 @@ package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.paxos.PaxosNode;
@@ -19,6 +23,11 @@ import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.connect.NativeSockets;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -111,6 +120,29 @@ class EpollTest {
         assertTrue(transport.eventLoopGroup().isTerminated());
     }
 
+    @Test
+    void aTransportReturnsTheGroupThatItWasGiven(@TempDir Path other) throws Exception {
+        NettyTransport first = NettyTransport.builder().bind(LOOPBACK, 0).build();
+        try (PaxosNode owner = start(first)) {
+            NettyTransport second = NettyTransport.builder()
+                    .bind(LOOPBACK, 0)
+                    .eventLoopGroup(first.eventLoopGroup())
+                    .build();
+            directory = other;
+            try (PaxosNode node = start(second)) {
+                assertServes(
+                        node,
+                        builder -> builder.sockets(Sockets.NIO).eventLoopGroup(second.eventLoopGroup()),
+                        "NioIoHandler");
+                assertSame(first.eventLoopGroup(), second.eventLoopGroup());
+            }
+            assertServes(
+                    owner,
+                    builder -> builder.sockets(Sockets.NIO).eventLoopGroup(first.eventLoopGroup()),
+                    "NioIoHandler");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"NioIoHandler", "EpollIoHandler"})
     void channelsMatchTheEventLoopsOfTheApplication(String handler) throws Exception {
@@ -122,6 +154,41 @@ class EpollTest {
         } finally {
             group.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
         }
+    }
+
+    /** The event loop is busy with the test's task, so only {@code flushNow} can fill the space that the peer frees. */
+    @Test
+    void flushNowWritesWithoutAnEventOfTheSocket() throws Exception {
+        EventLoopGroup group =
+                new MultiThreadIoEventLoopGroup(1, Sockets.preferred().ioHandlers());
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK))) {
+            Channel channel = new Bootstrap()
+                    .group(group)
+                    .channelFactory(Sockets.preferred().dialling())
+                    .option(ChannelOption.SO_SNDBUF, 64 << 10)
+                    .handler(new ChannelInboundHandlerAdapter())
+                    .connect(server.getLocalSocketAddress())
+                    .sync()
+                    .channel();
+            try (Socket peer = server.accept()) {
+                peer.setSoTimeout(10_000);
+                assertTrue(channel.eventLoop()
+                        .submit(() -> sendWhileThePeerReads(channel, peer))
+                        .get());
+            }
+        } finally {
+            group.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+        }
+    }
+
+    private static boolean sendWhileThePeerReads(Channel channel, Socket peer) throws IOException {
+        byte[] received = new byte[16 << 10];
+        var sent = channel.writeAndFlush(channel.alloc().directBuffer().writeZero(4 << 20));
+        assertFalse(sent.isDone());
+        while (!sent.isDone() && peer.getInputStream().read(received) > 0) {
+            NativeSockets.flushNow(channel);
+        }
+        return sent.isSuccess();
     }
 
     @Test

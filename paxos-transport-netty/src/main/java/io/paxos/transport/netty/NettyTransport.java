@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -143,7 +144,7 @@ public final class NettyTransport implements Transport {
     private EventLoopGroup publicGroupFor(EventLoopGroup group, NodeId node) {
         return settings.selectedEpoll()
                 ? new SharedLoops(group, settings.limits().ioThreads(), "paxos-" + node + "-nio")
-                : group;
+                : Objects.requireNonNullElse(settings.givenGroup(), group);
     }
 
     private TransportContext newContext(Introduction self, Receiver receiver) {

@@ -288,6 +288,7 @@ public final class NettyTransportBuilder {
                 selected,
                 sockets == null && loops == null && NativeSockets.isAvailable(),
                 loops,
+                eventLoopGroup,
                 loadTls(),
                 plainByDefault));
     }
