@@ -94,6 +94,37 @@ class NodeApiTest {
         assertEquals(List.of("a", "b", "c"), applied);
     }
 
+    /** The core ticks every 100 ms here. A busy machine may delay some calls, so five fast calls suffice. */
+    @Test
+    void submitAllDoesNotWaitForATick() {
+        PaxosNode node = start(builder -> builder.heartbeat(Duration.ofMillis(500))
+                .electionTimeout(Duration.ofMillis(1_500), Duration.ofMillis(1_501)));
+        node.submitAndWait(bytes("first"), PATIENCE);
+
+        int fastCalls = 0;
+        for (int i = 0; i < 50 && fastCalls < 5; i++) {
+            node.read(ReadLevel.LOCAL, () -> "").join(); // the callback thread no longer runs the core afterwards
+            long startNanos = System.nanoTime();
+            node.submitAll(List.of(bytes("a"))).get(0).join();
+            fastCalls += Duration.ofNanos(System.nanoTime() - startNanos).toMillis() < 50 ? 1 : 0;
+        }
+
+        assertEquals(5, fastCalls, "calls that took less than 50 ms");
+    }
+
+    @Test
+    void aCallerThatPollsTheStatusSeesEachSnapshotWhenItsFutureCompletes() {
+        PaxosNode node = start(builder -> builder);
+        for (int i = 0; i < 20; i++) {
+            node.submitAndWait(bytes("a"), PATIENCE);
+            CompletableFuture<Long> slot = node.snapshot();
+            while (!slot.isDone()) {
+                node.status();
+            }
+            assertEquals(slot.join(), node.status().snapshotSlot());
+        }
+    }
+
     @Test
     void submitAllWithANullSubmitsNothing() {
         PaxosNode node = start(builder -> builder);

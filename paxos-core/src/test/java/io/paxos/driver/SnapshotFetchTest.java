@@ -385,6 +385,20 @@ class SnapshotFetchTest {
     }
 
     @Test
+    void aLateNameOfTheLeaderDoesNotEndTheDelayAfterAStorageFailure() {
+        fetch.onSnapshotNeeded(A, 25, 0, 0);
+        fetch.onTime(PATIENCE);
+        fetch.onPiece(A, piece(takeAsked().get(0), TEN), PATIENCE);
+        fetch.onStoreFailed(TEN, PATIENCE);
+        takeAsked();
+
+        fetch.leader(B);
+        fetch.onTime(PATIENCE + 1);
+
+        assertEquals(List.of(), takeAsked());
+    }
+
+    @Test
     void fetchObeysTheRateLimit() {
         SnapshotFetch slow = fetch(10_000); // ten pieces a second
         slow.onSnapshotNeeded(B, 25, 3, 0);

@@ -70,11 +70,12 @@ class CapturableMapTest {
             map.put(new byte[] {7, 7}, new byte[] {7});
             map.restore(size, source(plain));
             assertEquals(size, map.size());
-            assertContents(plain, map.capture());
+            Captured restored = new Captured(map.capture(), new TreeMap<>(plain));
             SplittableRandom random = new SplittableRandom(size);
             for (int i = 0; i < 100; i++) {
                 change(random, map, plain, 256);
             }
+            assertContents(restored.copy(), restored.contents());
             assertContents(plain, map.capture());
         }
     }

@@ -21,6 +21,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,27 @@ class NodeLogTest {
     void stopAll() {
         nodes.forEach(InProcessKvNode::close);
         nodes.clear();
+    }
+
+    /** All writes of the pipeline arrive in one packet, so they share a slot. Expiry or a session may add another. */
+    @Test
+    void theWritesOfAPipelineShareASlot() throws IOException {
+        InProcessKvNode single = InProcessKvNode.single(home);
+        nodes.add(single);
+        assertEquals("+OK", single.ask("SET first v"));
+        long before = appliedSlot(single);
+        int rounds = 20;
+
+        for (int round = 0; round < rounds; round++) {
+            single.ask(Collections.nCopies(100, "INCR n").toArray(String[]::new));
+        }
+
+        long slots = appliedSlot(single) - before;
+        assertTrue(slots <= 2 * rounds, slots + " slots");
+    }
+
+    private static long appliedSlot(InProcessKvNode member) {
+        return member.node.read(ReadLevel.LINEARIZABLE, () -> "").join().slot();
     }
 
     @Test

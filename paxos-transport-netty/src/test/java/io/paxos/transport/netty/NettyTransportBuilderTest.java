@@ -5,6 +5,7 @@ import static io.paxos.transport.netty.Fixtures.N1;
 import static io.paxos.transport.netty.Fixtures.introduction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.NodeId;
 import java.io.IOException;
@@ -103,6 +104,16 @@ class NettyTransportBuilderTest {
             return assertThrows(IOException.class, () -> transport.start(introduction(1, 1), frame -> {}))
                     .getMessage();
         }
+    }
+
+    @Test
+    void aSendBufferThatIsSetHasAFixedSize() {
+        String settings = NettyTransport.builder()
+                .bind("localhost", 7001)
+                .sendBufferBytes(65_536)
+                .build()
+                .toString();
+        assertTrue(settings.contains("sendBufferBytes=65536, sendBufferBytesMax=65536,"), settings);
     }
 
     @Test
