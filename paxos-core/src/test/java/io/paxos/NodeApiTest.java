@@ -94,22 +94,16 @@ class NodeApiTest {
         assertEquals(List.of("a", "b", "c"), applied);
     }
 
-    /** The core ticks every 100 ms here. A busy machine may delay some calls, so five fast calls suffice. */
+    /** The core ticks every 200 ms here. If each call waited for a tick, the test would exceed its timeout. */
     @Test
-    void submitAllDoesNotWaitForATick() {
-        PaxosNode node = start(builder -> builder.heartbeat(Duration.ofMillis(500))
-                .electionTimeout(Duration.ofMillis(1_500), Duration.ofMillis(1_501)));
-        node.submitAndWait(bytes("first"), PATIENCE);
+    void submitAllDoesNotWaitForATick() throws Exception {
+        PaxosNode node = start(builder -> builder.completeInline()
+                .heartbeat(Duration.ofSeconds(1))
+                .electionTimeout(Duration.ofMillis(3_000), Duration.ofMillis(3_001)));
 
-        int fastCalls = 0;
-        for (int i = 0; i < 50 && fastCalls < 5; i++) {
-            node.read(ReadLevel.LOCAL, () -> "").join(); // the callback thread no longer runs the core afterwards
-            long startNanos = System.nanoTime();
-            node.submitAll(List.of(bytes("a"))).get(0).join();
-            fastCalls += Duration.ofNanos(System.nanoTime() - startNanos).toMillis() < 50 ? 1 : 0;
+        for (int i = 0; i < 500; i++) {
+            assertEquals("a", text(node.submitAll(List.of(bytes("a"))).get(0).get()));
         }
-
-        assertEquals(5, fastCalls, "calls that took less than 50 ms");
     }
 
     @Test

@@ -144,9 +144,6 @@ final class CoreLoop {
     private final class Queues implements WorkQueues {
         @Override
         public void queueWrites(List<JournalWrite> writes) {
-            if (driver.isLeading()) {
-                ports.flush(); // a follower's vote takes longer than the leader's own, so the accepts leave first
-            }
             for (int i = 0; i < writes.size(); i++) {
                 instruments.protocol().onWrite(writes.get(i).records());
             }

@@ -16,6 +16,9 @@ public final class HeldWork implements WorkQueues {
     public final List<JournalRead> logReads = new ArrayList<>();
     public final List<SnapshotReadRequest> snapshotReads = new ArrayList<>();
 
+    /** The number of writes that were held at each flush of the frames. */
+    final List<Integer> writesAtFlush = new ArrayList<>();
+
     /** Removes and returns all items of one of the lists. */
     public static <T> List<T> takeAll(List<T> queue) {
         List<T> all = List.copyOf(queue);
@@ -26,6 +29,11 @@ public final class HeldWork implements WorkQueues {
     @Override
     public void queueWrites(List<JournalWrite> more) {
         writes.addAll(more);
+    }
+
+    @Override
+    public void flushFrames() {
+        writesAtFlush.add(writes.size());
     }
 
     @Override

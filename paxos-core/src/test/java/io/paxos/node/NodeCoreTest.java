@@ -34,6 +34,16 @@ class NodeCoreTest {
     }
 
     @Test
+    void leaderSendsItsFramesBeforeItQueuesItsWrites() throws IOException {
+        node.start();
+        node.held.writesAtFlush.clear();
+
+        node.submit(60_000);
+
+        assertEquals(List.of(0, 1), node.held.writesAtFlush);
+    }
+
+    @Test
     void lookupSeesTheSlotsThatWereChosenEarlierInItsIteration() throws IOException {
         node.start();
         node.submit(60_000);
