@@ -10,6 +10,7 @@ module io.paxos.transport.netty {
     requires io.netty.handler;
     requires org.slf4j;
     requires static io.netty.transport.classes.epoll;
+    requires static io.netty.transport.unix.common;
     requires static jdk.net;
     requires static org.jspecify;
 

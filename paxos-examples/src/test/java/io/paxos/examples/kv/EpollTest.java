@@ -4,7 +4,9 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.bootstrap.Bootstrap;
@@ -25,6 +27,7 @@ import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.connect.NativeSockets;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -189,6 +192,20 @@ class EpollTest {
             NativeSockets.flushNow(channel);
         }
         return sent.isSuccess();
+    }
+
+    @Test
+    void aTakenPortCausesABindException() throws Exception {
+        NettyTransport transport = NettyTransport.builder().bind(LOOPBACK, 0).build();
+        try (PaxosNode node = start(transport)) {
+            var endpoint = NettyClientEndpoint.on(
+                            LOOPBACK, transport.localAddress().getPort())
+                    .gateway(node.clients());
+
+            assertInstanceOf(
+                    BindException.class,
+                    assertThrows(IOException.class, endpoint::start).getCause());
+        }
     }
 
     @Test

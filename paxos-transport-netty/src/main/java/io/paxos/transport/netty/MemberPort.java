@@ -59,7 +59,7 @@ final class MemberPort {
             throw new IOException("cannot bind " + address + " in " + BIND_SECONDS_MAX + " s");
         }
         if (!binding.isSuccess()) {
-            throw new IOException("cannot bind " + address + ": " + FailureText.of(binding.cause()), binding.cause());
+            throw FailureText.bindFailure(address, binding.cause());
         }
         return binding.channel();
     }

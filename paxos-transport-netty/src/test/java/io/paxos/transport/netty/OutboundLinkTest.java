@@ -13,13 +13,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.ReferenceCountUtil;
 import io.paxos.message.Frame;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +84,46 @@ class OutboundLinkTest {
             link.wake();
             assertTrue(asked.await(20, TimeUnit.SECONDS), () -> asked.getCount() + " resolver calls are missing");
             link.close();
+        } finally {
+            loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        }
+    }
+
+    @Test
+    void trafficOnALongLinkEnlargesTheSendBuffer() throws Exception {
+        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            RateLimitedLog warnings =
+                    new RateLimitedLog(LoggerFactory.getLogger(OutboundLinkTest.class), System::nanoTime);
+            EventLoop loop = loops.next();
+            OutboundLink link = new OutboundLink(Fixtures.local(frame -> {}, warnings), N2, loop, work -> {});
+            Channel socket = new NioSocketChannel();
+            socket.config().setOption(ChannelOption.SO_SNDBUF, 16 << 10);
+            int initialBytes = socket.config().getOption(ChannelOption.SO_SNDBUF);
+            socket.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
+                @Override
+                public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+                    ReferenceCountUtil.release(message);
+                    promise.trySuccess();
+                }
+
+                @Override
+                public void flush(ChannelHandlerContext ctx) {}
+            });
+            loop.register(socket).sync();
+            socket.connect(listening.getLocalSocketAddress()).sync();
+            loop.submit(() -> link.onConnected(socket, Fixtures.greeting(2, 1), TimeUnit.MILLISECONDS.toNanos(100)))
+                    .sync();
+            Frame values = Fixtures.accept(1, 1, 60_000);
+
+            until("the buffer grows", () -> {
+                for (int i = 0; i < 64; i++) {
+                    link.offer(values);
+                    link.flush();
+                }
+                loop.execute(link::onReceipt);
+                return socket.config().getOption(ChannelOption.SO_SNDBUF) > initialBytes;
+            });
         } finally {
             loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
         }

@@ -163,7 +163,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
             throw new IOException("cannot bind " + address + " in " + BIND_SECONDS_MAX + " s");
         }
         if (!binding.isSuccess()) {
-            throw new IOException("cannot bind " + address + ": " + FailureText.of(binding.cause()), binding.cause());
+            throw FailureText.bindFailure(address, binding.cause());
         }
         return binding.channel();
     }

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.connect;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
@@ -68,6 +69,16 @@ public final class FailureText {
             return "the certificate is not signed by a trusted CA";
         }
         return failure instanceof ClosedChannelException ? "the connection was closed" : null;
+    }
+
+    /** Describes a failed bind. The cause is a {@link BindException} with epoll too, because callers check for it. */
+    public static IOException bindFailure(Address address, Throwable failure) {
+        String reason = of(failure);
+        boolean isNative =
+                NATIVE_PREFIX.matcher(String.valueOf(failure.getMessage())).find();
+        return new IOException(
+                "cannot bind " + address + ": " + reason,
+                isNative ? new BindException(reason).initCause(failure) : failure);
     }
 
     /** Returns the exception that a decoder threw, without Netty's wrapper. */

@@ -14,7 +14,10 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.unix.Errors;
 import io.netty.util.Version;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,22 +71,34 @@ public final class NativeSockets {
         }
     }
 
+    /** Returns which epoll jar has another version than Netty's transport, or null. */
+    private static @Nullable String versionMismatch(Map<String, Version> versions) {
+        Version transport = versions.get("netty-transport");
+        for (String jar : List.of("netty-transport-classes-epoll", "netty-transport-native-epoll")) {
+            Version epoll = versions.get(jar);
+            if (transport != null && epoll != null && !epoll.artifactVersion().equals(transport.artifactVersion())) {
+                return jar + " " + epoll.artifactVersion() + " does not match Netty " + transport.artifactVersion();
+            }
+        }
+        return null;
+    }
+
     /** The only class that names the optional types. Without their jar, the JVM cannot link it. */
     private static final class Linked {
         static boolean detect() {
+            String mismatch = versionMismatch(Version.identify(Epoll.class.getClassLoader()));
+            if (mismatch != null) {
+                LOG.info("uses NIO instead of epoll, because {}", mismatch);
+                return false;
+            }
             if (!Epoll.isAvailable()) {
-                LOG.debug("epoll is unavailable: {}", String.valueOf(Epoll.unavailabilityCause()));
+                LOG.info("uses NIO instead of epoll, because of {}", String.valueOf(Epoll.unavailabilityCause()));
                 return false;
             }
-            // A jar of another Netty version can load its library, and fail only when it is used.
-            Version epoll = Version.identify(Epoll.class.getClassLoader()).get("netty-transport-classes-epoll");
-            Version transport = Version.identify(Channel.class.getClassLoader()).get("netty-transport");
-            if (epoll != null && transport != null && !epoll.artifactVersion().equals(transport.artifactVersion())) {
-                LOG.info(
-                        "uses NIO, because {} does not match {}", epoll.artifactVersion(), transport.artifactVersion());
-                return false;
-            }
-            return ioHandlers() != null;
+            // A library of another version can load, and fail only when it is used. A merged jar may hide the versions.
+            // So use the sockets, the error codes and the handlers once.
+            newChannel().unsafe().closeForcibly();
+            return Errors.ERRNO_EAGAIN_NEGATIVE < 0 && ioHandlers() != null;
         }
 
         static boolean runsEpoll(EventLoopGroup group) {
