@@ -15,14 +15,12 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.unix.Errors;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.transport.netty.Sockets;
-import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.connect.KeepAlive;
 import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
@@ -54,8 +52,13 @@ final class KvListener implements AutoCloseable {
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
     private static final byte[] TOO_MANY_CLIENTS = RespReply.error("ERR max number of clients reached");
 
-    private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(
-            THREADS, new DefaultThreadFactory("kv-clients"), Sockets.preferred().ioHandlers());
+    /**
+     * The port uses NIO, even where epoll is available. If a client closes its output, Netty's epoll transport reads
+     * all of its input at once. That would bypass the limits on requests and memory.
+     */
+    private final EventLoopGroup eventLoops =
+            new MultiThreadIoEventLoopGroup(THREADS, new DefaultThreadFactory("kv-clients"), Sockets.NIO.ioHandlers());
+
     private final ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final KvConnection.Port port;
     private final int clientsMax;
@@ -127,7 +130,7 @@ final class KvListener implements AutoCloseable {
     private InetSocketAddress bind(InetSocketAddress address) throws IOException {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoops)
-                .channelFactory(Sockets.preferred().listening())
+                .channelFactory(Sockets.NIO.listening())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
@@ -149,11 +152,11 @@ final class KvListener implements AutoCloseable {
     }
 
     private static String describe(Throwable failure, InetAddress host) {
-        if (!(failure instanceof BindException || failure instanceof Errors.NativeIoException)) {
+        if (!(failure instanceof BindException)) {
             return failure.toString();
         }
         return isLocal(host)
-                ? "the port is taken or needs privileges (" + FailureText.of(failure) + ")"
+                ? "the port is taken or needs privileges (" + failure.getMessage() + ")"
                 : host.getHostAddress() + " is not an address of this machine";
     }
 

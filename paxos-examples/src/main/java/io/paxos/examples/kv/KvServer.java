@@ -14,6 +14,7 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
+import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
@@ -123,6 +124,7 @@ final class KvServer implements AutoCloseable {
             throw thrown;
         }
         tls.adviseIfUnprotected(transport);
+        LOG.info("{}: member sockets use {}", settings.id(), Sockets.preferred().equals(Sockets.NIO) ? "NIO" : "epoll");
         LOG.info(
                 "{}: clients connect to {}:{}",
                 settings.id(),

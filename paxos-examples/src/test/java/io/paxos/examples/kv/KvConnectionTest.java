@@ -466,6 +466,18 @@ class KvConnectionTest {
         }
     }
 
+    /** The replies exceed the socket's buffers, so the server must continue long after the end of the input. */
+    @Test
+    void clientThatHasSaidAllGetsLargeRepliesToo() throws Exception {
+        String value = "x".repeat(50_000);
+        try (Socket client = connect()) {
+            send(client, "SET big " + value + "\r\n" + "GET big\r\n".repeat(400) + "INCR n\r\n");
+            client.shutdownOutput();
+            String expected = "+OK\r\n" + ("$50000\r\n" + value + "\r\n").repeat(400) + ":1\r\n";
+            assertEquals(expected.length(), readToEnd(client).length());
+        }
+    }
+
     /** After a lost reply, the client would match all later replies to the wrong requests. */
     @Test
     void connectionWhoseRepliesFindNoBufferIsClosedAndNoReplyTakesThePlaceOfAnother() throws Exception {
