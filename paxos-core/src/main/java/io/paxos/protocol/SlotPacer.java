@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.protocol;
 
-import java.util.TreeMap;
+import java.util.NavigableMap;
 
 /**
  * Decides when queued commands get a slot, and how many of them, so that the window lasts for a whole round trip.
@@ -43,7 +43,7 @@ final class SlotPacer {
      *
      * @param open the open slots, by number
      */
-    boolean mayOpen(TreeMap<Long, OpenSlot> open, long queuedBytes, long nowMillis) {
+    boolean mayOpen(NavigableMap<Long, OpenSlot> open, long queuedBytes, long nowMillis) {
         int half = windowSlots / 2;
         if (open.size() <= half
                 || windowSlots < WINDOW_SLOTS_MIN
