@@ -164,7 +164,7 @@ class EpollTest {
     void flushNowWritesWithoutAnEventOfTheSocket() throws Exception {
         EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(1, Sockets.preferred().ioHandlers());
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK))) {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Channel channel = new Bootstrap()
                     .group(group)
                     .channelFactory(Sockets.preferred().dialling())
