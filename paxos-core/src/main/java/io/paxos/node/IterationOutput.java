@@ -34,8 +34,8 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
     }
 
     /**
-     * The writes come first, so that their force overlaps with sending. The snapshot tasks come last, because the
-     * installation of a snapshot must follow the slots of this iteration.
+     * The writes come first, so that the leader's force overlaps with sending. The snapshot tasks come last, because
+     * the installation of a snapshot must follow the slots of this iteration.
      */
     void dispatchTo(WorkQueues queues) {
         if (!writes.isEmpty()) {

@@ -72,9 +72,6 @@ public final class NodeCore {
 
     /** Passes the tasks that the driver has produced since the last call to the host's queues. */
     public void dispatchOutput(WorkQueues queues) {
-        if (driver.isLeading()) {
-            queues.flushFrames(); // a follower's vote takes longer than the leader's own, so the accepts leave first
-        }
         output.dispatchTo(queues);
     }
 }

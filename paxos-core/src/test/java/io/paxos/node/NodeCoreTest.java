@@ -33,14 +33,15 @@ class NodeCoreTest {
         assertEquals(List.of("first"), ran);
     }
 
+    /** With the opposite order, writes were delayed several times longer on a machine without an idle processor. */
     @Test
-    void leaderSendsItsFramesBeforeItQueuesItsWrites() throws IOException {
+    void leaderQueuesItsWritesBeforeItSendsItsFrames() throws IOException {
         node.start();
         node.held.writesAtFlush.clear();
 
         node.submit(60_000);
 
-        assertEquals(List.of(0, 1), node.held.writesAtFlush);
+        assertEquals(List.of(1), node.held.writesAtFlush);
     }
 
     @Test
