@@ -49,7 +49,7 @@ class ListenerLoadTest {
             }
             String state = writes + " writes wait, and the clients hold " + memory.bytes() + " bytes";
             assertTrue(writes.get() <= clients * KvConnection.WAITING_MAX, state);
-            assertTrue(memory.bytes() <= 2L * limit + clients * (16 << 10), state);
+            assertTrue(memory.bytes() <= 2L * limit + (long) clients * (16 << 10), state);
         } finally {
             for (Socket socket : sockets) {
                 socket.close();

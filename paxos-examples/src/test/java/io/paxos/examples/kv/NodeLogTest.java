@@ -83,7 +83,7 @@ class NodeLogTest {
         }
 
         long slots = appliedSlot(single) - before;
-        assertTrue(slots <= 2 * rounds, slots + " slots");
+        assertTrue(slots <= 2L * rounds, slots + " slots");
     }
 
     private static long appliedSlot(InProcessKvNode member) {
