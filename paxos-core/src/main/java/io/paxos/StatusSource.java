@@ -29,7 +29,7 @@ final class StatusSource {
         this.transport = transport;
     }
 
-    /** Returns the status. A new report of the core and a stop of the node show at once. */
+    /** Returns the status. After a new report of the core or a stop of the node, it is assembled again. */
     @SuppressWarnings("ReferenceEquality") // each report is a new object
     NodeStatus get() {
         DriverStatus report = runtime.status();

@@ -12,7 +12,7 @@ final class WriteBuffer {
 
     static final int INITIAL_BYTES = 256 << 10;
 
-    /** A write of this size takes much longer than the latency of a disk. */
+    /** At this size, the transfer takes much longer than the disk's latency, so a larger buffer would gain little. */
     static final int BYTES_MAX = 4 << 20;
 
     private ByteBuffer bytes = StorageIo.allocateAligned(INITIAL_BYTES);

@@ -4,7 +4,7 @@ package io.paxos.protocol;
 import java.util.NavigableMap;
 
 /**
- * Decides when queued commands get a slot, and how many of them, so that the window lasts for a whole round trip.
+ * Decides when the leader opens a slot, and how large its batch is. The window then lasts for a whole round trip.
  *
  * <p>Suppose 64 slots may be open, a slot takes 30 ms, and a command arrives every 0.1 ms. With a slot for each, the
  * window is full after 6 ms, and later commands wait up to 24 ms. These slots close together, so the pattern repeats.

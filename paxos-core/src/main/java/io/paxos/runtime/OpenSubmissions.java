@@ -30,7 +30,7 @@ final class OpenSubmissions {
     private @Nullable Ticket newest;
     private int size;
 
-    /** The thread that runs an iteration. Any other thread only ever sees that it is not this one. */
+    /** The thread that runs an iteration. Not volatile, because a thread only compares it with itself. */
     private @Nullable Thread iterationThread;
 
     /** The tickets that the current iteration has answered. They are still open. Guarded by the core lock. */

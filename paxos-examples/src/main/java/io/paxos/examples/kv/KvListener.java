@@ -44,7 +44,7 @@ final class KvListener implements AutoCloseable {
 
     private static final AttributeKey<Boolean> REFUSED = AttributeKey.valueOf(KvListener.class, "refused");
 
-    /** With few processors, one event loop forms larger batches, and leaves the others to the node. */
+    /** With few processors, a single event loop forms larger batches, and the node gets more processor time. */
     private static final int THREADS = Runtime.getRuntime().availableProcessors() < 4 ? 1 : 2;
 
     private static final int ACCEPT_BACKLOG = 511;

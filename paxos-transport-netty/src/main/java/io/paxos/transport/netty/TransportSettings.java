@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param peers the members' addresses, which may include this node's
  * @param selectedEpoll whether the transport creates epoll loops, although the application has not asked for them
  * @param eventLoopGroup the application's event loops, or null if the transport creates its own
- * @param givenGroup the group as the application has set it, which may represent {@code eventLoopGroup}
+ * @param givenGroup the group that the application passed; {@code eventLoopGroup} is the same group, unwrapped
  * @param tls null in mode {@link TlsMode#OFF}
  * @param plainByDefault whether the application set neither TLS files nor a mode
  */
