@@ -28,7 +28,9 @@ module io.paxos {
     exports io.paxos.simulation.report;
     exports io.paxos.simulation.trace;
     exports io.paxos.snapshot;
+    exports io.paxos.testing;
     exports io.paxos.transport;
+    exports io.paxos.typed;
     exports io.paxos.callback to
             io.paxos.transport.netty;
     exports io.paxos.session.client to

@@ -23,6 +23,8 @@ import java.util.OptionalLong;
  * @param snapshotPercent the progress of a snapshot that the member fetches, from 0 to 100
  * @param hasLostVote whether the member is a voter, but the reachable process with its id runs on another data
  *     directory. The process counts in no quorum until a membership change replaces the voter
+ * @param release the {@link StateMachine#release} that the member last reported; empty if it has not answered since the
+ *     reporting node or the member started, or runs an older version of this library
  */
 public record MemberStatus(
         NodeId node,
@@ -35,7 +37,36 @@ public record MemberStatus(
         OptionalLong lagSlots,
         OptionalLong silentMillis,
         OptionalInt snapshotPercent,
-        boolean hasLostVote) {
+        boolean hasLostVote,
+        OptionalInt release) {
+
+    /** Creates the status of a member whose release is unknown. */
+    public MemberStatus(
+            NodeId node,
+            Optional<Incarnation> incarnation,
+            Role role,
+            Optional<String> address,
+            Optional<String> clientAddress,
+            boolean reachable,
+            OptionalLong knownChosen,
+            OptionalLong lagSlots,
+            OptionalLong silentMillis,
+            OptionalInt snapshotPercent,
+            boolean hasLostVote) {
+        this(
+                node,
+                incarnation,
+                role,
+                address,
+                clientAddress,
+                reachable,
+                knownChosen,
+                lagSlots,
+                silentMillis,
+                snapshotPercent,
+                hasLostVote,
+                OptionalInt.empty());
+    }
 
     /** Creates the status of a member that has not lost its vote. */
     public MemberStatus(

@@ -37,6 +37,15 @@ public record MembershipStatus(
         return members.stream().filter(member -> member.node().equals(node)).findFirst();
     }
 
+    /**
+     * Returns whether every member, including the learners, has reported at least this {@link StateMachine#release}.
+     * Check it before you submit a command that older releases do not know.
+     */
+    public boolean allRunRelease(int releaseMin) {
+        return !members.isEmpty()
+                && members.stream().allMatch(member -> member.release().orElse(-1) >= releaseMin);
+    }
+
     private List<NodeId> nodesWithRole(MemberStatus.Role role) {
         return members.stream()
                 .filter(member -> member.role() == role)

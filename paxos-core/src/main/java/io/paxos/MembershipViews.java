@@ -78,6 +78,7 @@ final class MembershipViews {
         NodeAddress address = view.addresses().getOrDefault(node, NodeAddress.UNKNOWN);
         MemberProgress progress = progressOf(node, status, view);
         long highestChosen = status.replica().highestReported();
+        Integer release = view.releases().get(node);
         Integer percent = view.snapshotPercent().get(node);
         return new MemberStatus(
                 node,
@@ -92,7 +93,8 @@ final class MembershipViews {
                         : OptionalLong.of(Math.max(0, highestChosen - progress.knownChosen())),
                 progress == null ? OptionalLong.empty() : OptionalLong.of(progress.silentMillis()),
                 percent == null ? OptionalInt.empty() : OptionalInt.of(percent),
-                view.wipedVoters().contains(node));
+                view.wipedVoters().contains(node),
+                release == null ? OptionalInt.empty() : OptionalInt.of(release));
     }
 
     private static Optional<Incarnation> incarnationIn(Membership membership, NodeId node) {

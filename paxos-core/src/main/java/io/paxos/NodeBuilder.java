@@ -2,6 +2,7 @@
 package io.paxos;
 
 import io.paxos.callback.CallbackDispatcher;
+import io.paxos.driver.PreferredLeaders;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -34,6 +35,8 @@ public final class NodeBuilder {
     List<NodeId> voters;
 
     List<NodeId> learners = List.of();
+    List<NodeId> preferredLeaders = List.of();
+    Duration preferredLeaderWait = Duration.ofMillis(PreferredLeaders.NONE.waitMillis());
 
     @Nullable
     Path directory;
@@ -184,6 +187,31 @@ public final class NodeBuilder {
      */
     public NodeBuilder alpha(int slots) {
         this.alpha = slots;
+        return this;
+    }
+
+    /**
+     * Sets the nodes that should lead, the best first. Use the same list on every member. Default: none.
+     *
+     * <p>Any voter can win an election. The leader then transfers to a better node, once that has been healthy and
+     * caught up for {@link #preferredLeaderWait}. Nodes that are no voters are ignored.
+     */
+    public NodeBuilder preferredLeaders(List<NodeId> nodes) {
+        this.preferredLeaders = List.copyOf(nodes);
+        return this;
+    }
+
+    /** Calls {@link #preferredLeaders(List)} with names such as {@code n1}. */
+    public NodeBuilder preferredLeaders(String... nodes) {
+        return preferredLeaders(parseNodeIds(nodes));
+    }
+
+    /**
+     * Sets how long a preferred leader must be healthy and caught up before it takes over. The wait doubles each time
+     * that node loses the leadership again, up to 256 times this value. Default: 10 s. Range: 1 ms to 1 day.
+     */
+    public NodeBuilder preferredLeaderWait(Duration wait) {
+        this.preferredLeaderWait = wait;
         return this;
     }
 

@@ -4,6 +4,7 @@ package io.paxos;
 import io.paxos.apply.NodeAddress;
 import io.paxos.driver.DiskTimeouts;
 import io.paxos.driver.DriverOptions;
+import io.paxos.driver.PreferredLeaders;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
@@ -101,7 +102,11 @@ public final class NodeConfiguration {
         DriverOptions options = DriverOptions.of(
                         timing, limits, applyBacklogBytesMax, journalBacklogBytesMax, diskTimeouts)
                 .with(snapshots(builder, limits))
-                .with(leases);
+                .with(leases)
+                .with(new PreferredLeaders(
+                        builder.preferredLeaders,
+                        requireTimeout("preferredLeaderWait", builder.preferredLeaderWait)
+                                .toMillis()));
         settings = new NodeSettings(
                 cluster,
                 plan,
@@ -306,7 +311,13 @@ public final class NodeConfiguration {
         return formatIfEmpty;
     }
 
-    Transport transport() {
+    /** Returns the upper bound of {@link NodeBuilder#electionTimeout}. */
+    public Duration electionTimeoutMax() {
+        return Duration.ofMillis(settings.options().timing().electionTimeoutMaxMillis());
+    }
+
+    /** Returns the transport, for monitoring. Only the node may send through it, or close it. */
+    public Transport transport() {
         return transport;
     }
 
@@ -363,6 +374,8 @@ public final class NodeConfiguration {
                 + Duration.ofMillis(diskTimeouts.stopAfterMillis()) + ", snapshotEveryBytes=" + snapshots.everyBytes()
                 + ", snapshotEverySlots=" + snapshots.everySlots() + ", snapshotRetainedBytesMax="
                 + snapshots.retainedBytesMax() + ", snapshotFetchBytesPerSecond=" + snapshots.bytesPerSecond()
-                + ", snapshotWritePercentMax=" + settings.snapshotWritePercentMax();
+                + ", snapshotWritePercentMax=" + settings.snapshotWritePercentMax()
+                + ", preferredLeaders=" + options.preferredLeaders().order() + ", preferredLeaderWait="
+                + Duration.ofMillis(options.preferredLeaders().waitMillis());
     }
 }

@@ -21,6 +21,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Callbacks of its futures may block. See {@link NodeBuilder#completionExecutor}.
  */
-public final class PaxosNode implements AutoCloseable {
+public final class PaxosNode implements ReplicatedLog, AutoCloseable {
 
     private final NodeConfiguration configuration;
     private final NodeRuntime runtime;
@@ -52,6 +54,7 @@ public final class PaxosNode implements AutoCloseable {
     private final CommandSubmitter submitter;
     private final NodeClientGateway gateway;
     private final StatusSource statusSource;
+    private final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);
     private final Object metricsLock = new Object();
     private @Nullable NodeMetrics metrics;
 
@@ -98,6 +101,7 @@ public final class PaxosNode implements AutoCloseable {
      * Calls {@link #submit(byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. That method shows
      * how to limit the commands in flight with a semaphore.
      */
+    @Override
     public CompletableFuture<byte[]> submit(byte[] command) {
         return submit(command, configuration.submitTimeout());
     }
@@ -130,11 +134,13 @@ public final class PaxosNode implements AutoCloseable {
      *     {@link UnknownOutcomeException}, {@link ResultGoneException}, {@link NodeClosedException} or
      *     {@link NodeFailedException}
      */
+    @Override
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
         return submitter.submit(command, timeout);
     }
 
     /** Calls {@link #submitAll(List, Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
+    @Override
     public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands) {
         return submitAll(commands, configuration.submitTimeout());
     }
@@ -147,11 +153,13 @@ public final class PaxosNode implements AutoCloseable {
      *
      * @return one future for each command, in the same order
      */
+    @Override
     public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
         return submitter.submitAll(commands, timeout);
     }
 
     /** Calls {@link #execute(byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
+    @Override
     public CompletableFuture<Outcome> execute(byte[] command) {
         return execute(command, configuration.submitTimeout());
     }
@@ -173,6 +181,7 @@ public final class PaxosNode implements AutoCloseable {
      * }
      * }</pre>
      */
+    @Override
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
         return submitter.execute(command, timeout);
     }
@@ -185,6 +194,7 @@ public final class PaxosNode implements AutoCloseable {
      * @param token the token of a command that was submitted through any node
      * @return a future that never fails. It holds {@link Outcome.Unknown} if the outcome is still unknown
      */
+    @Override
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
         return submitter.ask(token, timeout);
     }
@@ -200,6 +210,7 @@ public final class PaxosNode implements AutoCloseable {
      *
      * @throws PaxosException for the reasons that {@link #submit(byte[], Duration)} lists
      */
+    @Override
     public byte[] submitAndWait(byte[] command, Duration timeout) {
         prepareToBlock();
         try {
@@ -223,6 +234,7 @@ public final class PaxosNode implements AutoCloseable {
      *
      * @throws InterruptedException if the caller is interrupted. The command may still take effect
      */
+    @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
         prepareToBlock();
         return await(execute(command, timeout));
@@ -275,6 +287,7 @@ public final class PaxosNode implements AutoCloseable {
     }
 
     /** Calls {@link #query(ReadLevel, byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
+    @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
         return query(level, query, configuration.submitTimeout());
     }
@@ -284,6 +297,7 @@ public final class PaxosNode implements AutoCloseable {
      *
      * @param query the node copies it before this method returns
      */
+    @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         byte[] copy = query.clone();
         StateMachine machine = configuration.stateMachine();
@@ -296,10 +310,46 @@ public final class PaxosNode implements AutoCloseable {
      * @throws PaxosException for the reasons that {@link #read(ReadLevel, Supplier, Duration)} lists
      * @throws InterruptedException if the caller is interrupted
      */
+    @Override
     public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
             throws InterruptedException {
         prepareToBlock();
         return await(query(level, query, timeout));
+    }
+
+    @Override
+    public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
+        byte[] copy = query.clone();
+        Supplier<byte[]> reader = () -> QueryBatch.runQuery(configuration.stateMachine(), copy.clone());
+        return new NodeWatch(runtime, outcomeMapper, reader, Objects.requireNonNull(listener, "listener"))
+                .start(watchCapacity);
+    }
+
+    // ---- leadership -------------------------------------------------------------------------------------------------
+
+    /** Returns whether this node leads and takes commands. Another node may already have taken over. Never blocks. */
+    public boolean isLeader() {
+        return status().role() == NodeStatus.Role.LEADING;
+    }
+
+    /**
+     * Runs a task whenever this node leads. The task starts after the node has applied the commands of all earlier
+     * leaders. It stops when the node loses or transfers its leadership, hangs, fails or is closed.
+     * <pre>{@code
+     * node.whileLeading(leadership -> {
+     *     var job = scheduler.scheduleAtFixedRate(() -> publish(leadership.fencingToken()), 0, 1, SECONDS);
+     *     return () -> job.cancel(false);
+     * });
+     * }</pre>
+     *
+     * <p>This is no lock: a paused leader can run its task after another has begun. See
+     * {@link Leadership#fencingToken()}.
+     *
+     * @return an action that stops and removes the task, without waiting for it
+     */
+    public Runnable whileLeading(LeaderTask task) {
+        Objects.requireNonNull(task, "task");
+        return runtime.leaderTasks().add((token, isActive) -> task.start(new TaskLeadership(token, isActive)));
     }
 
     // ---- lifecycle and administration -------------------------------------------------------------------------------
@@ -313,6 +363,7 @@ public final class PaxosNode implements AutoCloseable {
      * @throws NodeClosedException if the node was closed
      * @throws NodeFailedException if the node has failed
      */
+    @Override
     public void awaitReady(Duration timeout) {
         boolean interrupted = false;
         try {
@@ -396,6 +447,7 @@ public final class PaxosNode implements AutoCloseable {
     }
 
     /** Returns the current leader, or empty if this node knows none or has stopped. Never blocks. */
+    @Override
     public Optional<NodeId> leader() {
         return status().leader();
     }
@@ -478,7 +530,8 @@ public final class PaxosNode implements AutoCloseable {
     /**
      * Stops the node within a few seconds and closes its transport. Further calls have no effect.
      *
-     * <p>A leader first transfers leadership, for at most one election timeout. Commands that were never sent fail with
+     * <p>A leader first stops its {@linkplain #whileLeading tasks}, and waits at most five seconds for them. It then
+     * transfers leadership, for at most one election timeout. Commands that were never sent fail with
      * {@link NodeClosedException}. Other pending commands fail with {@link UnknownOutcomeException}.
      */
     @Override
@@ -486,7 +539,8 @@ public final class PaxosNode implements AutoCloseable {
         runtime.close();
     }
 
-    NodeConfiguration configuration() {
+    /** Returns the settings with which this node was started. */
+    public NodeConfiguration configuration() {
         return configuration;
     }
 

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.LongStream;
 
 /** The metrics that describe a distribution of durations. {@link NodeTimings} supplies their measurements. */
 public enum TimerMetric {
@@ -13,6 +16,26 @@ public enum TimerMetric {
     JOURNAL_FORCE("paxos.journal.force", "Time of a forced write of the log"),
     /** See {@link NodeTimings#snapshotWritten}. */
     SNAPSHOT_WRITE("paxos.snapshot.write", "Time to write a snapshot");
+
+    /** The upper bounds of the histogram buckets, in microseconds. One is 100 ms, the limit of the slow-disk alert. */
+    private static final long[] BUCKET_MICROS = {
+        100,
+        250,
+        500,
+        1_000,
+        2_500,
+        5_000,
+        10_000,
+        25_000,
+        50_000,
+        100_000,
+        250_000,
+        500_000,
+        1_000_000,
+        2_500_000,
+        10_000_000,
+        60_000_000
+    };
 
     private final String metricName;
     private final String description;
@@ -30,6 +53,13 @@ public enum TimerMetric {
     /** Returns a short explanation for operators. */
     public String description() {
         return description;
+    }
+
+    /** Returns the upper bounds of the histogram buckets, in ascending order. */
+    public static List<Duration> buckets() {
+        return LongStream.of(BUCKET_MICROS)
+                .mapToObj(micros -> Duration.ofNanos(1_000 * micros))
+                .toList();
     }
 
     /** Returns an observer for {@link PaxosNode#observe} that passes each duration, in nanoseconds, to the recorder. */

@@ -69,6 +69,7 @@ class NodeHealthTest {
                 Map.of(),
                 ClusterView.EMPTY,
                 false,
+                0,
                 0);
         return new NodeStatus(driver, true, List.of(), List.of(), StallReport.NONE, 0, Set.of());
     }

@@ -437,6 +437,11 @@ public final class LogApplier {
         return agreedTimeMillis;
     }
 
+    /** Returns the version of the state machine's behaviour. */
+    public int release() {
+        return release;
+    }
+
     /** Returns the last completely applied slot. */
     public long applied() {
         return applied;

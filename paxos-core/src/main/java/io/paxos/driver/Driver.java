@@ -82,6 +82,9 @@ public final class Driver {
     private final BacklogMonitor backlogs;
     private final UncertainVoters uncertainVoters;
     private final RivalClusters rivals;
+    private final MemberStates memberStates;
+    private final LeaderPreference preference;
+    private final int release;
     private final long heartbeatMillis;
 
     /**
@@ -102,6 +105,7 @@ public final class Driver {
      * @param replica a replica created from {@code recovered}
      * @param restored the position of the state machine; if later slots are already trimmed from the journal, the
      *     driver fetches a snapshot from another member
+     * @param release the version of the state machine's behaviour
      * @param limiter limits the submitted commands in flight
      * @param seed for the jitter of retries and for the process id; must differ between processes
      */
@@ -109,6 +113,7 @@ public final class Driver {
             Replica replica,
             DurableState recovered,
             RestorePoint restored,
+            int release,
             DriverOptions options,
             SubmissionLimiter limiter,
             DriverPorts ports,
@@ -175,6 +180,10 @@ public final class Driver {
         this.changes = new PendingChanges(members, core, outbox, session, feed, clock, options.timing());
         this.backlogs = new BacklogMonitor(ports, outbox, clock, options.timing(), this::onBacklog);
         this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
+        this.release = release;
+        this.memberStates =
+                new MemberStates(self.node(), release, this::ownState, ports, outbox::send, options.timing());
+        this.preference = new LeaderPreference(self.node(), options.preferredLeaders(), options.timing());
         outbox.setSnapshotStatusSource(snapshots::status);
         members.recover(recovered, restored);
     }
@@ -228,6 +237,7 @@ public final class Driver {
         if (filter.admits(frame, outbox.founding(), disk.isBehind(), !disk.mayVote())) {
             if (frame.boot() > knownBoot) {
                 divergenceDetector.onPeerStarted(frame.sender());
+                memberStates.forget(frame.sender().node());
                 if (knownBoot > 0) {
                     core.step(new Event.PeerStarted(frame.sender()));
                 }
@@ -253,6 +263,9 @@ public final class Driver {
             commandFeeder.onOutboundBacklog(from.node());
         } else if (message instanceof Message.Addresses addresses) {
             members.onAddresses(from.node(), addresses);
+        } else if (message instanceof Message.MemberState state) {
+            var report = new MemberStates.Report(from, filter.bootOf(from), state, clock.iterationMillis());
+            memberStates.onReport(report, members.others());
         } else if (!(message instanceof AppliedDigest)) {
             if (message instanceof Heartbeat heartbeat) {
                 leaderMonitor.onHeartbeatReceived(heartbeat);
@@ -476,6 +489,27 @@ public final class Driver {
         members.pollConnections(clock.iterationMillis(), heartbeatMillis);
         members.announceAddress(session);
         changes.endIteration(removed);
+        // Before the first leader, a member may not have stored the founding, and would count the frame as foreign.
+        if (leaderMonitor.isKnown() && !removed && memberStates.isPollDue(clock.iterationMillis())) {
+            pollMemberStates(clock.iterationMillis());
+        }
+    }
+
+    private void pollMemberStates(long nowMillis) {
+        boolean leads = leaderMonitor.isSelfLeading();
+        memberStates.poll(members.others(), node -> leads && preference.ranksAboveSelf(node), nowMillis);
+        NodeId successor = leads
+                ? preference.poll(memberStates::reportOf, members.history(), feed.knownChosen(), nowMillis)
+                : null;
+        if (successor != null) {
+            ports.onPreferredLeaderReady(successor);
+            transferLeadership(successor);
+        }
+    }
+
+    private Message.MemberState ownState(boolean wantsReply) {
+        boolean canLead = isReady() && disk.report().fitToLead();
+        return new Message.MemberState(release, feed.applied(), canLead, wantsReply);
     }
 
     private void startReads() {
@@ -512,6 +546,7 @@ public final class Driver {
     private void onNotice(Notice notice) {
         if (notice instanceof Notice.LeaderChanged changed) {
             leaderMonitor.onLeaderChanged(changed);
+            preference.onLeaderChanged(changed, clock.iterationMillis());
             snapshots.leader(changed.leader().owner().node());
             commandFeeder.onLeaderChanged(changed.leader().owner().node());
             reads.leaderChanged(clock.iterationMillis());
@@ -623,6 +658,12 @@ public final class Driver {
         return leaderMonitor.isSelfLeading();
     }
 
+    /** Returns a number that rises with each leader. It is 0 unless this node leads, and has applied earlier slots. */
+    public long fencingToken() {
+        long slot = replica.leadershipSlot();
+        return feed.applied() >= slot ? slot : 0;
+    }
+
     /** Returns the protocol's part of {@link #status()}, which is cheaper than the whole. */
     public ReplicaStatus replicaStatus() {
         return replica.status();
@@ -648,11 +689,13 @@ public final class Driver {
                 filter.dropped(),
                 clusterView(),
                 load.isLoading(),
-                divergenceDetector.divergences());
+                divergenceDetector.divergences(),
+                fencingToken());
     }
 
     private ClusterView clusterView() {
-        MembersView view = outbox.founding() == null ? null : members.view(replica.memberProgress());
+        MembersView view =
+                outbox.founding() == null ? null : members.view(replica.memberProgress(), memberStates.releases());
         Membership membership = view == null ? null : view.history().current();
         List<NodeId> replaced =
                 membership == null || leaderMonitor.isKnown() ? List.of() : filter.replacedVoters(membership);

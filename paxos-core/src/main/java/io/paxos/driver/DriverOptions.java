@@ -19,6 +19,7 @@ import io.paxos.protocol.Timing;
  * @param disk the timeouts for a slow disk
  * @param snapshots the settings for taking and transferring snapshots
  * @param leases the core's lease durations
+ * @param preferredLeaders the nodes that should lead
  */
 public record DriverOptions(
         Timing timing,
@@ -29,7 +30,8 @@ public record DriverOptions(
         long journalBacklogBytesMax,
         DiskTimeouts disk,
         SnapshotOptions snapshots,
-        LeaseTerms leases) {
+        LeaseTerms leases,
+        PreferredLeaders preferredLeaders) {
 
     public DriverOptions {
         AllowedRange.require("retryMillis", retryMillis, 1, 3_600_000);
@@ -66,7 +68,8 @@ public record DriverOptions(
                 journalBacklogBytesMax,
                 disk,
                 SnapshotOptions.DEFAULT,
-                LeaseTerms.OFF);
+                LeaseTerms.OFF,
+                PreferredLeaders.NONE);
     }
 
     /** Returns a copy with other snapshot options. */
@@ -80,7 +83,8 @@ public record DriverOptions(
                 journalBacklogBytesMax,
                 disk,
                 other,
-                leases);
+                leases,
+                preferredLeaders);
     }
 
     /** Returns a copy with other lease durations. */
@@ -94,6 +98,22 @@ public record DriverOptions(
                 journalBacklogBytesMax,
                 disk,
                 snapshots,
+                other,
+                preferredLeaders);
+    }
+
+    /** Returns a copy with other preferred leaders. */
+    public DriverOptions with(PreferredLeaders other) {
+        return new DriverOptions(
+                timing,
+                limits,
+                retryMillis,
+                retryMillisMax,
+                applyBacklogBytesMax,
+                journalBacklogBytesMax,
+                disk,
+                snapshots,
+                leases,
                 other);
     }
 }

@@ -48,6 +48,9 @@ public interface DriverPorts {
     /** Reports an event of interest to the operator or the application. */
     void onNotice(Notice notice);
 
+    /** Reports that this leader transfers its leadership to a preferred node. */
+    default void onPreferredLeaderReady(NodeId successor) {}
+
     /**
      * Reports that this member's state differs from another member's. The node keeps running. The call is not repeated
      * while the same difference lasts.

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster what this node knows about the members
  * @param loading whether reads that ask no leader still wait; see {@link LoadTracker}
  * @param divergences comparisons since startup in which a majority of the voters had another hash
+ * @param fencingToken see {@link Driver#fencingToken}
  */
 public record DriverStatus(
         ReplicaStatus replica,
@@ -48,4 +49,5 @@ public record DriverStatus(
         Map<DropReason, Long> dropped,
         ClusterView cluster,
         boolean loading,
-        long divergences) {}
+        long divergences,
+        long fencingToken) {}

@@ -18,6 +18,7 @@ import io.paxos.transport.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -282,12 +283,17 @@ final class KnownMembers {
         return table;
     }
 
+    /** Returns the chosen memberships. Requires a stored founding, which every leader has. */
+    MembershipHistory history() {
+        return Objects.requireNonNull(history);
+    }
+
     ProgressReports reports() {
         return reports;
     }
 
     @Nullable
-    MembersView view(List<MemberProgress> progress) {
+    MembersView view(List<MemberProgress> progress, Map<NodeId, Integer> releases) {
         return history == null || table == null
                 ? null
                 : new MembersView(
@@ -295,7 +301,8 @@ final class KnownMembers {
                         addressesOf(table),
                         reports.mergeWith(progress),
                         reports.snapshotPercent(),
-                        wipedVoters);
+                        wipedVoters,
+                        releases);
     }
 
     /** Returns the addresses in the log, and the newest known ones where the log has none. */

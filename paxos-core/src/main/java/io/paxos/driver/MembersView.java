@@ -16,10 +16,12 @@ import java.util.Map;
  * @param progress the last reports of other members; omits members that have not reported to this node
  * @param snapshotPercent how much of a snapshot each fetching member has received; known only during a change
  * @param wipedVoters the voters whose node is known to run on another data directory, and has therefore lost its vote
+ * @param releases the last known release of each member's state machine
  */
 public record MembersView(
         MembershipHistory history,
         Map<NodeId, NodeAddress> addresses,
         List<MemberProgress> progress,
         Map<NodeId, Integer> snapshotPercent,
-        List<NodeId> wipedVoters) {}
+        List<NodeId> wipedVoters,
+        Map<NodeId, Integer> releases) {}

@@ -702,6 +702,25 @@ public sealed interface Message {
         }
     }
 
+    // ---- releases and preferred leaders ----------------------------------------------------------------------
+
+    /**
+     * Describes the sender's state machine. Needs frame version 4. Safety never depends on this message.
+     *
+     * @param release the version of the state machine's behaviour
+     * @param applied the last applied slot
+     * @param canLead whether the sender is ready, and its disk is healthy
+     * @param wantsReply whether the sender asks for the receiver's state
+     */
+    record MemberState(int release, long applied, boolean canLead, boolean wantsReply) implements Message {
+        public MemberState {
+            Slots.requirePrefix(applied);
+            if (release < 0) {
+                throw new IllegalArgumentException("member state: release " + release + " is negative");
+            }
+        }
+    }
+
     // ---- rollback detection ----------------------------------------------------------------------------------
 
     /**

@@ -327,7 +327,16 @@ enum MessageKind {
             4,
             Message.Addresses.class,
             (m, out) -> out.putAddresses(m.known()).putBoolean(m.wantsReply()),
-            in -> new Message.Addresses(in.getAddresses(), in.getBoolean()));
+            in -> new Message.Addresses(in.getAddresses(), in.getBoolean())),
+    MEMBER_STATE(
+            132,
+            4,
+            Message.MemberState.class,
+            (m, out) -> out.putInt(m.release())
+                    .putLong(m.applied())
+                    .putBoolean(m.canLead())
+                    .putBoolean(m.wantsReply()),
+            in -> new Message.MemberState(in.getInt(), in.getLong(), in.getBoolean(), in.getBoolean()));
 
     private static final MessageKind[] ALL = values();
 

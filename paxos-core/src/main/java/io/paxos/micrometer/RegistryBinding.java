@@ -25,33 +25,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The meters of one node in one registry. */
 final class RegistryBinding implements NodeTimings {
     private static final long REFRESH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    /** The upper bounds of the histogram buckets, in microseconds. One is 100 ms, the limit of the slow-disk alert. */
-    private static final long[] BUCKET_MICROS = {
-        100,
-        250,
-        500,
-        1_000,
-        2_500,
-        5_000,
-        10_000,
-        25_000,
-        50_000,
-        100_000,
-        250_000,
-        500_000,
-        1_000_000,
-        2_500_000,
-        10_000_000,
-        60_000_000
-    };
 
     /** Holds the metric as well, because Micrometer refers to the source of a counter only weakly. */
     private record BoundMetric(Metric metric, Meter meter) {}
@@ -102,9 +81,7 @@ final class RegistryBinding implements NodeTimings {
     }
 
     private void registerTimers() {
-        Duration[] buckets = LongStream.of(BUCKET_MICROS)
-                .mapToObj(micros -> Duration.ofNanos(1_000 * micros))
-                .toArray(Duration[]::new);
+        Duration[] buckets = TimerMetric.buckets().toArray(Duration[]::new);
         for (TimerMetric timer : TimerMetric.values()) {
             timers.put(
                     timer,

@@ -44,7 +44,15 @@ public final class NodeCore {
                 joining);
         this.output = new IterationOutput(workers);
         this.driver = new Driver(
-                replica, workers.recovered(), workers.restored(), options, limiter, ports, output, seeds.driver());
+                replica,
+                workers.recovered(),
+                workers.restored(),
+                workers.applier().state().release(),
+                options,
+                limiter,
+                ports,
+                output,
+                seeds.driver());
         driver.snapshots().resumeFrom(workers.partialSnapshot());
     }
 

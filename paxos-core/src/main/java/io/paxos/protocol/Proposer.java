@@ -515,6 +515,11 @@ final class Proposer {
         return state == State.LEADING && window.isRecovered() && !hasLeftScope();
     }
 
+    /** See {@link SlotWindow#firstOwnSlot}. */
+    long firstOwnSlot() {
+        return window.firstOwnSlot();
+    }
+
     /** Whether this replica leads, but its ballot is not valid in the next slot. */
     boolean hasLeftScope() {
         return state == State.LEADING && scope.hasEnded(learner.knownChosen());

@@ -361,4 +361,12 @@ public final class Replica {
     public List<MemberProgress> memberProgress() {
         return voter == null ? List.of() : voter.memberProgress(nowMillis);
     }
+
+    /**
+     * Returns the first slot that this leader has filled itself, or 0 unless the role is {@code LEADING}. That slot is
+     * chosen, so phase 1 of every higher ballot finds it. Each later leader therefore has a higher slot.
+     */
+    public long leadershipSlot() {
+        return voter == null ? 0 : voter.leadershipSlot();
+    }
 }

@@ -255,6 +255,11 @@ final class SlotWindow {
         return inFlight.size();
     }
 
+    /** Returns the first slot in which phase 1 found no vote. It holds this leader's no-op. */
+    long firstOwnSlot() {
+        return lastRecoverySlot;
+    }
+
     /** Whether the open slots of earlier leaders and one new slot of this ballot are known chosen. */
     boolean isRecovered() {
         return learner.knownChosen() >= lastRecoverySlot;

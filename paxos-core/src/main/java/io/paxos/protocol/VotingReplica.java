@@ -425,6 +425,10 @@ final class VotingReplica {
                 replication.progress(nowMillis));
     }
 
+    long leadershipSlot() {
+        return role() == ReplicaStatus.Role.LEADING ? proposer.firstOwnSlot() : 0;
+    }
+
     private ReplicaStatus.Role role() {
         if (proposer.isPreparing()) {
             return ReplicaStatus.Role.PREPARING;

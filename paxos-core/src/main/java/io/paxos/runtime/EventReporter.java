@@ -142,6 +142,10 @@ final class EventReporter {
         callbacks.notifyListener("diskChanged", () -> callbacks.listener().diskChanged(disk));
     }
 
+    void onPreferredLeaderReady(NodeId successor) {
+        LOG.info("{}: the preferred leader {} is healthy and caught up", node, successor);
+    }
+
     void onDivergence(Divergence divergence) {
         LOG.error("{}: {}", node, divergence);
         callbacks.notifyListener("diverged", () -> callbacks.listener().diverged(divergence));

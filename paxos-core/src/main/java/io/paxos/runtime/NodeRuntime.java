@@ -68,6 +68,7 @@ public final class NodeRuntime {
     private final OpenChanges changes;
     private final FreeSpaceGauge freeSpace;
     private final NodeInstruments instruments;
+    private final LeaderTasks leaderTasks;
 
     /**
      * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
@@ -105,6 +106,8 @@ public final class NodeRuntime {
                 node, applyWorker, inbox, stop, settings.submittedBytesMax(), instruments.commands());
         CoreLoop loop = newCoreLoop(workers, tickMillis);
         this.publisher = loop.publisher();
+        this.leaderTasks = new LeaderTasks(node, stop);
+        publisher.observe(leaderTasks);
         this.coreLock = loop.lock();
         this.threads = new NodeThreads(node, stop);
         this.changes = new OpenChanges(inbox, callbacks, stop);
@@ -119,6 +122,7 @@ public final class NodeRuntime {
                 () -> shutdown.run(loop::iterations, () -> {
                     instruments.stalls().check();
                     leaderReporter.setCoreStalled(instruments.isCoreStalled());
+                    leaderTasks.setCoreStalled(instruments.isCoreStalled());
                     freeSpace.refresh(workers.reader());
                 }));
     }
@@ -308,6 +312,20 @@ public final class NodeRuntime {
         return clients;
     }
 
+    public LeaderTasks leaderTasks() {
+        return leaderTasks;
+    }
+
+    /** Adds an observer, and returns an action that removes it. */
+    public Runnable observeStatus(StatusObserver observer) {
+        return publisher.observe(observer);
+    }
+
+    /** Runs code of the application on the completion executor. */
+    public void runCallback(Runnable callback) {
+        callbacks.run(callback);
+    }
+
     public OpenChanges changes() {
         return changes;
     }
@@ -392,6 +410,7 @@ public final class NodeRuntime {
             stop.close();
             return;
         }
+        leaderTasks.stopAndAwait(); // before the transfer, so that the tasks of two leaders do not overlap
         if (!stop.isRequested()) {
             new ClosingTransfer(components, inbox, publisher, reporter).run();
         }

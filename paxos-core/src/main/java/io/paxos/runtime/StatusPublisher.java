@@ -2,6 +2,8 @@
 package io.paxos.runtime;
 
 import io.paxos.driver.DriverStatus;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
@@ -16,7 +18,8 @@ final class StatusPublisher {
     private final Condition changed = lock.newCondition();
     private volatile DriverStatus status;
     private long publishedMillis = Long.MIN_VALUE;
-    private boolean ended;
+    private volatile boolean ended;
+    private final List<StatusObserver> observers = new CopyOnWriteArrayList<>();
 
     /** The number of waiting threads. While it is 0, publishing needs no lock. */
     private final AtomicInteger waitingThreads = new AtomicInteger();
@@ -36,6 +39,9 @@ final class StatusPublisher {
     void publish(DriverStatus next, long nowMillis) {
         publishedMillis = nowMillis;
         status = next;
+        for (StatusObserver observer : observers) {
+            observer.onStatus(next);
+        }
         if (waitingThreads.get() > 0) {
             wake();
         }
@@ -59,6 +65,16 @@ final class StatusPublisher {
         } finally {
             lock.unlock();
         }
+        observers.forEach(StatusObserver::onStop);
+    }
+
+    /** Adds an observer, and returns an action that removes it. */
+    Runnable observe(StatusObserver observer) {
+        observers.add(observer);
+        if (ended) {
+            observer.onStop();
+        }
+        return () -> observers.remove(observer);
     }
 
     DriverStatus status() {

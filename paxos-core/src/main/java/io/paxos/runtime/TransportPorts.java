@@ -114,6 +114,11 @@ final class TransportPorts implements DriverPorts {
     }
 
     @Override
+    public void onPreferredLeaderReady(NodeId successor) {
+        reporter.onPreferredLeaderReady(successor);
+    }
+
+    @Override
     public void onDiverged(Divergence divergence) {
         reporter.onDivergence(divergence);
     }

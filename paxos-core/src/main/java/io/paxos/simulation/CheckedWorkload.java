@@ -46,6 +46,11 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
         this.validator = subject.newMachine();
     }
 
+    /** Returns whether the user has supplied no model. */
+    boolean needsReferenceMachine() {
+        return workload instanceof GeneratedWorkload<?>;
+    }
+
     @Nullable
     MachineCallException firstFailure() {
         return firstFailure;

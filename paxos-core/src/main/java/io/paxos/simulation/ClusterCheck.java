@@ -130,7 +130,7 @@ final class ClusterCheck {
         String supplierCode = needsNoArguments(machineClass) ? machineClass.getSimpleName() + "::new" : "stateMachines";
         String workloadCode = needsNoArguments(workload.getClass())
                 ? "new " + workload.getClass().getSimpleName() + "()"
-                : "workload";
+                : workload instanceof GeneratedWorkload<?> ? "codec, commands" : "workload";
         return "StateMachineCheck.of(" + supplierCode + ", " + workloadCode + ").with(" + replayOptions.toJava()
                 + ").withSeeds(" + seed + "L, 1).assertGoodInClusters()";
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.StateMachine;
 import io.paxos.message.Message;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
@@ -10,6 +11,7 @@ import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Passes each event of a simulation to the {@link Trace}, the {@link Judges} and the {@link QuorumObserver}. */
 final class EventRecorder {
@@ -18,9 +20,11 @@ final class EventRecorder {
     private final Trace trace;
     private final Judges judges;
     private final QuorumObserver observer;
+    private final FencingTokens fencingTokens = new FencingTokens(this);
     private Runnable membershipListener = () -> {};
     private ObjLongConsumer<TraceEvent.Executed> executionListener = (executed, agreedTimeMillis) -> {};
     private Consumer<TraceEvent> eventListener = event -> {};
+    private @Nullable ReferenceMachine reference;
     private boolean countsVotes = true;
 
     EventRecorder(VirtualTimeScheduler scheduler, Trace trace, Judges judges) {
@@ -111,6 +115,20 @@ final class EventRecorder {
 
     Trace trace() {
         return trace;
+    }
+
+    /** Makes this instance the specification for all results of the run. */
+    void compareResultsWith(StateMachine machine) {
+        reference = new ReferenceMachine(machine, this);
+    }
+
+    @Nullable
+    ReferenceMachine reference() {
+        return reference;
+    }
+
+    FencingTokens fencingTokens() {
+        return fencingTokens;
     }
 
     Judges judges() {

@@ -105,7 +105,12 @@ public enum FaultClass {
      * The cluster is lost, and an operator restores a new one from a backup or from a surviving directory. If the seed
      * decides, one run in eight has it.
      */
-    RESTORES;
+    RESTORES,
+    /**
+     * Members report their releases, and leaders transfer to preferred nodes after a short wait. Without this class,
+     * those reports are lost. If the seed decides, one run in 16 has it.
+     */
+    PREFERRED_LEADERS;
 
     private final boolean survivable;
     private final boolean needsSnapshots;

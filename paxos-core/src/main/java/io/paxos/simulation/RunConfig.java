@@ -2,13 +2,16 @@
 package io.paxos.simulation;
 
 import io.paxos.driver.DriverOptions;
+import io.paxos.driver.PreferredLeaders;
 import io.paxos.driver.SnapshotOptions;
+import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.protocol.LeaseTerms;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -51,6 +54,7 @@ final class RunConfig {
     private final boolean hasRemoteClients;
     private final int readers;
     private final LeaseTerms leases;
+    private final PreferredLeaders preferredLeaders;
 
     /** @param separateRandom decides snapshot faults and membership changes, without affecting the other choices */
     RunConfig(
@@ -119,6 +123,17 @@ final class RunConfig {
             }
         }
         faults.addAll(options.faults().drawRunKinds(separateRandom, changesMembers));
+        this.preferredLeaders =
+                has(FaultClass.PREFERRED_LEADERS) ? drawPreferredLeaders(separateRandom) : PreferredLeaders.NONE;
+    }
+
+    /** Picks up to three of all nodes, including learners and spare nodes. */
+    private PreferredLeaders drawPreferredLeaders(SplittableRandom random) {
+        List<NodeId> order = random.ints(3, 1, voterCount + learners + spareNodes + 1)
+                .distinct()
+                .mapToObj(NodeId::new)
+                .toList();
+        return new PreferredLeaders(order, random.nextLong(1, electionTimeoutMaxMillis()));
     }
 
     private void drawClock(int index, SplittableRandom random) {
@@ -223,7 +238,7 @@ final class RunConfig {
     }
 
     DriverOptions driverOptions() {
-        return driverOptions.with(leases);
+        return driverOptions.with(leases).with(preferredLeaders);
     }
 
     /** Returns the number of clients that only query. */
@@ -330,7 +345,8 @@ final class RunConfig {
                 + ", " + clients + " clients"
                 + (openLoop ? " in an open loop" : "") + (hasRemoteClients ? ", half of them remote" : "")
                 + (readers > 0 ? ", " + readers + " readers" : "")
-                + (leases.equals(LeaseTerms.OFF) ? "" : ", " + leases) + ", "
+                + (leases.equals(LeaseTerms.OFF) ? "" : ", " + leases)
+                + (preferredLeaders.order().isEmpty() ? "" : ", " + preferredLeaders) + ", "
                 + driverOptions.timing() + ", " + driverOptions.limits()
                 + ", faults " + faults;
     }

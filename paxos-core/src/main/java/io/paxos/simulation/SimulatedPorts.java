@@ -6,6 +6,7 @@ import io.paxos.driver.DriverPorts;
 import io.paxos.driver.PeerPorts;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Notice;
 import io.paxos.simulation.trace.TraceEvent;
@@ -37,7 +38,9 @@ final class SimulatedPorts implements DriverPorts {
 
     @Override
     public void send(NodeId to, Frame frame) {
-        if (!process.isDead()) {
+        boolean isLost = frame.message() instanceof Message.MemberState
+                && !cluster.config().has(FaultClass.PREFERRED_LEADERS);
+        if (!process.isDead() && !isLost) {
             cluster.network().send(transport, to, frame);
         }
     }

@@ -79,6 +79,7 @@ final class SimulatedProcess implements WorkQueues {
     private List<DriverInput> spareInputs = new ArrayList<>();
     private long inboxBytes;
     private long droppedFrames;
+    private long fencingToken;
     private long nextIterationMicros = NEVER;
     private final LinkedHashSet<OnceCompletion> pendingCommands = new LinkedHashSet<>();
     private final Map<SessionId, UnmarkingReceiver> receivers = new LinkedHashMap<>();
@@ -182,7 +183,18 @@ final class SimulatedProcess implements WorkQueues {
             droppedFrames = 0;
         }
         core.dispatchOutput(this);
+        checkFencingToken();
         scheduleIterationBy(scheduler.nowMicros() + cluster.config().tickMicros());
+    }
+
+    private void checkFencingToken() {
+        long token = driver.fencingToken();
+        if (token != fencingToken && token != 0) {
+            cluster.recorder()
+                    .fencingTokens()
+                    .onLeadership(driver.replicaStatus().leader(), token, appliedSlot());
+        }
+        fencingToken = token;
     }
 
     @Nullable

@@ -160,6 +160,9 @@ public final class Simulation<S, I, O> {
             List<Property> checked = new ArrayList<>(properties.get());
             checked.add(new AgreedTimeFollowsRealTime(config.driftPartsPerMillionMax()));
             this.recorder = new EventRecorder(scheduler, new Trace(options.traceEventsMax()), new Judges(checked));
+            if (workload instanceof CheckedWorkload<?, ?, ?> user && user.needsReferenceMachine()) {
+                recorder.compareResultsWith(workload.newStateMachine());
+            }
             this.cluster = new SimulatedCluster(scheduler, recorder, config, workload::newStateMachine);
             this.clients = new SimulatedClients<>(cluster, workload);
             this.reads = new SimulatedReads<>(

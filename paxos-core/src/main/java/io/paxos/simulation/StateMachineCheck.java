@@ -2,10 +2,12 @@
 package io.paxos.simulation;
 
 import io.paxos.StateMachine;
+import io.paxos.typed.Codec;
 import io.paxos.wallclock.RealTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Tests whether a state machine can be replicated. It works in any test framework, and in a plain {@code main}:
  *
  * <pre>{@code
- * StateMachineCheck.of(MyStateMachine::new, new MyWorkload())
+ * StateMachineCheck.of(Stock::new, orders, random -> new Reserve("tea", random.nextInt(5)))
  *         .withSeeds(1, 200)
  *         .reportingTo(Path.of("target/simulation"))
  *         .assertGood();
@@ -90,6 +92,20 @@ public final class StateMachineCheck<M extends StateMachine> {
                 Objects.requireNonNull(stateMachines, "stateMachines"),
                 Objects.requireNonNull(workload, "workload"),
                 new CheckSettings<>());
+    }
+
+    /**
+     * Creates a check that needs no model. A further instance of the state machine serves as the specification. The
+     * check finds nondeterminism, faulty snapshots and commands that stop a node. It cannot know whether a result is
+     * the one that you intend, and it sends no queries. For both, write a {@link Workload}.
+     *
+     * @param stateMachines creates a new instance in its initial state at each call
+     * @param codec encodes the commands; {@link Codec#BYTES} for an untyped state machine
+     * @param commands returns one command. Its argument is the only permitted source of randomness
+     */
+    public static <M extends StateMachine, C> StateMachineCheck<M> of(
+            Supplier<M> stateMachines, Codec<C> codec, Function<SplittableRandom, ? extends C> commands) {
+        return of(stateMachines, new GeneratedWorkload<>(stateMachines, codec, commands));
     }
 
     /**

@@ -78,11 +78,11 @@ final class TracedApplication implements Application {
     @Override
     public byte[] apply(Entry entry) {
         long operation = OperationPayload.operationOf(entry.command());
-        byte[] result = machine.apply(new Entry(
-                entry.position(),
-                entry.agreedTimeMillis(),
-                entry.session(),
-                OperationPayload.commandOf(entry.command())));
+        byte[] result = machine.apply(unwrap(entry));
+        ReferenceMachine reference = cluster.recorder().reference();
+        if (reference != null) {
+            reference.compare(node.id(), unwrap(entry), result);
+        }
         cluster.recorder()
                 .recordExecuted(
                         new TraceEvent.Executed(
@@ -94,6 +94,12 @@ final class TracedApplication implements Application {
                                 OperationPayload.checksumOf(result)),
                         entry.agreedTimeMillis());
         return release.mark(result);
+    }
+
+    /** Returns the entry with a new copy of the workload's command. */
+    private static Entry unwrap(Entry entry) {
+        byte[] command = OperationPayload.commandOf(entry.command());
+        return new Entry(entry.position(), entry.agreedTimeMillis(), entry.session(), command);
     }
 
     @Override

@@ -63,7 +63,7 @@ final class LayerRules {
 
     ArchRule onlyTheRuntimeHasThreadsAndAClock() {
         return classes()
-                .that(areOutside("the runtime", Set.of("runtime", "callback", "wallclock")))
+                .that(areOutside("the runtime", Set.of("runtime", "callback", "wallclock", "testing")))
                 .should(BannedApis.useNone(BannedApis.NEW_THREADS, BannedApis.CLOCKS))
                 .allowEmptyShould(true);
     }

@@ -50,6 +50,9 @@ final class LayerTable {
         MAY_USE.put(HOST, Set.copyOf(MAY_USE.keySet()));
         MAY_USE.put("wallclock", Set.of());
         simulated.add("wallclock");
+        MAY_USE.put("typed", Set.of(HOST, "model"));
+        simulated.add("typed");
+        MAY_USE.put("testing", Set.of(HOST, "model", "transport"));
         MAY_USE.put("simulation", Set.copyOf(simulated));
         // No layer may use this one, because Micrometer can be absent at run time.
         MAY_USE.put("micrometer", Set.of(HOST, "model"));

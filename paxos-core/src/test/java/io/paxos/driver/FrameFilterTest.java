@@ -102,7 +102,7 @@ class FrameFilterTest {
                 cluster: Learned CatchUpPage SnapshotPiece CanvassReply Promise Accepted Rejected HeartbeatAck
                 cluster: ChosenNotice LeadershipOffer ChosenValues ReadRound ReadRoundAnswer ReadPointAnswer
                 cluster: LeaseSurrender ForwardRefused ClientRefused Remembered
-                cluster: Receiving Addresses ProgressRequest DurableProgress ChangeRequest ChangeAnswer
+                cluster: Receiving Addresses MemberState ProgressRequest DurableProgress ChangeRequest ChangeAnswer
                 upgraded: Canvass Prepare Accept Heartbeat
                 """);
     }
@@ -126,7 +126,7 @@ class FrameFilterTest {
                 none: LeadershipOffer CatchUpRequest SnapshotRequest SnapshotPiece Learned ReadRound ReadRoundAnswer
                 none: ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused ClientRefused
                 none: AppliedDigest StateHashes Remembered
-                none: Receiving Addresses Admission ProgressRequest DurableProgress ChangeRequest ChangeAnswer
+                none: Receiving Addresses MemberState Admission ProgressRequest DurableProgress ChangeRequest ChangeAnswer
                 """);
     }
 

@@ -179,6 +179,13 @@ class FrameRoundTripTest {
                                 members().map(MemberId::node),
                                 prefixes())
                         .as(Message.ChangeAnswer::new);
+            case MEMBER_STATE ->
+                Combinators.combine(
+                                Arbitraries.integers().greaterOrEqual(0),
+                                prefixes(),
+                                Arbitraries.of(true, false),
+                                Arbitraries.of(true, false))
+                        .as(Message.MemberState::new);
             case RECEIVING -> Arbitraries.just(new Message.Receiving());
             case ADDRESSES ->
                 Combinators.combine(addresses().list().ofMaxSize(5), Arbitraries.of(true, false))

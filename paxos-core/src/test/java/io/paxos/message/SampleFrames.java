@@ -125,7 +125,8 @@ final class SampleFrames {
                         N3.node(), 0x7070707070707070L, ChangeObstacle.NOT_CAUGHT_UP, 4, N2.node(), 12_345),
                 new Message.Receiving(),
                 new Message.Addresses(
-                        List.of(new MemberAddress(N2, 5, "kv2:7101"), new MemberAddress(N3, 6, "[::1]:7103")), true));
+                        List.of(new MemberAddress(N2, 5, "kv2:7101"), new MemberAddress(N3, 6, "[::1]:7103")), true),
+                new Message.MemberState(7, 46, true, false));
     }
 
     static Frame frame(Message message) {

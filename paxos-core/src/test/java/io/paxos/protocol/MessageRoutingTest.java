@@ -25,7 +25,7 @@ class MessageRoutingTest {
     @Test
     void aVoterHasARoleForEveryMessageThatTheDriverDoesNotHandle() {
         MessageTable.assertClassified(MessageRoutingTest::handler, """
-                driver: SnapshotRequest SnapshotPiece AppliedDigest StateHashes Receiving Addresses
+                driver: SnapshotRequest SnapshotPiece AppliedDigest StateHashes Receiving Addresses MemberState
                 core: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal FollowRequest
                 core: FollowAnswer Canvass CanvassReply Prepare Promise Accept Accepted Rejected Heartbeat
                 core: HeartbeatAck ChosenNotice LeadershipOffer CatchUpRequest CatchUpPage ChosenValues Learned
@@ -53,7 +53,7 @@ class MessageRoutingTest {
                 no promise: CatchUpRequest CatchUpPage SnapshotRequest SnapshotPiece ChosenValues Learned ReadRound
                 no promise: ReadRoundAnswer ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused
                 no promise: ClientRefused AppliedDigest StateHashes Remembered
-                no promise: Receiving Addresses Admission ProgressRequest ChangeRequest ChangeAnswer
+                no promise: Receiving Addresses MemberState Admission ProgressRequest ChangeRequest ChangeAnswer
                 """);
     }
 
@@ -73,7 +73,7 @@ class MessageRoutingTest {
         MessageTable.assertClassified(message -> reaction(voter(), REPLACED_B, message), """
                 reacts: FoundingGreeting FoundingActivation FollowRequest CatchUpRequest Forward
                 reacts: ProgressRequest ChangeRequest ChangeAnswer
-                silent: Admission DurableProgress Receiving Addresses
+                silent: Admission DurableProgress Receiving Addresses MemberState
                 silent: FoundingOffer FoundingAdopted FoundingRefusal FollowAnswer Canvass CanvassReply Prepare
                 silent: Promise Accept Accepted Rejected Heartbeat HeartbeatAck ChosenNotice LeadershipOffer
                 silent: CatchUpPage SnapshotRequest SnapshotPiece ChosenValues Learned ReadRound ReadRoundAnswer
@@ -89,7 +89,7 @@ class MessageRoutingTest {
         MessageTable.assertClassified(
                 message -> reaction(Stepper.of(Given.memory(Given.D, membership)), B, message), """
                 reacts: Heartbeat ChosenNotice CatchUpRequest ChosenValues ClientRefused Learned ProgressRequest
-                silent: Receiving Addresses CatchUpPage Admission DurableProgress ChangeRequest ChangeAnswer
+                silent: Receiving Addresses MemberState CatchUpPage Admission DurableProgress ChangeRequest ChangeAnswer
                 silent: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal
                 silent: FollowRequest FollowAnswer Canvass CanvassReply Prepare Promise Accept Accepted Rejected
                 silent: HeartbeatAck LeadershipOffer SnapshotRequest SnapshotPiece ReadRound ReadRoundAnswer

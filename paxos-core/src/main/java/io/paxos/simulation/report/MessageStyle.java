@@ -50,7 +50,8 @@ enum MessageStyle {
     CHANGE_REQUEST(Message.ChangeRequest.class, "membership", "#c2187b"),
     CHANGE_ANSWER(Message.ChangeAnswer.class, "membership", "#f062b2"),
     RECEIVING(Message.Receiving.class, "slow links", "#a39b8b"),
-    ADDRESSES(Message.Addresses.class, "membership", "#8c7b9e");
+    ADDRESSES(Message.Addresses.class, "membership", "#8c7b9e"),
+    MEMBER_STATE(Message.MemberState.class, "membership", "#a597b5");
 
     private static final int TEXT_LENGTH_MAX = 600;
 

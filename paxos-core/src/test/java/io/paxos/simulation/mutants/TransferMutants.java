@@ -3,7 +3,7 @@ package io.paxos.simulation.mutants;
 
 import java.util.List;
 
-/** Bugs in leadership transfer and disk monitoring. None breaks agreement, so a named test catches each. */
+/** Bugs in fencing tokens, leadership transfer and disk monitoring. None breaks agreement. */
 final class TransferMutants {
 
     private static final String HAND_OVER = "protocol/LeadershipTransfer";
@@ -16,6 +16,16 @@ final class TransferMutants {
 
     static List<Mutant> all() {
         return List.of(
+                Mutant.of(
+                                "token-before-recovery",
+                                "P4",
+                                "a leader gets its fencing token before its first slot is chosen")
+                        .in(
+                                "protocol/VotingReplica",
+                                "return role() == ReplicaStatus.Role.LEADING ? proposer.firstOwnSlot() : 0;",
+                                "return proposer.isElected() ? learner.knownChosen() : 0;"),
+                Mutant.of("token-before-apply", "P4", "a leader gets its fencing token before it has applied the log")
+                        .in("driver/Driver", "return feed.applied() >= slot ? slot : 0;", "return slot;"),
                 Mutant.of(
                                 "offer-of-another-ballot",
                                 "P17",

@@ -73,6 +73,7 @@ class FramePriorityTest {
                         Message.ChangeAnswer.class,
                         Message.Receiving.class,
                         Message.Addresses.class,
+                        Message.MemberState.class,
                         Message.ProgressRequest.class,
                         Message.DurableProgress.class,
                         Message.Remembered.class));

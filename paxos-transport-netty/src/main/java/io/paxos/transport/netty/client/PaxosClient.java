@@ -9,6 +9,7 @@ import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.ReadResult;
+import io.paxos.ReplicatedLog;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.model.NodeId;
@@ -29,8 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client of a replicated log in other processes. Its methods for commands and queries match those of
- * {@link io.paxos.PaxosNode}.
+ * A client of a replicated log in other processes.
  * <pre>{@code
  * PaxosClient client = PaxosClient.builder()
  *         .address("a.example", 7400).address("b.example", 7400).address("c.example", 7400)
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * {@link PaxosClientBuilder#executor}. Their callbacks may block, and may call the client. A timeout outside the range
  * of 1 ms to 1 day causes an {@link IllegalArgumentException}.
  */
-public final class PaxosClient implements AutoCloseable {
+public final class PaxosClient implements ReplicatedLog, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosClient.class);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -82,6 +82,7 @@ public final class PaxosClient implements AutoCloseable {
     // ---- commands ---------------------------------------------------------------------------------------------------
 
     /** Same as {@link #execute(byte[], Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
+    @Override
     public CompletableFuture<Outcome> execute(byte[] command) {
         return execute(command, defaultTimeout);
     }
@@ -110,6 +111,7 @@ public final class PaxosClient implements AutoCloseable {
      *     unknown
      * @return never completes exceptionally. Cancelling it does not withdraw the command
      */
+    @Override
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
         long timeoutMillis = requireTimeout(timeout);
         Outcome refusal = immediateRefusal(command);
@@ -127,6 +129,7 @@ public final class PaxosClient implements AutoCloseable {
      *
      * @throws InterruptedException if the caller was interrupted. The command may still take effect
      */
+    @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
         long deadlineMillis = loop.nowMillis() + requireTimeout(timeout);
         Outcome refusal = immediateRefusal(command);
@@ -158,6 +161,7 @@ public final class PaxosClient implements AutoCloseable {
     }
 
     /** Same as {@link #submit(byte[], Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
+    @Override
     public CompletableFuture<byte[]> submit(byte[] command) {
         return submit(command, defaultTimeout);
     }
@@ -168,6 +172,7 @@ public final class PaxosClient implements AutoCloseable {
      *
      * @return fails with a {@link PaxosException} for every outcome except {@link Outcome.Done}
      */
+    @Override
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         // thenApply would wrap the exception, and callbacks would see another type than with PaxosNode.
@@ -182,6 +187,7 @@ public final class PaxosClient implements AutoCloseable {
     }
 
     /** Same as {@link #submitAll(List, Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
+    @Override
     public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands) {
         return submitAll(commands, defaultTimeout);
     }
@@ -192,6 +198,7 @@ public final class PaxosClient implements AutoCloseable {
      *
      * @return one future for each command, in the same order
      */
+    @Override
     public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
         requireTimeout(timeout);
         // The copy rejects a null before any command is submitted.
@@ -206,6 +213,7 @@ public final class PaxosClient implements AutoCloseable {
      * @throws PaxosException for every outcome except {@link Outcome.Done}. An interrupted caller gets an
      *     {@link UnknownOutcomeException}, and keeps its interrupt status
      */
+    @Override
     public byte[] submitAndWait(byte[] command, Duration timeout) {
         Outcome outcome;
         try {
@@ -225,6 +233,7 @@ public final class PaxosClient implements AutoCloseable {
      * @param token from {@link Outcome.Unknown}
      * @return never completes exceptionally. It is {@link Outcome.Unknown} again if the client learns nothing in time
      */
+    @Override
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
         Objects.requireNonNull(token, "token");
         long timeoutMillis = requireTimeout(timeout);
@@ -253,6 +262,7 @@ public final class PaxosClient implements AutoCloseable {
     // ---- reads ------------------------------------------------------------------------------------------------------
 
     /** Same as {@link #query(ReadLevel, byte[], Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
+    @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
         return query(level, query, defaultTimeout);
     }
@@ -265,6 +275,7 @@ public final class PaxosClient implements AutoCloseable {
      * @param query copied before the method returns. It must fit into a frame of the node, 4 MiB by default
      * @return fails with a {@link RemoteReadException} if there is no answer
      */
+    @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         Objects.requireNonNull(level, "level");
         Objects.requireNonNull(query, "query");
@@ -282,6 +293,7 @@ public final class PaxosClient implements AutoCloseable {
      * @throws RemoteReadException if there is no answer
      * @throws InterruptedException if the caller was interrupted
      */
+    @Override
     public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
             throws InterruptedException {
         Objects.requireNonNull(level, "level");
@@ -310,12 +322,8 @@ public final class PaxosClient implements AutoCloseable {
      * QueryWatch watch = client.watch(query, result -> show(result.value()));
      * }</pre>
      *
-     * <p>The first answer is linearizable. Each later one differs from the previous one, and comes from a later slot
-     * (log index). A watch follows the state, not the commands: it skips answers that last only briefly, or that change
-     * again while the listener is busy. It continues after reconnects and leader changes.
-     *
-     * <p>A node runs the query again after it has applied commands, so the query should be cheap. The node pushes the
-     * answers. If the node runs an older release without watches, the client polls it five times a second.
+     * <p>{@link ReplicatedLog#watch} describes the answers. The watch continues after reconnects and leader changes.
+     * The node pushes the answers. If it runs an older release without watches, the client polls five times a second.
      *
      * <p>A client can have 1,024 watches. Together, their queries must fit into a frame of the node.
      *
@@ -323,6 +331,7 @@ public final class PaxosClient implements AutoCloseable {
      * @param listener runs on the {@link PaxosClientBuilder#executor}, one call at a time, and may block
      * @return the handle that closes the watch, and reports its failure
      */
+    @Override
     public QueryWatch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
         QueryWatch watch = new QueryWatch(query.clone(), Objects.requireNonNull(listener, "listener"), loop::submit);
         loop.submit(watch);
@@ -354,6 +363,7 @@ public final class PaxosClient implements AutoCloseable {
      *     each address
      * @throws NodeClosedException if the client is closed
      */
+    @Override
     public void awaitReady(Duration timeout) {
         ReadyWaiter waiter = new ReadyWaiter(loop.nowMillis() + requireTimeout(timeout), new CompletableFuture<>());
         prepareToWait();
@@ -362,6 +372,7 @@ public final class PaxosClient implements AutoCloseable {
     }
 
     /** Returns the connected node that reports itself as leader. The information can be out of date. */
+    @Override
     public Optional<NodeId> leader() {
         return loop.leader();
     }

@@ -2,40 +2,25 @@
 package io.paxos.transport.netty.client;
 
 import io.paxos.ReadResult;
-import java.util.Arrays;
+import io.paxos.Watch;
+import io.paxos.callback.WatchDelivery;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** A query whose answers a listener follows. See {@link PaxosClient#watch}. Thread-safe. */
-public final class QueryWatch implements AutoCloseable {
-
-    private static final Logger LOG = LoggerFactory.getLogger(QueryWatch.class);
+/** A watch of a remote client. See {@link PaxosClient#watch}. Thread-safe. */
+public final class QueryWatch implements Watch {
 
     private final byte[] query;
-    private final Consumer<ReadResult<byte[]>> listener;
-    private final Consumer<QueryWatch> onClose;
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final Object lock = new Object();
+    private final WatchDelivery<ReadResult<byte[]>> delivery;
     private volatile boolean connected;
-
-    // Guarded by the lock.
-    private @Nullable ReadResult<byte[]> pendingResult;
-    private boolean delivering;
-    private boolean closed;
-
-    /** The last answer passed to the listener. Only the thread that runs {@link #deliver} uses it. */
-    private byte @Nullable [] lastDeliveredValue;
 
     QueryWatch(byte[] query, Consumer<ReadResult<byte[]>> listener, Consumer<QueryWatch> onClose) {
         this.query = query;
-        this.listener = listener;
-        this.onClose = onClose;
+        this.delivery = new WatchDelivery<>(ReadResult::value, listener, () -> onClose.accept(this));
     }
 
-    /** Returns whether this watch is served by a node that knows a leader. If not, the last answer may be stale. */
+    @Override
     public boolean isConnected() {
         return connected && !isClosed();
     }
@@ -45,31 +30,18 @@ public final class QueryWatch implements AutoCloseable {
      * with that exception. It fails with a {@link RemoteReadException} if the state machine throws, or the watch
      * exceeds a limit.
      */
+    @Override
     public CompletableFuture<Void> ended() {
-        return ended;
+        return delivery.ended();
     }
 
-    /** Ends the watch. Does not wait for a delivery that is in progress. Idempotent. */
     @Override
     public void close() {
         end(null);
     }
 
     void end(@Nullable Throwable failure) {
-        synchronized (lock) {
-            if (closed) {
-                return;
-            }
-            closed = true;
-            pendingResult = null;
-        }
-        onClose.accept(this);
-        if (failure == null) {
-            ended.complete(null);
-        } else {
-            LOG.warn("a watch has ended with a failure", failure);
-            ended.completeExceptionally(failure);
-        }
+        delivery.end(failure);
     }
 
     byte[] query() {
@@ -77,9 +49,7 @@ public final class QueryWatch implements AutoCloseable {
     }
 
     boolean isClosed() {
-        synchronized (lock) {
-            return closed;
-        }
+        return delivery.isClosed();
     }
 
     void setConnected(boolean value) {
@@ -88,36 +58,10 @@ public final class QueryWatch implements AutoCloseable {
 
     /** Replaces any undelivered answer. Returns true if the caller must schedule {@link #deliver}. */
     boolean offer(ReadResult<byte[]> result) {
-        synchronized (lock) {
-            if (closed) {
-                return false;
-            }
-            pendingResult = result;
-            boolean idle = !delivering;
-            delivering = true;
-            return idle;
-        }
+        return delivery.offer(result);
     }
 
     void deliver() {
-        try {
-            for (ReadResult<byte[]> next = take(); next != null; next = take()) {
-                if (!Arrays.equals(next.value(), lastDeliveredValue)) {
-                    lastDeliveredValue = next.value().clone();
-                    listener.accept(next);
-                }
-            }
-        } catch (Throwable thrown) {
-            end(thrown);
-        }
-    }
-
-    private @Nullable ReadResult<byte[]> take() {
-        synchronized (lock) {
-            ReadResult<byte[]> next = pendingResult;
-            pendingResult = null;
-            delivering = next != null;
-            return next;
-        }
+        delivery.deliver();
     }
 }

@@ -34,7 +34,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -182,20 +181,6 @@ class PaxosClientTest {
         }
         assertThrows(NodeClosedException.class, () -> client.submitAndWait(bytes("c"), LONG));
         assertThrows(NodeClosedException.class, () -> client.awaitReady(LONG));
-    }
-
-    @Test
-    void clientAndNodeShareTheirMethodsForCommandsAndQueries() {
-        assertEquals(sharedSignatures(PaxosNode.class), sharedSignatures(PaxosClient.class));
-        assertEquals(14, sharedSignatures(PaxosClient.class).size());
-    }
-
-    private static List<String> sharedSignatures(Class<?> type) {
-        return Stream.of(type.getMethods())
-                .filter(method -> method.getName().matches("(submit|execute|query).*|ask|leader|awaitReady"))
-                .map(method -> method.toGenericString().replace(type.getName(), ""))
-                .sorted()
-                .toList();
     }
 
     @Test

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+/** Work that only the leader does. See {@link PaxosNode#whileLeading}. */
+@FunctionalInterface
+public interface LeaderTask {
+
+    /**
+     * Starts the work, on a thread that only this task uses. The method may block, or loop while
+     * {@link Leadership#isActive()}. The node never interrupts it.
+     *
+     * @return the action that stops the work. The same thread runs it when the leadership ends, for whatever reason
+     * @throws Exception if the work cannot start. The node logs it, and tries again after a pause that grows from one
+     *     second to one minute. An {@link Error} stops the node
+     */
+    AutoCloseable start(Leadership leadership) throws Exception;
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.model.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Submits commands to a replicated state machine, and queries it. {@link PaxosNode} implements this interface inside a
+ * member, and {@code PaxosClient} in any other process. Thread-safe.
+ *
+ * <p>The commands of one instance take effect at most once, in the order of the calls. A timeout is between 1 ms and 1
+ * day. Methods without one use the timeout of the builder. Callbacks of the futures may block.
+ *
+ * <p>{@code io.paxos.typed.Codecs#on} offers the same methods with the application's types instead of bytes.
+ */
+public interface ReplicatedLog {
+
+    /** Calls {@link #submit(byte[], Duration)} with the default timeout. */
+    CompletableFuture<byte[]> submit(byte[] command);
+
+    /**
+     * Submits a command without blocking.
+     *
+     * @return the result of the state machine, or a {@link PaxosException}. Check
+     *     {@link PaxosException#mayHaveBeenApplied()} before a retry
+     */
+    CompletableFuture<byte[]> submit(byte[] command, Duration timeout);
+
+    /** Calls {@link #submitAll(List, Duration)} with the default timeout. */
+    List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands);
+
+    /** Submits the commands in order, and returns one future for each. This is no transaction. */
+    List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout);
+
+    /**
+     * Submits a command and waits for its result. An interrupted caller gets an {@link UnknownOutcomeException}.
+     *
+     * @throws PaxosException for every outcome except {@link Outcome.Done}
+     */
+    byte[] submitAndWait(byte[] command, Duration timeout);
+
+    /** Calls {@link #execute(byte[], Duration)} with the default timeout. */
+    CompletableFuture<Outcome> execute(byte[] command);
+
+    /** Submits a command without blocking, and returns its outcome as a value. The future never fails. */
+    CompletableFuture<Outcome> execute(byte[] command, Duration timeout);
+
+    /**
+     * Submits a command and waits for its outcome.
+     *
+     * @throws InterruptedException if the caller is interrupted. The command may still take effect
+     */
+    Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException;
+
+    /** Looks up a command that this instance has reported as {@link Outcome.Unknown}. The future never fails. */
+    CompletableFuture<Outcome> ask(CommandToken token, Duration timeout);
+
+    /** Calls {@link #query(ReadLevel, byte[], Duration)} with the default timeout. */
+    CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query);
+
+    /**
+     * Runs {@link StateMachine#query} without writing to the log. It is always safe to repeat a query.
+     *
+     * @return the answer, or a {@link PaxosException}. A node passes on an exception of the state machine unchanged
+     */
+    CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout);
+
+    /** Like {@link #query(ReadLevel, byte[], Duration)}, but waits for the answer. */
+    ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout) throws InterruptedException;
+
+    /**
+     * Calls the listener with the current answer to a query, and again whenever the answer changes. Never blocks.
+     *
+     * <p>The first answer is linearizable. Each later one differs from the previous one, and comes from a later slot. A
+     * watch follows the state, not the commands: it skips answers that last only briefly, or that change again while
+     * the listener is busy. The query runs again after commands, so it should be cheap. The limit is 1,024 watches.
+     *
+     * @param listener runs like a callback of a future, one call at a time, and may block
+     */
+    Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener);
+
+    /**
+     * Waits until a command is likely to succeed.
+     *
+     * @throws NoLeaderException after the timeout or an interrupt. The message states what is missing
+     */
+    void awaitReady(Duration timeout);
+
+    /** Returns the leader, or empty if none is known. The information can be out of date. Never blocks. */
+    Optional<NodeId> leader();
+}

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import java.util.function.BooleanSupplier;
+
+/** The leadership that the runtime passes to one start of a {@link LeaderTask}. */
+record TaskLeadership(long fencingToken, BooleanSupplier activity) implements Leadership {
+
+    @Override
+    public boolean isActive() {
+        return activity.getAsBoolean();
+    }
+
+    @Override
+    public String toString() {
+        return "leadership with fencing token " + fencingToken;
+    }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.message.Message;
+import io.paxos.message.Message.MemberState;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.protocol.Timing;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges {@link MemberState} messages. They show each member's release, and whether a preferred leader is able to
+ * take over. A node asks a member until it knows the release of its current process. A request carries the sender's
+ * state too, so a restarted node informs all others. Used only by the driver's thread.
+ */
+final class MemberStates {
+
+    /** The last message of a member. */
+    record Report(MemberId sender, long boot, MemberState state, long atMillis) {}
+
+    /** Describes this node. */
+    interface OwnState {
+        MemberState get(boolean wantsReply);
+    }
+
+    private final DriverPorts ports;
+    private final BiConsumer<NodeId, Message> outbox;
+    private final OwnState own;
+    private final long intervalMillis;
+    private final Map<NodeId, Report> reports = new TreeMap<>();
+    private final NodeId self;
+    private final int ownRelease;
+    private Map<NodeId, Integer> releases;
+    private long pollAtMillis = Long.MIN_VALUE;
+
+    MemberStates(
+            NodeId self,
+            int ownRelease,
+            OwnState own,
+            DriverPorts ports,
+            BiConsumer<NodeId, Message> outbox,
+            Timing timing) {
+        this.self = self;
+        this.ownRelease = ownRelease;
+        this.own = own;
+        this.ports = ports;
+        this.outbox = outbox;
+        this.intervalMillis = timing.electionTimeoutMinMillis();
+        this.releases = Map.of(self, ownRelease);
+    }
+
+    /** @param others the other members. The reports of further nodes are answered, but not stored */
+    void onReport(Report report, List<NodeId> others) {
+        NodeId sender = report.sender.node();
+        if (others.contains(sender)) {
+            reports.put(sender, report);
+            publishReleases();
+        }
+        if (report.state.wantsReply()) {
+            outbox.accept(sender, own.get(false));
+        }
+    }
+
+    /** Discards the report of a node that has started a new process, which may run another release. */
+    void forget(NodeId node) {
+        if (reports.remove(node) != null) {
+            publishReleases();
+        }
+    }
+
+    boolean isPollDue(long nowMillis) {
+        return nowMillis >= pollAtMillis;
+    }
+
+    /**
+     * Asks the members whose release is unknown.
+     *
+     * @param isFollowed selects the members to ask in any case
+     */
+    void poll(List<NodeId> others, Predicate<NodeId> isFollowed, long nowMillis) {
+        pollAtMillis = nowMillis + intervalMillis;
+        if (reports.keySet().retainAll(others)) {
+            publishReleases();
+        }
+        for (NodeId node : others) {
+            if (hasOtherProcess(node)) {
+                forget(node);
+            }
+            if ((!reports.containsKey(node) || isFollowed.test(node)) && ports.isReachable(node)) {
+                outbox.accept(node, own.get(true));
+            }
+        }
+    }
+
+    /** A member that was rolled back to an older library sends no report, so only its connection shows the restart. */
+    private boolean hasOtherProcess(NodeId node) {
+        Report report = reports.get(node);
+        return report != null
+                && ports.peers()
+                        .connectionTo(node)
+                        .filter(peer -> !peer.member().equals(report.sender) || peer.boot() != report.boot)
+                        .isPresent();
+    }
+
+    private void publishReleases() {
+        Map<NodeId, Integer> latest = new TreeMap<>();
+        reports.forEach((node, report) -> latest.put(node, report.state.release()));
+        latest.put(self, ownRelease);
+        releases = latest;
+    }
+
+    @Nullable
+    Report reportOf(NodeId node) {
+        return reports.get(node);
+    }
+
+    /** Returns the last known release of each member. The map is never modified. */
+    Map<NodeId, Integer> releases() {
+        return releases;
+    }
+}

@@ -1,0 +1,440 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.testing;
+
+import io.paxos.MembershipChange;
+import io.paxos.MembershipOutcome;
+import io.paxos.MembershipStatus;
+import io.paxos.NodeBuilder;
+import io.paxos.NodeClosedException;
+import io.paxos.NodeFailedException;
+import io.paxos.PaxosException;
+import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import io.paxos.ReadResult;
+import io.paxos.StateMachine;
+import io.paxos.model.NodeId;
+import io.paxos.transport.InProcessNetwork;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Runs real nodes in this JVM, with real files and without ports.
+ * <pre>{@code
+ * try (var cluster = TestCluster.of(3, Stock::new)) {
+ *     cluster.leader().submit(restock).join();
+ *     cluster.isolate(cluster.leader());
+ *     cluster.leader().submit(reserve).join();
+ *     cluster.heal();
+ *     cluster.awaitEqualState();
+ * }
+ * }</pre>
+ *
+ * <p>A wait that reaches its {@linkplain TestClusterBuilder#timeout limit} throws an {@link AssertionError} with each
+ * node's status. Each start creates a new {@link PaxosNode} and a new state machine. Methods that take a node also
+ * accept one from an earlier start. One thread at a time may change the cluster.
+ *
+ * @param <M> the state machine
+ */
+public final class TestCluster<M extends StateMachine> implements AutoCloseable {
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private record Started<M>(PaxosNode node, M machine) {}
+
+    private final Supplier<? extends M> machines;
+    private final List<Consumer<NodeBuilder>> settings;
+    private final List<Consumer<PaxosNode>> startActions;
+    private final List<NodeId> voters;
+    private final List<NodeId> learners;
+    private final Duration timeout;
+    private final TestDirectories directories;
+    private final InProcessNetwork network = new InProcessNetwork();
+    private final Map<NodeId, Started<M>> started = new ConcurrentSkipListMap<>();
+    private final Set<NodeId> isolated = ConcurrentHashMap.newKeySet();
+
+    /** The suppliers that {@link #restart(PaxosNode, Supplier)} has installed. */
+    private final Map<NodeId, Supplier<? extends M>> releases = new TreeMap<>();
+
+    private int highestNumber;
+
+    TestCluster(TestClusterBuilder<M> builder) {
+        this.machines = builder.machines;
+        this.settings = List.copyOf(builder.settings);
+        this.startActions = List.copyOf(builder.startActions);
+        this.highestNumber = builder.voters + builder.learners;
+        this.voters = ids(1, builder.voters);
+        this.learners = ids(builder.voters + 1, highestNumber);
+        this.timeout = builder.timeout;
+        this.directories = new TestDirectories(builder.directory);
+    }
+
+    private static List<NodeId> ids(int first, int last) {
+        return IntStream.rangeClosed(first, last).mapToObj(NodeId::new).toList();
+    }
+
+    /** Starts this number of voters, and waits until they are ready. */
+    public static <M extends StateMachine> TestCluster<M> of(int voters, Supplier<? extends M> machines) {
+        return TestCluster.<M>builder(machines).voters(voters).start();
+    }
+
+    /**
+     * Returns a builder for a cluster with other settings.
+     *
+     * @param machines creates a new instance in its initial state at each call
+     */
+    public static <M extends StateMachine> TestClusterBuilder<M> builder(Supplier<? extends M> machines) {
+        return new TestClusterBuilder<>(machines);
+    }
+
+    // ---- nodes ------------------------------------------------------------------------------------------------------
+
+    /** Returns the latest start of a node, which may have stopped. The number of n1 is 1. */
+    public PaxosNode node(int number) {
+        return startOf(new NodeId(number)).node;
+    }
+
+    /** Returns the running nodes, ordered by id. */
+    public List<PaxosNode> nodes() {
+        return started.values().stream()
+                .map(Started::node)
+                .filter(TestCluster::isRunning)
+                .toList();
+    }
+
+    /** Returns the state machine of a node's latest start. The node uses it on its own thread. */
+    public M machine(PaxosNode node) {
+        return startOf(idOf(node)).machine;
+    }
+
+    /** Returns a node's directory, which may not exist yet. */
+    public Path directory(int number) {
+        return directories.of(new NodeId(number));
+    }
+
+    /** Returns the network, for partitions that {@link #isolate} cannot express. */
+    public InProcessNetwork network() {
+        return network;
+    }
+
+    /** Waits until a node leads that is not isolated, and returns it. */
+    public PaxosNode leader() {
+        return awaitPresent("a node leads", () -> connectedNodes().stream()
+                .filter(PaxosNode::isLeader)
+                .max(Comparator.comparing(node -> node.status().promised())));
+    }
+
+    /** Waits for a leader, and returns the other running nodes that are not isolated. */
+    public List<PaxosNode> followers() {
+        PaxosNode leader = leader();
+        return connectedNodes().stream().filter(node -> !node.equals(leader)).toList();
+    }
+
+    // ---- starting and stopping --------------------------------------------------------------------------------------
+
+    /** Starts the first voters and learners that do not run, and waits until all running nodes are ready. */
+    public TestCluster<M> startAll() {
+        Stream.concat(voters.stream(), learners.stream())
+                .filter(id -> !runs(id))
+                .forEach(id -> start(id.number()));
+        await("all nodes are ready", () -> nodes().stream()
+                .allMatch(node -> node.health().isReady()));
+        leader();
+        return this;
+    }
+
+    /** Starts a node on its directory, without waiting until it is ready. */
+    public PaxosNode start(int number) {
+        return start(number, newMachine(new NodeId(number)), builder -> {});
+    }
+
+    /** Like {@link #start(int)}, with a state machine and further settings for this start only. */
+    public PaxosNode start(int number, M machine, Consumer<NodeBuilder> more) {
+        NodeId id = new NodeId(number);
+        if (runs(id)) {
+            throw new IllegalStateException(id + " is running; stop it first");
+        }
+        highestNumber = Math.max(highestNumber, number);
+        isolated.forEach(other -> cutBothWays(id, other));
+        boolean isFounder = voters.contains(id) || learners.contains(id);
+        NodeBuilder builder = PaxosNode.builder()
+                .cluster("test")
+                .node(id)
+                .voters(isFounder ? voters : contactsOf(id))
+                .learners(isFounder ? learners : List.of())
+                .join(!isFounder)
+                .directory(directories.of(id))
+                .formatIfEmpty(true)
+                .transport(network.transport(id))
+                .stateMachine(machine);
+        settings.forEach(each -> each.accept(builder));
+        more.accept(builder);
+        PaxosNode node = builder.start();
+        started.put(id, new Started<>(node, machine));
+        startActions.forEach(action -> action.accept(node));
+        return node;
+    }
+
+    private List<NodeId> contactsOf(NodeId joiner) {
+        return Stream.concat(
+                        voters.stream(), nodes().stream().flatMap(node -> node.status().membership().voters().stream()))
+                .filter(id -> !id.equals(joiner))
+                .distinct()
+                .toList();
+    }
+
+    /** Closes a node. A leader first transfers its leadership. */
+    public void stop(PaxosNode node) {
+        startOf(idOf(node)).node.close();
+    }
+
+    /** Stops a node without notice to the others, as a crash does. They elect a new leader after their timeout. */
+    public void kill(PaxosNode node) {
+        NodeId id = idOf(node);
+        List<NodeId> others = ids(1, highestNumber);
+        others.forEach(other -> cutBothWays(id, other));
+        stop(node);
+        for (NodeId other : others) {
+            if (!isolated.contains(id) && !isolated.contains(other)) {
+                network.heal(id, other);
+                network.heal(other, id);
+            }
+        }
+    }
+
+    /** Stops a node if it runs, and starts it on its directory. Does not wait until it is ready. */
+    public PaxosNode restart(PaxosNode node) {
+        stop(node);
+        return start(idOf(node).number());
+    }
+
+    /** Restarts a node with another release of the state machine, which its later starts keep. */
+    public PaxosNode restart(PaxosNode node, Supplier<? extends M> release) {
+        releases.put(idOf(node), Objects.requireNonNull(release, "release"));
+        return restart(node);
+    }
+
+    // ---- faults and membership --------------------------------------------------------------------------------------
+
+    /** Cuts all links of a node, until {@link #heal}. */
+    public void isolate(PaxosNode node) {
+        NodeId id = idOf(node);
+        isolated.add(id);
+        ids(1, highestNumber).forEach(other -> cutBothWays(id, other));
+    }
+
+    /** Restores all links. */
+    public void heal() {
+        network.healAll();
+        isolated.clear();
+    }
+
+    /** Deletes a node's directory, and replaces it as an operator would. Returns the new node once it is a member. */
+    public PaxosNode wipe(PaxosNode node) {
+        NodeId id = idOf(node);
+        kill(node);
+        directories.delete(id);
+        boolean votes = leader().status().membership().voters().contains(id);
+        boolean joins = !votes || !voters.contains(id);
+        PaxosNode replacement = start(
+                id.number(), newMachine(id), builder -> builder.join(joins).rejoin(votes));
+        if (votes) {
+            changeMembers(change -> change.replace(id));
+        }
+        awaitReady(replacement);
+        return replacement;
+    }
+
+    /** Starts a node with a new id, and returns it once it is a ready voter. */
+    public PaxosNode add() {
+        PaxosNode node = start(highestNumber + 1);
+        changeMembers(change -> change.add(idOf(node)));
+        awaitReady(node);
+        return node;
+    }
+
+    /** Removes a member, and then stops it. */
+    public void remove(PaxosNode node) {
+        changeMembers(change -> change.remove(idOf(node)));
+        stop(node);
+    }
+
+    private void changeMembers(UnaryOperator<MembershipChange> edit) {
+        PaxosNode leader = leader();
+        MembershipChange change =
+                edit.apply(MembershipChange.from(leader.status().membership()));
+        MembershipOutcome outcome = leader.changeMembership(change, timeout).join();
+        if (!(outcome instanceof MembershipOutcome.Done done)) {
+            throw failure("the " + change + " ended as " + outcome);
+        }
+        // The next change is based on a leader's status, which can be older than this outcome.
+        await("a leader reports version " + done.version(), () -> {
+            MembershipStatus reported = leader().status().membership();
+            return reported.version() >= done.version() && reported.complete();
+        });
+    }
+
+    // ---- waiting ----------------------------------------------------------------------------------------------------
+
+    /**
+     * Waits until all running nodes have applied every acknowledged command, and checks that their states are equal. It
+     * compares {@link StateMachine#digest}, or else the bytes of snapshots. No node may be isolated, and the test must
+     * have stopped submitting commands.
+     *
+     * @throws AssertionError if the states differ, or a node has failed
+     */
+    public void awaitEqualState() {
+        awaitEqualState(StateViews::digestOrSnapshot);
+    }
+
+    /**
+     * Like {@link #awaitEqualState()}, but compares the values of a function with {@code equals}.
+     *
+     * @param view runs on the node's thread, and must return a copy or an immutable value
+     */
+    public void awaitEqualState(Function<? super M, ?> view) {
+        Map<NodeId, ReadResult<Object>> states = awaitPresent("all nodes are at one slot", () -> readAtOneSlot(view));
+        ReadResult<Object> first = states.values().iterator().next();
+        if (!states.values().stream().allMatch(state -> Objects.deepEquals(state.value(), first.value()))) {
+            StringJoiner text = new StringJoiner(", ", "the states differ at slot " + first.slot() + ": ", "");
+            states.forEach((id, state) -> text.add(id + " has " + StateViews.describe(state.value())));
+            throw failure(text.toString());
+        }
+    }
+
+    private Optional<Map<NodeId, ReadResult<Object>>> readAtOneSlot(Function<? super M, ?> view) {
+        Map<NodeId, ReadResult<Object>> states = new TreeMap<>();
+        for (Started<M> each : started.values()) {
+            try {
+                Supplier<Object> reader = () -> view.apply(each.machine);
+                states.put(
+                        idOf(each.node),
+                        each.node.read(ReadLevel.LINEARIZABLE, reader, timeout).join());
+            } catch (CompletionException failed) {
+                if (failed.getCause() instanceof NodeFailedException) {
+                    throw failure(idOf(each.node) + " has failed");
+                }
+                if (!(failed.getCause() instanceof PaxosException)) {
+                    throw failed.getCause() instanceof RuntimeException ofView ? ofView : failed;
+                }
+                if (!(failed.getCause() instanceof NodeClosedException)) {
+                    return Optional.empty();
+                }
+            }
+        }
+        boolean isOneSlot =
+                states.values().stream().map(ReadResult::slot).distinct().count() == 1;
+        return isOneSlot ? Optional.of(states) : Optional.empty();
+    }
+
+    /**
+     * Polls a condition until it holds.
+     *
+     * @param description the expected state for the failure message, such as {@code "the job has run"}
+     */
+    public void await(String description, BooleanSupplier condition) {
+        awaitPresent(description, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
+    }
+
+    private void awaitReady(PaxosNode node) {
+        await(idOf(node) + " is ready", () -> node.health().isReady());
+    }
+
+    private <T> T awaitPresent(String description, Supplier<Optional<T>> attempt) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            Optional<T> result = attempt.get();
+            if (result.isPresent()) {
+                return result.get();
+            }
+            if (Thread.currentThread().isInterrupted()) {
+                throw failure("interrupted before " + description);
+            }
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw failure("not within " + timeout.toMillis() + " ms: " + description);
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    private AssertionError failure(String finding) {
+        return new AssertionError(finding + "\n" + this);
+    }
+
+    private Started<M> startOf(NodeId id) {
+        Started<M> start = started.get(id);
+        if (start == null) {
+            throw new IllegalArgumentException(id + " is not among the started nodes " + started.keySet());
+        }
+        return start;
+    }
+
+    private M newMachine(NodeId id) {
+        M machine = releases.getOrDefault(id, machines).get();
+        if (started.values().stream().anyMatch(each -> each.machine == machine)
+                && !machine.getClass().isHidden()) {
+            throw new IllegalArgumentException("the supplier must create a new state machine at each call");
+        }
+        return machine;
+    }
+
+    private boolean runs(NodeId id) {
+        return started.containsKey(id) && isRunning(startOf(id).node);
+    }
+
+    private List<PaxosNode> connectedNodes() {
+        return nodes().stream().filter(node -> !isolated.contains(idOf(node))).toList();
+    }
+
+    private void cutBothWays(NodeId first, NodeId second) {
+        if (!first.equals(second)) {
+            network.cut(first, second);
+            network.cut(second, first);
+        }
+    }
+
+    private static boolean isRunning(PaxosNode node) {
+        return node.health().isLive();
+    }
+
+    private static NodeId idOf(PaxosNode node) {
+        return node.configuration().node();
+    }
+
+    /** Stops all nodes, and deletes a temporary directory. */
+    @Override
+    public void close() {
+        List<NodeId> all = ids(1, highestNumber);
+        all.forEach(from -> all.forEach(to -> network.cut(from, to))); // No leader then waits for a transfer.
+        started.values().forEach(each -> each.node.close());
+        directories.deleteIfTemporary();
+    }
+
+    /** Returns one line for each node, with its status and health. */
+    @Override
+    public String toString() {
+        StringJoiner lines = new StringJoiner("\n");
+        started.forEach((id, each) -> lines.add(
+                each.node.status() + "; " + each.node.health() + (isolated.contains(id) ? "; isolated" : "")));
+        return lines.toString();
+    }
+}

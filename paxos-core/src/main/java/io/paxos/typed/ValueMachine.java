@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.typed;
+
+import io.paxos.PaxosNode;
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.model.Entry;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/**
+ * A state machine whose state is one immutable value. It needs no snapshot code.
+ * <pre>{@code
+ * ValueMachine.of(Codecs.of(Codec.LONG, Codec.LONG), 0L, Codec.LONG,
+ *         (total, amount) -> new Transition<>(total + amount, total + amount));
+ * }</pre>
+ *
+ * <p>Never modify a state, because another thread may be writing it to a snapshot. A copy per command suits states of
+ * some thousand entries. For more, use persistent collections, or extend {@link TypedStateMachine}.
+ *
+ * <p>Each node needs its own instance. The {@code with} methods return a new one, in the initial state.
+ *
+ * @param <S> the state
+ * @param <C> commands
+ * @param <R> results of commands
+ * @param <Q> queries
+ * @param <A> answers to queries
+ */
+public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q, A> {
+
+    /** A snapshot is this byte, the length of the encoded state as a big-endian {@code int}, and that state. */
+    private static final byte SNAPSHOT_VERSION = 1;
+
+    /**
+     * A deterministic function that applies one command, and never throws.
+     *
+     * @param <S> the state
+     * @param <C> commands
+     * @param <R> results of commands
+     */
+    @FunctionalInterface
+    public interface Step<S, C, R> {
+
+        /** @param entry the command's position, agreed time and session */
+        Transition<S, R> apply(S state, C command, Entry entry);
+    }
+
+    private record Definition<S, C, R, Q, A>(
+            Codecs<C, R, Q, A> codecs, S initial, Codec<S> states, Step<S, C, R> step) {}
+
+    private final Definition<S, C, R, Q, A> definition;
+    private final BiFunction<? super S, ? super Q, ? extends A> queries;
+    private final Consumer<? super C> commandCheck;
+    private final int release;
+    private volatile S state;
+
+    private ValueMachine(
+            Definition<S, C, R, Q, A> definition,
+            BiFunction<? super S, ? super Q, ? extends A> queries,
+            Consumer<? super C> commandCheck,
+            int release) {
+        super(definition.codecs);
+        this.definition = definition;
+        this.queries = Objects.requireNonNull(queries, "queries");
+        this.commandCheck = Objects.requireNonNull(commandCheck, "check");
+        this.release = release;
+        this.state = definition.initial;
+    }
+
+    /**
+     * Creates a machine of release 1 that answers no queries.
+     *
+     * @param states converts the state for snapshots
+     * @param step applies one command. It must be deterministic, and must not throw
+     */
+    public static <S, C, R, Q, A> ValueMachine<S, C, R, Q, A> of(
+            Codecs<C, R, Q, A> codecs, S initial, Codec<S> states, BiFunction<S, C, Transition<S, R>> step) {
+        Objects.requireNonNull(step, "step");
+        return of(codecs, initial, states, (state, command, entry) -> step.apply(state, command));
+    }
+
+    /** Like {@link #of(Codecs, Object, Codec, BiFunction)}, for a step that needs the position or agreed time. */
+    public static <S, C, R, Q, A> ValueMachine<S, C, R, Q, A> of(
+            Codecs<C, R, Q, A> codecs, S initial, Codec<S> states, Step<S, C, R> step) {
+        return new ValueMachine<>(
+                new Definition<>(
+                        codecs,
+                        Objects.requireNonNull(initial, "initial"),
+                        Objects.requireNonNull(states, "states"),
+                        Objects.requireNonNull(step, "step")),
+                (state, query) -> {
+                    throw new UnsupportedOperationException("this machine answers no queries; call withQueries");
+                },
+                command -> {},
+                1);
+    }
+
+    /** Returns a machine that answers queries with this function. An exception fails only that read. */
+    public ValueMachine<S, C, R, Q, A> withQueries(BiFunction<? super S, ? super Q, ? extends A> answers) {
+        return new ValueMachine<>(definition, answers, commandCheck, release);
+    }
+
+    /** Returns a machine that keeps a command out of the log if the check throws. Any thread may run the check. */
+    public ValueMachine<S, C, R, Q, A> withCheck(Consumer<? super C> check) {
+        return new ValueMachine<>(definition, queries, check, release);
+    }
+
+    /** Returns a machine with another {@linkplain StateMachine#release release}, from 1. */
+    public ValueMachine<S, C, R, Q, A> withRelease(int number) {
+        if (number < 1) {
+            throw new IllegalArgumentException("release: " + number + " is below 1");
+        }
+        return new ValueMachine<>(definition, queries, commandCheck, number);
+    }
+
+    /** Returns this node's state, which may be stale. For a consistent one, call it inside {@link PaxosNode#read}. */
+    public S state() {
+        return state;
+    }
+
+    @Override
+    protected R execute(C command, Entry entry) {
+        Transition<S, R> transition = definition.step.apply(state, command, entry);
+        state = transition.state();
+        return transition.result();
+    }
+
+    @Override
+    protected void check(C command) {
+        commandCheck.accept(command);
+    }
+
+    @Override
+    protected A answer(Q query) {
+        return queries.apply(state, query);
+    }
+
+    @Override
+    public int release() {
+        return release;
+    }
+
+    /** The snapshot fails if the codec cannot decode its own output. The node then keeps its log, and loses nothing. */
+    @Override
+    public Snapshot snapshot() {
+        S captured = state;
+        return out -> {
+            byte[] bytes = definition.states.encode(captured);
+            decodeState(bytes.clone());
+            out.writeByte(SNAPSHOT_VERSION);
+            out.writeInt(bytes.length);
+            out.write(bytes);
+        };
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        byte version = in.readByte();
+        int length = version == SNAPSHOT_VERSION ? in.readInt() : -1;
+        if (length < 0) {
+            throw new IOException("the snapshot was not written by a ValueMachine of format " + SNAPSHOT_VERSION);
+        }
+        state = decodeState(readBytes(in, length));
+    }
+
+    /** Grows the array as the bytes arrive, so that the length in a foreign snapshot cannot exhaust the heap. */
+    private static byte[] readBytes(DataInput in, int length) throws IOException {
+        byte[] bytes = new byte[0];
+        while (bytes.length < length) {
+            int filled = bytes.length;
+            bytes = Arrays.copyOf(bytes, (int) Math.min(length, 2L * filled + 4_096));
+            in.readFully(bytes, filled, bytes.length - filled);
+        }
+        return bytes;
+    }
+
+    private S decodeState(byte[] bytes) throws IOException {
+        try {
+            return definition.states.decode(bytes);
+        } catch (IllegalArgumentException undecodable) {
+            throw new IOException("the codec of the state " + undecodable.getMessage(), undecodable);
+        }
+    }
+}
