@@ -15,5 +15,6 @@ module io.paxos.transport.netty {
     requires static org.jspecify;
 
     exports io.paxos.transport.netty;
+    exports io.paxos.transport.netty.admin;
     exports io.paxos.transport.netty.client;
 }

@@ -3,17 +3,24 @@ package io.paxos.examples.admin;
 
 import ch.qos.logback.classic.LoggerContext;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.transport.netty.admin.AdminServer;
+import io.paxos.transport.netty.admin.AdminServerBuilder;
+import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The options of {@code paxos-kv server} for monitoring. */
+/** The options of a server for monitoring and for its admin port. */
 public final class AdminOptions {
+
     @Option(
             names = "--admin-port",
             paramLabel = "PORT",
@@ -24,14 +31,22 @@ public final class AdminOptions {
     @Option(
             names = "--admin-host",
             paramLabel = "HOST",
-            description = "Address of the admin port (default: 127.0.0.1). There is no authentication.")
+            description = "Address of the admin port (default: 127.0.0.1). Reading needs no authentication.")
     private String host = "127.0.0.1";
+
+    @Option(
+            names = "--admin-secret-file",
+            paramLabel = "FILE",
+            description = "Allows changes through the admin port to clients that know the secret in this file.")
+    private @Nullable Path secretFile;
 
     @Option(
             names = "--log-format",
             paramLabel = "FORMAT",
             description = "text, or json for one JSON object per line (default: text).")
     private String logFormat = "text";
+
+    private @Nullable AdminServerBuilder builder;
 
     /**
      * Checks the options, and selects the log format.
@@ -47,6 +62,10 @@ public final class AdminOptions {
         if (host.isBlank()) {
             throw new ParameterException(command, "--admin-host: the address is empty");
         }
+        builder = port == 0 ? null : AdminServer.on(host, port);
+        if (secretFile != null) {
+            allowChanges(command, secretFile);
+        }
         if (logFormat.equals("json")) {
             JsonLogLayout.install((LoggerContext) LoggerFactory.getILoggerFactory());
         } else if (!logFormat.equals("text")) {
@@ -54,10 +73,38 @@ public final class AdminOptions {
         }
     }
 
+    private void allowChanges(CommandLine command, Path file) {
+        if (builder == null) {
+            throw new ParameterException(command, "--admin-secret-file needs --admin-port");
+        }
+        try {
+            builder.secret(SecretOption.read(file));
+        } catch (IllegalArgumentException unusable) {
+            throw new ParameterException(command, "--admin-secret-file: " + unusable.getMessage());
+        }
+    }
+
+    /** Returns whether the server has an admin port. */
+    public boolean isEnabled() {
+        return builder != null;
+    }
+
     /**
-     * Opens the admin port, if it is enabled. With a disabled port, the metrics library (Micrometer) is never loaded.
+     * Opens the admin port, which must be enabled.
+     *
+     * @param settings adds the settings of the server
      */
-    public Optional<AdminServer> open(Supplier<ServerHealth> health, Supplier<InfoWriter> info) throws IOException {
-        return port == 0 ? Optional.empty() : Optional.of(AdminServer.open(host, port, health, info));
+    public AdminServer open(UnaryOperator<AdminServerBuilder> settings) throws IOException {
+        try (Socket socket = new Socket()) {
+            socket.bind(new Address(host, 0).resolveForBind());
+        } catch (IOException e) {
+            throw new IOException("--admin-host: " + host + " is not an address of this machine", e);
+        }
+        try {
+            return settings.apply(Objects.requireNonNull(builder)).start();
+        } catch (IOException e) {
+            String cause = Objects.requireNonNullElse(e.getCause(), e).getMessage();
+            throw new IOException("--admin-port: " + port + " is taken or needs privileges (" + cause + ")", e);
+        }
     }
 }

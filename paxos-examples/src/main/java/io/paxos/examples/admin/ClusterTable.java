@@ -2,6 +2,8 @@
 package io.paxos.examples.admin;
 
 import io.paxos.model.FoundingId;
+import io.paxos.transport.netty.admin.report.InfoFields;
+import io.paxos.transport.netty.admin.report.Voters;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -61,7 +63,8 @@ final class ClusterTable {
      * bootstrap (founding). A node that has no such id yet may still join any cluster of its name.
      */
     boolean mixesClusters() {
-        Stream<String> names = nodes.stream().map(node -> node.text("cluster"));
+        Stream<String> names =
+                nodes.stream().filter(node -> node.has("cluster")).map(node -> node.text("cluster"));
         Stream<String> foundings = nodes.stream()
                 .map(node -> node.text("founding"))
                 .filter(id -> !id.equals(InfoFields.ABSENT) && !id.equals(FoundingId.NONE.toString()));

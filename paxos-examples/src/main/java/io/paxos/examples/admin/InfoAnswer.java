@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.examples.kv.resp.RespProbe;
+import io.paxos.transport.netty.admin.report.InfoFields;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,22 +17,22 @@ import java.net.UnknownHostException;
 import java.util.Map;
 
 /**
- * The result of sending the Redis command {@code INFO} to one server.
+ * The fields of one server, from the Redis command {@code INFO} or from its admin port.
  *
  * @param info the reply, which has no fields if the request failed
  * @param failure why the request failed, or an empty string if it succeeded
  */
-record InfoAnswer(Address address, InfoFields info, String failure) {
+record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
     private static final int LINE_BYTES_MAX = 200;
-    private static final String WRONG_PORT_MESSAGE = "this is not the Redis port (--port) of a paxos-kv server";
+    private static final String WRONG_PORT_MESSAGE =
+            "this is not the Redis port (--port) of a paxos-kv server; write an admin port as http://HOST:PORT";
 
     /** Asks a server. The timeout applies to connecting, and to each read. */
-    static InfoAnswer fetch(Address address, int timeoutMillis) {
-        try (Socket socket = sendInfo(address, timeoutMillis)) {
-            InfoFields info = InfoFields.parse(readReply(new BufferedInputStream(socket.getInputStream())));
-            return info.has("paxos_kv_version")
-                    ? new InfoAnswer(address, info, "")
-                    : failed(address, WRONG_PORT_MESSAGE);
+    static InfoAnswer fetch(ServerAddress address, int timeoutMillis) {
+        try {
+            InfoFields info =
+                    address.isHttp() ? askAdminPort(address, timeoutMillis) : askRedisPort(address, timeoutMillis);
+            return new InfoAnswer(address, info, "");
         } catch (UnknownHostException e) {
             return failed(address, "unknown host");
         } catch (IOException e) {
@@ -39,12 +40,30 @@ record InfoAnswer(Address address, InfoFields info, String failure) {
         }
     }
 
-    static InfoAnswer failed(Address address, String cause) {
+    static InfoAnswer failed(ServerAddress address, String cause) {
         return new InfoAnswer(address, new InfoFields(Map.of()), "no answer from " + address + ": " + cause);
     }
 
     boolean isAnswered() {
         return failure.isEmpty();
+    }
+
+    private static InfoFields askAdminPort(ServerAddress address, int timeoutMillis) throws IOException {
+        AdminClient.AdminReply reply = new AdminClient(address, timeoutMillis).get("/info");
+        if (!reply.isSuccess()) {
+            throw new IOException(reply.text());
+        }
+        return InfoFields.parse(reply.text());
+    }
+
+    private static InfoFields askRedisPort(ServerAddress address, int timeoutMillis) throws IOException {
+        try (Socket socket = sendInfo(address.address(), timeoutMillis)) {
+            InfoFields info = InfoFields.parse(readReply(new BufferedInputStream(socket.getInputStream())));
+            if (!info.has("paxos_kv_version")) {
+                throw new IOException(WRONG_PORT_MESSAGE);
+            }
+            return info;
+        }
     }
 
     /** Tries each address of the host, because the server may listen on only one of them. */

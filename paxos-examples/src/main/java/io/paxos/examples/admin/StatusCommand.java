@@ -2,7 +2,6 @@
 package io.paxos.examples.admin;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
 import java.io.IOException;
@@ -22,7 +21,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The {@code status} command asks several nodes for {@code INFO} at the same time, and prints one line for each. */
+/** The {@code status} command asks several nodes at the same time, and prints one line for each. */
 @Command(
         name = "status",
         description = "Shows role, readiness, lag and TLS of each node.",
@@ -44,7 +43,9 @@ public final class StatusCommand implements Callable<Integer> {
     @Parameters(
             arity = "1..*",
             paramLabel = "HOST:PORT",
-            description = "The Redis ports (--port) of the nodes, separated by commas or spaces.")
+            description =
+                    "The Redis ports (--port) of the nodes, or their admin ports as http://HOST:PORT. Separate them"
+                            + " by commas or spaces.")
     private List<String> nodes = new ArrayList<>();
 
     @Option(
@@ -73,10 +74,10 @@ public final class StatusCommand implements Callable<Integer> {
         return table.exitCode();
     }
 
-    private List<Address> addresses() {
-        List<Address> addresses;
+    private List<ServerAddress> addresses() {
+        List<ServerAddress> addresses;
         try {
-            addresses = Address.parseList("addresses", String.join(",", nodes));
+            addresses = ServerAddress.parseList("addresses", String.join(",", nodes));
         } catch (IllegalArgumentException e) {
             throw usageError(String.valueOf(e.getMessage()));
         }
@@ -86,11 +87,11 @@ public final class StatusCommand implements Callable<Integer> {
         return addresses;
     }
 
-    private List<InfoAnswer> askAll(List<Address> addresses) {
+    private List<InfoAnswer> askAll(List<ServerAddress> addresses) {
         ExecutorService threads = Executors.newCachedThreadPool(new DefaultThreadFactory("kv-status", true));
         try {
             List<CompletableFuture<InfoAnswer>> answers = new ArrayList<>();
-            for (Address address : addresses) {
+            for (ServerAddress address : addresses) {
                 // The socket's timeout covers neither a name lookup nor a reply that arrives slowly.
                 InfoAnswer timeoutAnswer = InfoAnswer.failed(address, "timed out after " + timeoutMillis + " ms");
                 answers.add(CompletableFuture.supplyAsync(() -> InfoAnswer.fetch(address, timeoutMillis), threads)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Shows the state of a server to operators: the HTTP admin port, the {@code status} command, and JSON log lines. This
- * package only reads. It never waits for a node's core, and never shows stored keys or values.
+ * The operator's side of monitoring: the {@code status} and {@code transfer} commands, a client of the library's admin
+ * port, the servers' options for that port, and JSON log lines.
  */
 package io.paxos.examples.admin;

@@ -4,14 +4,13 @@ package io.paxos.examples.backup;
 import io.paxos.Backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupOption;
+import io.paxos.examples.admin.SecretOption;
+import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
-import io.paxos.transport.netty.connect.Address;
-import io.paxos.transport.netty.connect.AddressList;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -47,8 +46,12 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--server",
             paramLabel = "HOST:PORT",
-            description = "The Redis port of this node. It must confirm that it is up to date, and take a snapshot.")
+            description = "The Redis port of this node, or its admin port as http://HOST:PORT. It must confirm that it"
+                    + " is up to date, and take a snapshot.")
     private @Nullable String server;
+
+    @Mixin
+    SecretOption secret = new SecretOption();
 
     @Option(
             names = "--wait-seconds",
@@ -81,7 +84,7 @@ public final class BackupCommand implements Callable<Integer> {
         BackupOption[] options = allowsStale ? new BackupOption[] {BackupOption.ALLOW_STALE} : new BackupOption[0];
         try {
             if (server != null) {
-                new FreshSnapshot(addressOf(server), Duration.ofSeconds(waitSeconds), console)
+                new FreshSnapshot(addressOf(server), secret(), Duration.ofSeconds(waitSeconds), console)
                         .requestAndAwait(data, allowsStale);
             }
             if (target.toString().equals("-")) {
@@ -98,17 +101,25 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private InetSocketAddress addressOf(String text) {
-        String bracketed = text.strip().replaceFirst("^([0-9A-Fa-f]*:[0-9A-Fa-f:]*):", "[$1]:"); // allows ::1:7001
-        List<Address> addresses;
+    private String secret() {
         try {
-            addresses = AddressList.parse("--server", bracketed);
+            return secret.value();
+        } catch (IllegalArgumentException unusable) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(unusable.getMessage()));
+        }
+    }
+
+    private ServerAddress addressOf(String text) {
+        String bracketed = text.strip().replaceFirst("^([0-9A-Fa-f]*:[0-9A-Fa-f:]*):", "[$1]:"); // allows ::1:7001
+        List<ServerAddress> addresses;
+        try {
+            addresses = ServerAddress.parseList("--server", bracketed);
         } catch (IllegalArgumentException malformed) {
             addresses = List.of();
         }
         if (addresses.size() != 1) {
             throw new ParameterException(spec.commandLine(), "--server: '" + text + "' is not HOST:PORT of one node");
         }
-        return new InetSocketAddress(addresses.get(0).host(), addresses.get(0).port());
+        return addresses.get(0);
     }
 }

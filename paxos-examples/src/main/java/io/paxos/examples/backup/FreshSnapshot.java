@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
+import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.kv.resp.Decimal;
-import io.paxos.examples.kv.resp.InfoParser;
-import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.journal.JournalInspection;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -18,22 +16,22 @@ final class FreshSnapshot {
     private static final long POLL_MILLIS = 100;
 
     /**
-     * Number of idle polls between two {@code BGSAVE} requests. A poll is idle if it finds no snapshot in progress. The
+     * Number of idle polls between two snapshot requests. A poll is idle if it finds no snapshot in progress. The
      * request is repeated because its reply does not report whether the snapshot succeeds.
      */
     private static final int IDLE_POLLS_PER_REQUEST = 20;
 
     private static final int REQUESTS_MAX = 4;
 
-    private final InetSocketAddress server;
+    private final SnapshotServerPort server;
     private final String name;
     private final Duration timeout;
     private final long deadlineNanos;
     private final BackupConsole console;
 
-    FreshSnapshot(InetSocketAddress server, Duration timeout, BackupConsole console) {
-        this.server = server;
-        this.name = server.getHostString() + ":" + server.getPort();
+    FreshSnapshot(ServerAddress address, String secret, Duration timeout, BackupConsole console) {
+        this.server = new SnapshotServerPort(address, secret, (int) Math.min(REPLY_MILLIS, timeout.toMillis()));
+        this.name = address.toString();
         this.timeout = timeout;
         this.deadlineNanos = System.nanoTime() + timeout.toNanos();
         this.console = console;
@@ -45,22 +43,20 @@ final class FreshSnapshot {
      * @param allowsStale whether to continue if the server cannot confirm that it is up to date
      */
     void requestAndAwait(Path directory, boolean allowsStale) throws IOException, InterruptedException {
-        requireOwner(info(), directory);
-        // After this linearizable read, even a follower has applied every acknowledged write.
-        String reply = ask("DBSIZE");
-        if (!reply.startsWith(":")) {
+        requireOwner(server.info(), directory);
+        Optional<String> obstacle = server.catchUp();
+        if (obstacle.isPresent()) {
             String doubt = name + " cannot confirm that it is up to date";
             if (!allowsStale) {
-                throw new IOException(
-                        doubt + " (" + reply.replaceFirst("^-", "").strip()
-                                + "); back up another node, or use --allow-stale if the majority is lost");
+                throw new IOException(doubt + " (" + obstacle.get()
+                        + "); back up another node, or use --allow-stale if the majority is lost");
             }
             console.warning(doubt + "; the backup may lack recent writes");
         }
-        long wanted = lastAppliedSlot(info());
+        long wanted = lastAppliedSlot(server.info());
         int idlePolls = 0;
         while (true) {
-            Map<String, String> info = info();
+            Map<String, String> info = server.info();
             if (number(info, "snapshot_in_progress") == 0) {
                 if (idlePolls > 0 && number(info, "snapshot_slot") >= Math.max(1, wanted)) {
                     return;
@@ -91,10 +87,9 @@ final class FreshSnapshot {
         if (earlierRequests == REQUESTS_MAX) {
             throw new IOException(name + " fails to take a snapshot; see its log");
         }
-        String reply = ask("BGSAVE");
-        if (reply.startsWith("-") && !reply.contains("in progress")) {
-            throw new IOException(
-                    name + " refuses to take a snapshot: " + reply.substring(1).strip());
+        Optional<String> refusal = server.requestSnapshot();
+        if (refusal.isPresent()) {
+            throw new IOException(name + " refuses to take a snapshot: " + refusal.get());
         }
     }
 
@@ -120,18 +115,5 @@ final class FreshSnapshot {
     private IOException notReady(String field) {
         return new IOException(
                 name + " reports no " + field + "; it is still starting, or is no Redis port of paxos-kv");
-    }
-
-    private Map<String, String> info() throws IOException {
-        return InfoParser.fields(ask("INFO"));
-    }
-
-    private String ask(String command) throws IOException {
-        int millis = (int) Math.min(REPLY_MILLIS, timeout.toMillis());
-        try {
-            return RespProbe.exchange(server, command, millis);
-        } catch (IOException failed) {
-            throw new IOException(name + " does not answer: " + failed, failed);
-        }
     }
 }

@@ -110,6 +110,13 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
         }
     }
 
+    /** Returns the addresses as {@code host:port}, ordered by id. */
+    public Map<NodeId, String> addressTexts() {
+        Map<NodeId, String> texts = new TreeMap<>();
+        addresses.forEach((id, address) -> texts.put(id, address.toString()));
+        return texts;
+    }
+
     /** Returns the ids of the voters in ascending order. */
     public List<NodeId> voters() {
         return addresses.keySet().stream().filter(id -> !learners.contains(id)).toList();

@@ -4,6 +4,7 @@ package io.paxos.examples.cli;
 import io.paxos.NodeBuilder;
 import io.paxos.model.QuorumSystem;
 import io.paxos.protocol.Timing;
+import io.paxos.transport.netty.admin.member.MemberRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,6 @@ import picocli.CommandLine.Option;
  */
 public final class ProtocolOptions {
 
-    private static final Pattern SIZES = Pattern.compile("(\\d{1,9})[,/](\\d{1,9})");
     private static final Pattern TIME = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
     private static final Map<String, Long> UNIT_MILLIS = Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L);
     private static final long MILLIS_MAX = 3_600_000;
@@ -77,7 +77,7 @@ public final class ProtocolOptions {
 
     private QuorumSystem checkedQuorums(Consumer<QuorumSystem> check) {
         try {
-            QuorumSystem system = quorums == null ? new QuorumSystem.Majority() : parseQuorums(quorums);
+            QuorumSystem system = quorums == null ? new QuorumSystem.Majority() : MemberRequest.quorumsOf(quorums);
             check.accept(system);
             return system;
         } catch (IllegalArgumentException invalid) {
@@ -95,18 +95,6 @@ public final class ProtocolOptions {
         return system instanceof QuorumSystem.FlexibleSizes sizes
                 ? available >= Math.max(sizes.phase1(), sizes.phase2())
                 : available > voters / 2;
-    }
-
-    /** Parses {@code majority}, {@code 4,2} or {@code 4/2}. */
-    public static QuorumSystem parseQuorums(String text) {
-        if (text.equalsIgnoreCase("majority")) {
-            return new QuorumSystem.Majority();
-        }
-        Matcher sizes = SIZES.matcher(text);
-        if (!sizes.matches()) {
-            throw new IllegalArgumentException("'" + text + "' is neither majority nor two sizes such as 4,2");
-        }
-        return new QuorumSystem.FlexibleSizes(Integer.parseInt(sizes.group(1)), Integer.parseInt(sizes.group(2)));
     }
 
     /**

@@ -154,7 +154,7 @@ final class BatchingLog implements KvLog {
     }
 
     @Override
-    public CompletableFuture<byte[]> withMembers(Function<MemberService, CompletableFuture<byte[]>> command) {
+    public CompletableFuture<byte[]> withMembers(Function<RedisMembers, CompletableFuture<byte[]>> command) {
         return target.withMembers(command);
     }
 }

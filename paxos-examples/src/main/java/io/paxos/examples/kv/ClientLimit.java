@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.admin.OpenFiles;
+import io.paxos.transport.netty.guard.OpenFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,6 +10,7 @@ import io.paxos.examples.kv.OptionParser.TimeFormat;
 import io.paxos.examples.kv.resp.Decimal;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.admin.member.MemberRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

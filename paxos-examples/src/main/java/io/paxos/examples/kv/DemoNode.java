@@ -3,10 +3,10 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.ThisProgram;
-import io.paxos.examples.kv.resp.InfoParser;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.TlsFiles;
+import io.paxos.transport.netty.admin.report.InfoParser;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -63,7 +63,7 @@ interface KvLog {
     CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target);
 
     /** Runs a {@code MEMBER} command, or replies {@code LOADING} if the node is still starting. */
-    default CompletableFuture<byte[]> withMembers(Function<MemberService, CompletableFuture<byte[]>> command) {
+    default CompletableFuture<byte[]> withMembers(Function<RedisMembers, CompletableFuture<byte[]>> command) {
         return CompletableFuture.completedFuture(LogErrors.LOADING);
     }
 }

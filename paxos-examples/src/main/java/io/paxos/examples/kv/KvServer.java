@@ -5,7 +5,6 @@ import io.paxos.NodeListener;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.examples.admin.AdminOptions;
-import io.paxos.examples.admin.AdminServer;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.Main.OperatorException;
@@ -15,6 +14,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.admin.member.MemberService;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
@@ -59,6 +59,7 @@ final class KvServer implements AutoCloseable {
             NodeId id,
             ClusterOption cluster,
             ProtocolOptions protocol,
+            List<NodeId> preferredLeaders,
             Path dataDirectory,
             boolean directWrites,
             boolean rejoin,
@@ -96,7 +97,7 @@ final class KvServer implements AutoCloseable {
     private @Nullable KvListener listener;
     private @Nullable OnceSessions onceSessions;
     private @Nullable NettyClientEndpoint endpoint;
-    private @Nullable AdminServer admin;
+    private @Nullable KvAdmin admin;
 
     private KvServer(Settings settings, NettyTransport transport) {
         this.settings = settings;
@@ -117,7 +118,7 @@ final class KvServer implements AutoCloseable {
         KvServer server = new KvServer(settings, transport);
         try {
             server.listen();
-            server.admin = admin.open(server.page::health, server.page::fields).orElse(null);
+            server.admin = admin.isEnabled() ? new KvAdmin(admin, settings, server.page, server.stateMachine) : null;
             server.serve(server.startNode());
         } catch (Throwable thrown) { // errors too, or the port would stay open
             server.close();
@@ -170,6 +171,7 @@ final class KvServer implements AutoCloseable {
                 .node(settings.id())
                 .voters(settings.cluster().voters())
                 .learners(List.copyOf(settings.cluster().learners()))
+                .preferredLeaders(settings.preferredLeaders())
                 .directory(settings.dataDirectory())
                 .directWrites(settings.directWrites())
                 .formatIfEmpty(true)
@@ -198,7 +200,8 @@ final class KvServer implements AutoCloseable {
                 settings.onceTimeout(),
                 settings.timeout());
         onceSessions = sessions;
-        log.serveMembers(new MemberService(startedNode, settings));
+        log.serveMembers(new RedisMembers(
+                new MemberService(startedNode, settings.cluster().addressTexts()), settings.memberAccess()));
         log.startServing(startedNode, sessions, transport, settings.cluster());
         if (settings.clientPort() != 0) {
             NettyClientEndpoint newEndpoint = NettyClientEndpoint.on(settings.host(), settings.clientPort())
@@ -219,7 +222,7 @@ final class KvServer implements AutoCloseable {
                 stateMachine, settings.storeBound(), startedNode.clients(), Objects.requireNonNull(listener));
         page.reportLimits(limits::reasons);
         if (admin != null) {
-            admin.watch(startedNode);
+            admin.attach(startedNode);
             limits.publishTo(admin);
             if (endpoint != null) {
                 ServerLimits.publishTo(admin, endpoint);

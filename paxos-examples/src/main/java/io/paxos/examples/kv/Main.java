@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.admin.StatusCommand;
+import io.paxos.examples.admin.TransferCommand;
 import io.paxos.examples.backup.BackupCommand;
 import io.paxos.examples.backup.RestoreCommand;
 import io.paxos.examples.bench.BenchCommand;
@@ -41,6 +42,7 @@ public final class Main implements Runnable {
             ServerCommand.class,
             StatusCommand.class,
             MemberCommand.class,
+            TransferCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
             SimulateCommand.class,

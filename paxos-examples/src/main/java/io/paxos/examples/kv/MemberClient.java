@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.cli.ClusterOption.Address;
+import io.paxos.examples.admin.AdminClient;
+import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.kv.resp.RespProbe;
+import io.paxos.transport.netty.admin.member.MemberListing;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
@@ -18,7 +21,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends {@code MEMBER} commands for the command line, and repeats a change until a node reports a final outcome. Each
+ * Asks Redis ports or admin ports for the command line, and repeats a change until a node reports a final outcome. Each
  * attempt names the same <em>base version</em>, the membership version to change. The change therefore takes effect at
  * most once, even if several nodes receive it.
  */
@@ -56,9 +59,13 @@ final class MemberClient {
     private static final long RETRY_MILLIS = 100;
 
     /** The nodes to ask. The first one is in use. */
-    private final List<Address> servers;
+    private final List<ServerAddress> servers;
 
-    MemberClient(List<Address> servers) {
+    private final String secret;
+
+    /** @param secret for admin ports; may be empty */
+    MemberClient(List<ServerAddress> servers, String secret) {
+        this.secret = secret;
         this.servers = new ArrayList<>(servers);
     }
 
@@ -70,11 +77,11 @@ final class MemberClient {
      */
     MemberListing list() throws IOException {
         MemberListing newest = null;
-        Address source = servers.get(0);
+        ServerAddress source = servers.get(0);
         StringJoiner failures = new StringJoiner("; ");
-        for (Address server : servers) {
-            String reply = ask(server, "MEMBER LIST");
-            MemberListing listing = MemberListing.decode(reply).orElse(null);
+        for (ServerAddress server : servers) {
+            String reply = ask(server, null);
+            MemberListing listing = listingOf(server, reply).orElse(null);
             if (listing == null) {
                 failures.add(describeFailure(server, reply));
             } else if (newest == null || listing.isConfirmed() || listing.version() > newest.version()) {
@@ -86,7 +93,8 @@ final class MemberClient {
             }
         }
         if (newest == null) {
-            throw new IOException(failures + "; --server must name the Redis port of a member");
+            throw new IOException(failures
+                    + "; --server must name the Redis port of a member, or its admin port as http://HOST:PORT");
         }
         Collections.rotate(servers, -servers.indexOf(source));
         return newest;
@@ -107,7 +115,7 @@ final class MemberClient {
         int unusableServers = 0;
         boolean mayBeSubmitted = false;
         while (true) {
-            String reply = ask(servers.get(0), "MEMBER " + request + " WAIT " + ATTEMPT_MILLIS);
+            String reply = ask(servers.get(0), request + " WAIT " + ATTEMPT_MILLIS);
             if (reply.startsWith("+version ")) {
                 return new ChangeReport(ChangeEnd.DONE, reply.substring(1));
             }
@@ -140,11 +148,32 @@ final class MemberClient {
         }
     }
 
-    /** Returns the reply without its line end. A network failure results in an error reply. */
-    private static String ask(Address server, String command) {
+    /** Returns empty for any other reply, and for a truncated one. */
+    private static Optional<MemberListing> listingOf(ServerAddress server, String reply) {
+        if (server.isHttp()) {
+            return MemberListing.parse(reply.substring(1).lines().toList());
+        }
+        List<String> lines = reply.lines()
+                .filter(line -> line.startsWith("+"))
+                .map(line -> line.substring(1))
+                .toList();
+        return reply.startsWith("*" + lines.size() + "\r\n") ? MemberListing.parse(lines) : Optional.empty();
+    }
+
+    /**
+     * Returns the reply in the form of the Redis protocol, without its line end. A network failure results in an error.
+     *
+     * @param change the arguments of a change, or null for the listing
+     */
+    private String ask(ServerAddress server, @Nullable String change) {
         try {
-            String reply = RespProbe.exchange(
-                    new InetSocketAddress(server.host(), server.port()), command, REPLY_TIMEOUT_MILLIS);
+            if (server.isHttp()) {
+                AdminClient client = new AdminClient(server, REPLY_TIMEOUT_MILLIS);
+                var reply = change == null ? client.get("/members") : client.post("/members", change, secret);
+                return (reply.isSuccess() ? "+" : "-") + reply.text();
+            }
+            String command = "MEMBER " + Objects.requireNonNullElse(change, "LIST");
+            String reply = RespProbe.exchange(server.resolve(), command, REPLY_TIMEOUT_MILLIS);
             return reply.endsWith("\r\n")
                     ? reply.replaceAll("[\\p{Cc}&&[^\r\n]]", "?").strip()
                     : "-no Redis reply";
@@ -155,7 +184,7 @@ final class MemberClient {
         }
     }
 
-    private static String describeFailure(Address server, String reply) {
+    private static String describeFailure(ServerAddress server, String reply) {
         if (reply.startsWith("-ERR unknown command")) {
             return server + " runs a version without membership changes: upgrade it first";
         }

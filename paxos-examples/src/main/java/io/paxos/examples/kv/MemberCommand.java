@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.admin.SecretOption;
+import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.cli.ClusterOption;
-import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.examples.kv.MemberClient.ChangeEnd;
 import io.paxos.examples.kv.MemberClient.ChangeReport;
+import io.paxos.transport.netty.admin.member.MemberListing;
+import io.paxos.transport.netty.admin.member.MemberRequest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -62,8 +65,12 @@ final class MemberCommand implements Runnable {
             names = "--server",
             scope = ScopeType.INHERIT,
             paramLabel = "HOST:PORT",
-            description = "The Redis port of any member, or several separated by commas (default: 127.0.0.1:7001).")
+            description = "The Redis port of any member, or its admin port as http://HOST:PORT. Separate several by"
+                    + " commas (default: 127.0.0.1:7001).")
     private @Nullable String servers;
+
+    @Mixin
+    SecretOption secret = new SecretOption();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -218,7 +225,8 @@ final class MemberCommand implements Runnable {
 
     private MemberClient client() {
         try {
-            return new MemberClient(Address.parseList("--server", servers == null ? "127.0.0.1:7001" : servers));
+            return new MemberClient(
+                    ServerAddress.parseList("--server", servers == null ? "127.0.0.1:7001" : servers), secret.value());
         } catch (IllegalArgumentException invalid) {
             throw usageError(String.valueOf(invalid.getMessage()));
         }

@@ -75,7 +75,7 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
     private final Map<Executor, KvLog> views = new ConcurrentHashMap<>();
     private volatile @Nullable Running running;
-    private volatile @Nullable MemberService members;
+    private volatile @Nullable RedisMembers members;
     private volatile boolean replayed;
     private volatile boolean loaded;
 
@@ -102,13 +102,13 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
     }
 
     /** Begins to serve {@code MEMBER} commands. */
-    void serveMembers(MemberService service) {
+    void serveMembers(RedisMembers service) {
         members = service;
     }
 
     @Override
-    public CompletableFuture<byte[]> withMembers(Function<MemberService, CompletableFuture<byte[]>> command) {
-        MemberService service = members;
+    public CompletableFuture<byte[]> withMembers(Function<RedisMembers, CompletableFuture<byte[]>> command) {
+        RedisMembers service = members;
         return service == null ? BatchingLog.Target.super.withMembers(command) : command.apply(service);
     }
 

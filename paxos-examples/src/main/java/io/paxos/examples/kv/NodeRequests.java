@@ -88,7 +88,7 @@ final class NodeRequests {
         } else if (action instanceof Action.TransferLeadership transfer) {
             return log.transferLeadership(transfer.target());
         } else if (action instanceof Action.ListMembers) {
-            return log.withMembers(MemberService::list);
+            return log.withMembers(RedisMembers::list);
         } else if (action instanceof Action.ChangeMembers change) {
             return log.withMembers(members -> members.change(change.request(), channel));
         }

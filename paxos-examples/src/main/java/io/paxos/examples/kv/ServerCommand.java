@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -213,6 +214,13 @@ final class ServerCommand implements Callable<Integer> {
     @Mixin
     private AdminOptions admin = new AdminOptions();
 
+    @Option(
+            names = "--preferred-leaders",
+            paramLabel = "IDS",
+            description =
+                    "The nodes that should lead, the best first, such as n1,n2. Equal on all nodes (default: none).")
+    private String preferredLeaders = "";
+
     @Option(names = "--parent", hidden = true, description = "Stop when the process with this id exits.")
     private long parent;
 
@@ -246,6 +254,7 @@ final class ServerCommand implements Callable<Integer> {
                 id,
                 members,
                 protocol,
+                preferredLeaders(),
                 data,
                 !bufferedWrites,
                 rejoin,
@@ -263,6 +272,18 @@ final class ServerCommand implements Callable<Integer> {
                 new KvServer.SnapshotSettings(snapshotEvery, snapshotRate, snapshotWritePercent, snapshotRetained),
                 Main.Version.text());
         return KvServer.start(settings, tls, admin);
+    }
+
+    private List<NodeId> preferredLeaders() {
+        try {
+            return Stream.of(preferredLeaders.split("[,\\s]+", -1))
+                    .filter(name -> !name.isEmpty())
+                    .map(NodeId::parse)
+                    .distinct()
+                    .toList();
+        } catch (IllegalArgumentException invalid) {
+            throw invalidOption("--preferred-leaders", String.valueOf(invalid.getMessage()));
+        }
     }
 
     private void checkRanges() {

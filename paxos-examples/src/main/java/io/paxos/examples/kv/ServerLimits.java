@@ -2,7 +2,6 @@
 package io.paxos.examples.kv;
 
 import io.paxos.ClientGateway;
-import io.paxos.examples.admin.AdminServer;
 import io.paxos.examples.kv.Refusals.Limit;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.guard.MemoryBudget;
@@ -36,10 +35,8 @@ record ServerLimits(KvStateMachine store, StoreBound storeBound, ClientGateway n
         return reasons;
     }
 
-    /** Publishes the metrics of the store and of the Redis port. */
-    void publishTo(AdminServer admin) {
-        admin.gauge("paxos.store.bytes", "Size of the keys and values", store::storeBytes);
-        admin.gauge("paxos.store.limit.bytes", "The size at which the store is full", storeBound::bytesMax);
+    /** Publishes the metrics of the Redis port. */
+    void publishTo(KvAdmin admin) {
         for (Limit limit : Limit.values()) {
             admin.counter(
                     "paxos.refusals",
@@ -55,13 +52,13 @@ record ServerLimits(KvStateMachine store, StoreBound storeBound, ClientGateway n
     }
 
     /** Publishes the metrics of the port for {@code PaxosClient}. */
-    static void publishTo(AdminServer admin, NettyClientEndpoint endpoint) {
+    static void publishTo(KvAdmin admin, NettyClientEndpoint endpoint) {
         PortMetrics port = new PortMetrics(admin, endpoint.localAddress().getPort());
         port.publishConnections(endpoint::connections, ENDPOINT_CONNECTIONS_MAX);
         port.publishMemory(endpoint::bufferBytes, endpoint.bufferBytesMax(), endpoint::clientsClosedForMemory);
     }
 
-    private record PortMetrics(AdminServer admin, int port) {
+    private record PortMetrics(KvAdmin admin, int port) {
         void publishConnections(Supplier<Number> count, int countMax) {
             admin.gauge("paxos.clients", "Connected clients", count, tag());
             admin.gauge("paxos.clients.limit", "Maximum number of clients", () -> countMax, tag());

@@ -2,10 +2,14 @@
 package io.paxos.examples.lock;
 
 import io.paxos.Outcome;
+import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
+import io.paxos.ReplicatedLog;
+import io.paxos.Watch;
 import io.paxos.transport.netty.client.PaxosClient;
-import io.paxos.transport.netty.client.QueryWatch;
-import io.paxos.transport.netty.client.RemoteReadException;
+import io.paxos.typed.TypedLog;
+import io.paxos.typed.TypedOutcome;
+import io.paxos.typed.UndecodableResultException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,7 +29,8 @@ public final class LockClient implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final long POLL_MILLIS = 100;
 
-    private final PaxosClient client;
+    private final TypedLog<LockCommand, LockAnswer, LockCommand, LockAnswer> locks;
+    private final Runnable closeClient;
     private final String owner;
 
     /**
@@ -35,7 +40,17 @@ public final class LockClient implements AutoCloseable {
      * @param owner the name that other clients see as the holder, 1 to 256 characters
      */
     public LockClient(PaxosClient client, String owner) {
-        this.client = client;
+        this(client, client::close, owner);
+    }
+
+    /** Creates a lock client on a node or a client, which stays open when this object is closed. */
+    public static LockClient on(ReplicatedLog log, String owner) {
+        return new LockClient(log, () -> {}, owner);
+    }
+
+    private LockClient(ReplicatedLog log, Runnable closeClient, String owner) {
+        this.locks = LockTable.CODECS.on(log);
+        this.closeClient = closeClient;
         this.owner = owner;
     }
 
@@ -58,7 +73,7 @@ public final class LockClient implements AutoCloseable {
      */
     public Optional<Lease> acquire(String name, Duration lease, Duration waitMax) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(waitMax);
-        byte[] request = LockCommand.acquire(name, owner, lease.toMillis()).encode();
+        LockCommand request = LockCommand.acquire(name, owner, lease.toMillis());
         while (true) {
             long askedNanos = System.nanoTime();
             LockAnswer answer = execute(request);
@@ -110,8 +125,7 @@ public final class LockClient implements AutoCloseable {
      */
     public Optional<Lease> renew(Lease held, Duration lease) throws InterruptedException {
         long askedNanos = System.nanoTime();
-        LockAnswer answer = execute(
-                LockCommand.renew(held.name(), held.token(), lease.toMillis()).encode());
+        LockAnswer answer = execute(LockCommand.renew(held.name(), held.token(), lease.toMillis()));
         return answer.kind() == LockAnswer.Kind.GRANTED
                 ? Optional.of(new Lease(held.name(), held.token(), askedNanos + lease.toNanos()))
                 : Optional.empty();
@@ -119,7 +133,7 @@ public final class LockClient implements AutoCloseable {
 
     /** Releases a lock. Returns false if it is not held under this token. */
     public boolean release(String name, FencingToken token) throws InterruptedException {
-        return execute(LockCommand.release(name, token).encode()).kind() == LockAnswer.Kind.GRANTED;
+        return execute(LockCommand.release(name, token)).kind() == LockAnswer.Kind.GRANTED;
     }
 
     /**
@@ -128,10 +142,9 @@ public final class LockClient implements AutoCloseable {
      */
     LockAnswer holder(String name) throws InterruptedException {
         try {
-            return LockAnswer.decode(client.queryAndWait(
-                            ReadLevel.LINEARIZABLE, LockCommand.look(name).encode(), REQUEST_TIMEOUT)
-                    .value());
-        } catch (RemoteReadException failed) {
+            return locks.queryAndWait(ReadLevel.LINEARIZABLE, LockCommand.look(name), REQUEST_TIMEOUT)
+                    .value();
+        } catch (PaxosException failed) {
             throw new LockException(Objects.requireNonNullElse(failed.getMessage(), failed.toString()));
         }
     }
@@ -141,22 +154,26 @@ public final class LockClient implements AutoCloseable {
      * shows as free.
      */
     LockAnswer currentHolder(String name) throws InterruptedException {
-        return execute(LockCommand.look(name).encode());
+        return execute(LockCommand.look(name));
     }
 
     /**
      * Reports the current holder, and reports again when the holder changes or renews its lease. The reports do not
      * show how much time the lease has left.
      */
-    QueryWatch watch(String name, Consumer<LockAnswer> listener) {
-        return client.watch(
-                LockCommand.watch(name).encode(), result -> listener.accept(LockAnswer.decode(result.value())));
+    Watch watch(String name, Consumer<LockAnswer> listener) {
+        return locks.watch(LockCommand.watch(name), result -> listener.accept(result.value()));
     }
 
-    private LockAnswer execute(byte[] request) throws InterruptedException {
-        Outcome outcome = client.executeAndWait(request, REQUEST_TIMEOUT);
-        if (outcome instanceof Outcome.Done done) {
-            return LockAnswer.decode(done.result());
+    private LockAnswer execute(LockCommand request) throws InterruptedException {
+        TypedOutcome<LockAnswer> typed = locks.executeAndWait(request, REQUEST_TIMEOUT);
+        Outcome outcome = typed.outcome();
+        if (outcome instanceof Outcome.Done) {
+            try {
+                return typed.resultOrThrow();
+            } catch (UndecodableResultException foreign) {
+                throw new LockException(String.valueOf(foreign.getMessage()));
+            }
         }
         if (outcome instanceof Outcome.Refused refused) {
             throw new LockException("refused: " + refused.detail());
@@ -169,6 +186,6 @@ public final class LockClient implements AutoCloseable {
 
     @Override
     public void close() {
-        client.close();
+        closeClient.run();
     }
 }

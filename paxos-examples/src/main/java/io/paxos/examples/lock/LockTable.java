@@ -2,8 +2,10 @@
 package io.paxos.examples.lock;
 
 import io.paxos.Snapshot;
-import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import io.paxos.typed.Codec;
+import io.paxos.typed.Codecs;
+import io.paxos.typed.TypedStateMachine;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -20,10 +22,13 @@ import org.jspecify.annotations.Nullable;
  * day, so answers contain only durations. It advances only with commands, so a query of an idle service can show an
  * expired lease.
  */
-public final class LockTable implements StateMachine {
+public final class LockTable extends TypedStateMachine<LockCommand, LockAnswer, LockCommand, LockAnswer> {
 
     /** The maximum number of unexpired locks. */
     static final int LOCKS_MAX = 100_000;
+
+    static final Codecs<LockCommand, LockAnswer, LockCommand, LockAnswer> CODECS = Codecs.of(
+            Codec.of(LockCommand::encode, LockCommand::decode), Codec.of(LockAnswer::encode, LockAnswer::decode));
 
     private static final byte SNAPSHOT_VERSION = 1;
 
@@ -33,29 +38,18 @@ public final class LockTable implements StateMachine {
     private long nowMillis;
 
     /** Creates a table in which every lock is free. */
-    public LockTable() {}
-
-    /** Keeps malformed commands out of the log. {@link #apply} tolerates them too, because an old log may have some. */
-    @Override
-    public void validate(byte[] command) {
-        LockCommand.decode(command);
+    public LockTable() {
+        super(CODECS);
     }
 
+    /** The first release let malformed commands into the log. No release applies them. */
     @Override
-    public byte[] apply(Entry entry) {
+    protected LockAnswer skipUndecodable(Entry entry, IllegalArgumentException cause) {
         nowMillis = entry.agreedTimeMillis();
-        LockAnswer answer;
-        try {
-            LockCommand command = LockCommand.decode(entry.command());
-            answer = execute(
-                    command,
-                    new FencingToken(entry.position().slot(), entry.position().index()));
-        } catch (IllegalArgumentException malformed) {
-            answer = LockAnswer.withoutHolder(LockAnswer.Kind.NO_COMMAND);
-        }
-        return answer.encode();
+        return LockAnswer.withoutHolder(LockAnswer.Kind.NO_COMMAND);
     }
 
+    /** Works on bytes, because the answer to a watch has more of them than a {@link LockAnswer}. */
     @Override
     public byte[] query(byte[] query) {
         LockAnswer answer;
@@ -88,7 +82,11 @@ public final class LockTable implements StateMachine {
                 .array();
     }
 
-    private LockAnswer execute(LockCommand command, FencingToken newToken) {
+    @Override
+    protected LockAnswer execute(LockCommand command, Entry entry) {
+        nowMillis = entry.agreedTimeMillis();
+        FencingToken newToken =
+                new FencingToken(entry.position().slot(), entry.position().index());
         return switch (command.kind()) {
             case ACQUIRE -> acquire(command, newToken);
             case RENEW -> renew(command);

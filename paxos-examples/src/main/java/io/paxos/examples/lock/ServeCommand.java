@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
+import io.paxos.NodeBuilder;
+import io.paxos.NodeEnd;
+import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.admin.AdminServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,6 +59,15 @@ final class ServeCommand implements Callable<Integer> {
             description = "Address for clients (default: ${DEFAULT-VALUE}). There is no authentication.")
     private String host = "127.0.0.1";
 
+    @Option(names = "--join", description = "Wait until `member add` adds this node. --cluster must list it too.")
+    private boolean join;
+
+    @Option(names = "--rejoin", description = "Return on an empty directory, and wait for `member replace`.")
+    private boolean rejoin;
+
+    @Mixin
+    AdminOptions admin = new AdminOptions();
+
     @Mixin
     HelpOption help = new HelpOption();
 
@@ -61,14 +75,29 @@ final class ServeCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Override
-    public Integer call() throws IOException {
-        try (LockServer server =
-                LockServer.start(NodeId.parse(id), ClusterOption.parse(cluster), data, host, port, clusterName)) {
+    public Integer call() throws IOException, InterruptedException {
+        admin.apply(spec.commandLine(), List.of(port));
+        try (AdminServer adminServer =
+                        admin.isEnabled() ? admin.open(builder -> builder.application("paxos-lock")) : null;
+                LockServer server = LockServer.start(nodeSettings(), host, port)) {
+            if (adminServer != null) {
+                adminServer.attach(server.node());
+                server.node().registerMBean();
+            }
             Runtime.getRuntime().addShutdownHook(new Thread(server::close, "lock-shutdown"));
-            spec.commandLine().getErr().println(id + " stopped: " + server.awaitEnd());
-            return 1;
+            NodeEnd end = server.node().awaitEnd();
+            if (end.failed()) {
+                spec.commandLine().getErr().println(id + " stopped: " + end.reason());
+            }
+            return end.failed() ? 1 : 0;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private NodeBuilder nodeSettings() {
+        return LockServer.nodeOf(clusterName, NodeId.parse(id), ClusterOption.parse(cluster), data)
+                .join(join)
+                .rejoin(rejoin);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
-import io.paxos.transport.netty.client.QueryWatch;
+import io.paxos.Watch;
 import java.io.PrintWriter;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -82,7 +82,7 @@ final class WatchCommand implements Callable<Integer> {
             client.currentHolder(name);
         }
         BlockingQueue<LockAnswer> updates = new ArrayBlockingQueue<>(UNPRINTED_MAX);
-        try (QueryWatch watch = client.watch(name, answer -> addDroppingOldest(updates, answer))) {
+        try (Watch watch = client.watch(name, answer -> addDroppingOldest(updates, answer))) {
             boolean held = false;
             long leaseEndNanos = 0;
             while (!isDone()) {

@@ -6,14 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.cli.ClusterOption.Address;
-import java.time.Instant;
+import io.paxos.transport.netty.admin.report.InfoFields;
+import io.paxos.transport.netty.admin.report.Voters;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterTableTest {
-    private static final Address ADDRESS = new Address("localhost", 7003);
+    private static final ServerAddress ADDRESS = new ServerAddress(new Address("localhost", 7003), false);
     private static final String DEFAULTS = "cluster:a role:follower leader:n1 ready:yes applied_slot:90"
             + " peer_n1:reachable peer_n2:reachable peer_n3:unreachable ";
 
@@ -82,22 +83,13 @@ class ClusterTableTest {
     }
 
     @Test
-    void theStatusPageCountsOnlyVotersThatCanVote() {
-        String fields = "node:n1 member_n1:role=voter member_n2:role=voter,vote=lost member_n3:role=voter"
-                + " peer_n4:reachable member_n4:role=learner";
-
-        String page = new StatusPage(answer(fields).info(), new ActivityHistory()).html(Instant.EPOCH);
-
-        assertTrue(page.contains("<h2>Voters</h2><b>1 of 3</b>"), page);
-    }
-
-    @Test
     void anotherNameOrFoundingMeansAnotherCluster() {
         InfoAnswer first = answer("founding:1");
 
         assertTrue(new ClusterTable(List.of(first, answer("founding:1 cluster:b"))).mixesClusters());
         assertTrue(new ClusterTable(List.of(first, answer("founding:2"))).mixesClusters());
         assertFalse(new ClusterTable(List.of(first, answer("founding:none ready:no"))).mixesClusters());
+        assertFalse(new ClusterTable(List.of(first, answer("cluster:none role:starting"))).mixesClusters());
         assertFalse(new ClusterTable(List.of(first, answer("ready:no"))).mixesClusters());
     }
 

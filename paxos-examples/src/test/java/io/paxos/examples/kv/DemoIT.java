@@ -4,9 +4,9 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.admin.HttpAnswer;
-import io.paxos.examples.kv.resp.InfoParser;
 import io.paxos.examples.kv.resp.RespProbe;
+import io.paxos.transport.netty.admin.HttpAnswer;
+import io.paxos.transport.netty.admin.report.InfoParser;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,8 +4,8 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.admin.HttpAnswer;
 import io.paxos.examples.kv.KvClient.Outcome;
+import io.paxos.transport.netty.admin.HttpAnswer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.kv.resp.InfoParser;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.Ports;
+import io.paxos.transport.netty.admin.report.InfoParser;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.admin.OpenFiles;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.guard.MemoryBudget;
+import io.paxos.transport.netty.guard.OpenFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.admin.HttpAnswer;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.Ports;
+import io.paxos.transport.netty.admin.HttpAnswer;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

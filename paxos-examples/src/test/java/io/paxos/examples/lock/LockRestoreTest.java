@@ -27,13 +27,9 @@ class LockRestoreTest {
     Path home;
 
     private LockServer start(String cluster) throws IOException {
-        LockServer server = LockServer.start(
-                NODE,
-                ClusterOption.parse("n1=127.0.0.1:" + Ports.free()),
-                home.resolve(cluster),
-                "127.0.0.1",
-                0,
-                cluster);
+        ClusterOption members = ClusterOption.parse("n1=127.0.0.1:" + Ports.free());
+        LockServer server =
+                LockServer.start(LockServer.nodeOf(cluster, NODE, members, home.resolve(cluster)), "127.0.0.1", 0);
         server.node().awaitReady(Duration.ofSeconds(60));
         return server;
     }

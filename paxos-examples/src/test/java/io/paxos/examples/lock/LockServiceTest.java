@@ -66,7 +66,8 @@ class LockServiceTest {
         ClusterOption cluster = ClusterOption.parse(
                 "n1=127.0.0.1:" + ports[0] + ",n2=127.0.0.1:" + ports[1] + ",n3=127.0.0.1:" + ports[2]);
         for (int i = 1; i <= 3; i++) {
-            servers.add(LockServer.start(new NodeId(i), cluster, directories.resolve("n" + i), "127.0.0.1", 0));
+            servers.add(LockServer.start(
+                    LockServer.nodeOf("locks", new NodeId(i), cluster, directories.resolve("n" + i)), "127.0.0.1", 0));
         }
     }
 

@@ -66,7 +66,12 @@ public final class AddressList {
         return addresses;
     }
 
-    private static List<String> entriesOf(String field, String list, String form) {
+    /**
+     * Splits a list without checking its entries.
+     *
+     * @param form the form of an entry, for the message about an empty list
+     */
+    public static List<String> entriesOf(String field, String list, String form) {
         String compact = SPACES.matcher(list).replaceAll(" ").replace(" =", "=").replace("= ", "=");
         List<String> entries = SEPARATOR
                 .splitAsStream(compact)

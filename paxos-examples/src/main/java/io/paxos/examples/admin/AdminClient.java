@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+
+/**
+ * Sends requests to the admin port of one node. It uses no proxy and follows no redirect, so that the secret reaches
+ * only that node.
+ *
+ * @param timeoutMillis applies to connecting, and to each read
+ */
+public record AdminClient(ServerAddress server, int timeoutMillis) {
+
+    private static final int REPLY_BYTES_MAX = 1 << 20;
+
+    /** A reply. Its text has no control characters except line feeds. */
+    public record AdminReply(boolean isSuccess, String text) {}
+
+    /** Reads a path. */
+    public AdminReply get(String path) throws IOException {
+        return replyOf(open(path));
+    }
+
+    /** Requests a change. */
+    public AdminReply post(String path, String body, String secret) throws IOException {
+        HttpURLConnection connection = open(path);
+        connection.setRequestMethod("POST");
+        connection.setDoOutput(true);
+        if (!secret.isEmpty()) {
+            connection.setRequestProperty("Authorization", "Bearer " + secret);
+        }
+        try (OutputStream out = connection.getOutputStream()) {
+            out.write(body.getBytes(UTF_8));
+        }
+        AdminReply reply = replyOf(connection);
+        return secret.isEmpty() && connection.getResponseCode() == HttpURLConnection.HTTP_UNAUTHORIZED
+                ? new AdminReply(false, "NOPERM a change needs the secret; use --secret-file or PAXOS_ADMIN_SECRET")
+                : reply;
+    }
+
+    private HttpURLConnection open(String path) throws IOException {
+        var connection = (HttpURLConnection) URI.create(server + path).toURL().openConnection(Proxy.NO_PROXY);
+        connection.setInstanceFollowRedirects(false);
+        connection.setConnectTimeout(timeoutMillis);
+        connection.setReadTimeout(timeoutMillis);
+        return connection;
+    }
+
+    private static AdminReply replyOf(HttpURLConnection connection) throws IOException {
+        boolean isSuccess = connection.getResponseCode() / 100 == 2;
+        InputStream body = !"paxos-admin".equals(connection.getHeaderField("Server"))
+                ? null
+                : isSuccess ? connection.getInputStream() : connection.getErrorStream();
+        if (body == null) {
+            throw new IOException("this is no admin port, or one of an older release");
+        }
+        try (body) {
+            byte[] bytes = body.readNBytes(REPLY_BYTES_MAX);
+            if (bytes.length != connection.getContentLength()) {
+                throw new IOException("the reply is incomplete");
+            }
+            String text = new String(bytes, UTF_8).replace("\r\n", "\n");
+            return new AdminReply(
+                    isSuccess, text.replaceAll("[\\p{Cc}&&[^\n]]", "?").strip());
+        }
+    }
+}

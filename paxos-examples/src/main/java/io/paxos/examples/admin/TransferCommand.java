@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import io.paxos.examples.cli.HelpOption;
+import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code transfer} command moves the leadership, through the admin port of the leader. */
+@Command(
+        name = "transfer",
+        description = "Transfers the leadership to another voter.",
+        footer = {"", "Example:", "  paxos-kv transfer n2 --server http://10.0.0.1:8001,http://10.0.0.2:8001"})
+public final class TransferCommand implements Callable<Integer> {
+
+    private static final int TIMEOUT_MILLIS = 30_000;
+
+    @Parameters(paramLabel = "ID", arity = "0..1", description = "The new leader (default: the most suitable voter).")
+    private @Nullable String successor;
+
+    @Option(
+            names = "--server",
+            required = true,
+            paramLabel = "URLS",
+            description = "Admin ports as http://HOST:PORT, separated by commas. The leader's must be among them.")
+    private String servers = "";
+
+    @Mixin
+    SecretOption secret = new SecretOption();
+
+    @Mixin
+    HelpOption help = new HelpOption();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() throws IOException {
+        try {
+            List<ServerAddress> addresses = ServerAddress.parseList("--server", servers);
+            if (!addresses.stream().allMatch(ServerAddress::isHttp)) {
+                throw new IllegalArgumentException("--server: name admin ports, as http://HOST:PORT");
+            }
+            String body = successor == null ? "" : NodeId.parse(successor).toString();
+            PrintWriter out = spec.commandLine().getOut();
+            out.println(askLeader(addresses, body, secret.value()));
+            out.flush();
+            return 0;
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    /** Stops at the first node that has tried, because the next one may be the new leader. */
+    private static String askLeader(List<ServerAddress> addresses, String body, String secret) throws IOException {
+        StringJoiner failures = new StringJoiner("; ");
+        for (ServerAddress address : addresses) {
+            AdminClient.AdminReply reply;
+            try {
+                reply = new AdminClient(address, TIMEOUT_MILLIS).post("/leader", body, secret);
+            } catch (IOException failed) {
+                failures.add(address + ": "
+                        + (failed instanceof UnknownHostException ? "unknown host" : failed.getMessage()));
+                continue;
+            }
+            if (reply.isSuccess()) {
+                return reply.text();
+            }
+            if (reply.text().startsWith("ERR ")) {
+                throw new IOException(reply.text().replaceFirst("ERR (INVALID )?", ""));
+            }
+            failures.add(address + ": " + reply.text().replaceFirst("^[A-Z]+ ", ""));
+        }
+        throw new IOException(failures.toString());
+    }
+}

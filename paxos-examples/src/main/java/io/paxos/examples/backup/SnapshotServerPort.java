@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.backup;
+
+import io.paxos.examples.admin.AdminClient;
+import io.paxos.examples.admin.ServerAddress;
+import io.paxos.examples.kv.resp.RespProbe;
+import io.paxos.transport.netty.admin.member.MemberListing;
+import io.paxos.transport.netty.admin.report.InfoParser;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+
+/** The requests that {@link FreshSnapshot} sends to a Redis port or an admin port. */
+record SnapshotServerPort(ServerAddress server, String secret, int timeoutMillis) {
+
+    private interface Exchange<T> {
+        T run() throws IOException;
+    }
+
+    Map<String, String> info() throws IOException {
+        return InfoParser.fields(
+                server.isHttp() ? answerOf(() -> admin().get("/info")).text() : redis("INFO"));
+    }
+
+    /**
+     * Makes the server read linearizably. Afterwards, even a follower has applied every acknowledged write.
+     *
+     * @return why that has failed, or empty
+     */
+    Optional<String> catchUp() throws IOException {
+        if (!server.isHttp()) {
+            String reply = redis("DBSIZE");
+            return reply.startsWith(":")
+                    ? Optional.empty()
+                    : Optional.of(reply.replaceFirst("^-", "").strip());
+        }
+        String reply = answerOf(() -> admin().get("/members")).text();
+        return MemberListing.parse(reply.lines().toList())
+                .map(listing -> listing.isConfirmed() ? Optional.<String>empty() : Optional.of("no quorum answers"))
+                .orElse(Optional.of(reply));
+    }
+
+    /** Returns why the server refuses to start a snapshot, or empty. */
+    Optional<String> requestSnapshot() throws IOException {
+        if (server.isHttp()) {
+            AdminClient.AdminReply reply = answerOf(() -> admin().post("/snapshot", "", secret));
+            return reply.isSuccess() ? Optional.empty() : Optional.of(reply.text());
+        }
+        String reply = redis("BGSAVE");
+        return reply.startsWith("-") && !reply.contains("in progress")
+                ? Optional.of(reply.substring(1).strip())
+                : Optional.empty();
+    }
+
+    private AdminClient admin() {
+        return new AdminClient(server, timeoutMillis);
+    }
+
+    private String redis(String command) throws IOException {
+        return answerOf(() -> RespProbe.exchange(server.resolve(), command, timeoutMillis));
+    }
+
+    private <T> T answerOf(Exchange<T> exchange) throws IOException {
+        try {
+            return exchange.run();
+        } catch (IOException failed) {
+            throw new IOException(server + " does not answer: " + failed, failed);
+        }
+    }
+}

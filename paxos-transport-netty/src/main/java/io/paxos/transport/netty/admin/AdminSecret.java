@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The secret that a change needs. Keeps only a hash, and compares it in constant time. */
+final class AdminSecret {
+
+    private static final Pattern VALID = Pattern.compile("[!-~]{16,1024}");
+    private static final Pattern BEARER = Pattern.compile("(?i)Bearer ++(.*)");
+
+    private final byte[] hash;
+
+    /** Ignores the white space and the byte order mark that a file may have around the secret. */
+    AdminSecret(String text) {
+        String secret = text.replace("\ufeff", "").strip();
+        if (!VALID.matcher(secret).matches()) {
+            throw new IllegalArgumentException("secret: must be 16 to 1,024 printable ASCII characters without spaces,"
+                    + " but has " + secret.length() + " characters; create one with `openssl rand -hex 16`");
+        }
+        this.hash = hashOf(secret);
+    }
+
+    /** Checks the value of an {@code Authorization} header. */
+    boolean isIn(String authorization) {
+        Matcher bearer = BEARER.matcher(authorization);
+        return bearer.matches() && MessageDigest.isEqual(hash, hashOf(bearer.group(1)));
+    }
+
+    private static byte[] hashOf(String secret) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(secret.getBytes(UTF_8));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every Java runtime has SHA-256", impossible);
+        }
+    }
+}

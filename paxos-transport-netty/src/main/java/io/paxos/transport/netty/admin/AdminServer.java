@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin;
+
+import io.paxos.PaxosNode;
+import io.paxos.transport.netty.connect.Address;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The HTTP port through which operators and their tools reach a node. Thread-safe.
+ * <pre>{@code
+ * AdminServer admin = AdminServer.on("127.0.0.1", 8001).node(node).start();
+ * }</pre>
+ *
+ * <p>Any client may read the probes {@code /live} and {@code /ready}, {@code /metrics} and the status page {@code /}.
+ * Changes of the members or the leader need a {@linkplain AdminServerBuilder#secret secret}. The commands
+ * {@code status}, {@code member}, {@code transfer} and {@code backup} of {@code paxos-kv} accept the address
+ * {@code http://host:port}. {@code docs/monitoring.md} lists all paths.
+ *
+ * <p>A node with a large state takes long to start. Open the server first, so that {@code /live} answers meanwhile, and
+ * {@link #attach} the node afterwards. Close the server after the node.
+ */
+public final class AdminServer implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
+    private final HttpListener listener;
+    private final AdminRoutes routes;
+    private final InetSocketAddress localAddress;
+
+    private AdminServer(HttpListener listener, AdminRoutes routes, InetSocketAddress localAddress) {
+        this.listener = listener;
+        this.routes = routes;
+        this.localAddress = localAddress;
+    }
+
+    /** Returns a builder for a server at this address. Port 0 selects a free port. */
+    public static AdminServerBuilder on(String host, int port) {
+        return new AdminServerBuilder(Address.checked("admin", host, port, 0));
+    }
+
+    static AdminServer open(Address address, AdminSettings settings, @Nullable PaxosNode node) throws IOException {
+        InetSocketAddress resolved = address.resolveForBind();
+        HttpListener listener = new HttpListener();
+        AdminRoutes routes = new AdminRoutes(settings);
+        if (node != null) {
+            routes.attach(node);
+        }
+        try {
+            InetSocketAddress bound = listener.bind(resolved, routes);
+            LOG.info("the status page is at http://{}/", new Address(address.host(), bound.getPort()));
+            return new AdminServer(listener, routes, bound);
+        } catch (IOException failed) {
+            listener.close();
+            routes.close();
+            throw new IOException("cannot bind the admin port " + address + ": " + failed.getMessage(), failed);
+        }
+    }
+
+    /** Serves this node from now on. It replaces any earlier one, for example after a restart within the process. */
+    public void attach(PaxosNode node) {
+        routes.attach(Objects.requireNonNull(node, "node"));
+    }
+
+    /** Returns the address on which the server listens. */
+    public InetSocketAddress localAddress() {
+        return localAddress;
+    }
+
+    /** Closes the port. The node continues. Further calls have no effect. */
+    @Override
+    public void close() {
+        listener.close();
+        routes.close();
+    }
+}

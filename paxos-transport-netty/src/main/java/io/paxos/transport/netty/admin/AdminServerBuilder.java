@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin;
+
+import io.paxos.PaxosNode;
+import io.paxos.transport.netty.connect.Address;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Configures an {@link AdminServer}. Not thread-safe.
+ *
+ * <p>The server calls the suppliers for each request, on its own threads. A supplier that blocks delays the requests
+ * that need it, but never {@code /live}.
+ */
+public final class AdminServerBuilder {
+
+    private final Address address;
+    private final List<Supplier<List<String>>> obstacles = new ArrayList<>();
+    private final List<Supplier<List<String>>> warnings = new ArrayList<>();
+    private final List<ApplicationFigure> figures = new ArrayList<>();
+    private Supplier<Map<String, ?>> fields = Map::of;
+    private String application = "";
+    private @Nullable PaxosNode node;
+    private @Nullable AdminSecret secret;
+    private @Nullable Supplier<String> metrics;
+
+    AdminServerBuilder(Address address) {
+        this.address = address;
+    }
+
+    /** Sets the node. Without one, the server reports a node that is starting, until {@link AdminServer#attach}. */
+    public AdminServerBuilder node(PaxosNode started) {
+        node = Objects.requireNonNull(started, "node");
+        return this;
+    }
+
+    /**
+     * Allows changes to clients that send {@code Authorization: Bearer SECRET}. Default: no client can change anything.
+     * The port has no TLS, so send changes only over loopback or a trusted network.
+     *
+     * @param text 16 to 1,024 printable ASCII characters. White space at either end is ignored
+     */
+    public AdminServerBuilder secret(String text) {
+        secret = new AdminSecret(text);
+        return this;
+    }
+
+    /** Adds a check that returns why the application is not ready. An exception counts as such a reason. */
+    public AdminServerBuilder readiness(Supplier<List<String>> reasons) {
+        obstacles.add(Objects.requireNonNull(reasons, "readiness"));
+        return this;
+    }
+
+    /** Adds a check that returns problems for the operator. The server stays ready. */
+    public AdminServerBuilder warnings(Supplier<List<String>> reasons) {
+        warnings.add(Objects.requireNonNull(reasons, "warnings"));
+        return this;
+    }
+
+    /**
+     * Adds a number to the status page, {@code /status} and {@code /metrics}.
+     *
+     * @param name lower-case words with dots, such as {@code orders.open}. The page shows a name that ends in
+     *     {@code bytes} in MiB
+     * @param description the label on the page
+     */
+    public AdminServerBuilder figure(String name, String description, DoubleSupplier value) {
+        ApplicationFigure figure = new ApplicationFigure(name, description, value);
+        if (figures.stream().anyMatch(other -> other.key().equals(figure.key()))) {
+            throw new IllegalArgumentException("figure: " + name + " appears twice");
+        }
+        figures.add(figure);
+        return this;
+    }
+
+    /** Sets further fields of {@code /status} and {@code /info}. They replace the node's fields of the same name. */
+    public AdminServerBuilder fields(Supplier<Map<String, ?>> more) {
+        fields = Objects.requireNonNull(more, "fields");
+        return this;
+    }
+
+    /**
+     * Serves the application's own Prometheus text as {@code /metrics}, such as {@code registry::scrape} of Micrometer.
+     * Bind {@code PaxosMetrics} to that registry. Default: the node's metrics, which need no library.
+     */
+    public AdminServerBuilder metrics(Supplier<String> prometheusText) {
+        metrics = Objects.requireNonNull(prometheusText, "metrics");
+        return this;
+    }
+
+    /** Names the application and its version in the footer of the status page. Default: none. */
+    public AdminServerBuilder application(String name) {
+        application = Objects.requireNonNull(name, "application");
+        return this;
+    }
+
+    /**
+     * Opens the port.
+     *
+     * @throws IOException if the address cannot be bound
+     */
+    public AdminServer start() throws IOException {
+        AdminSettings settings = new AdminSettings(
+                application,
+                secret,
+                List.copyOf(obstacles),
+                List.copyOf(warnings),
+                List.copyOf(figures),
+                fields,
+                metrics);
+        return AdminServer.open(address, settings, node);
+    }
+}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin;
+
+import io.paxos.PaxosNode;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.admin.member.MemberListing;
+import io.paxos.transport.netty.admin.member.MemberReply;
+import io.paxos.transport.netty.admin.member.MemberRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers the requests that change the members or the leader, or take a snapshot. No method blocks.
+ *
+ * <p>A web page cannot make a browser send {@code Authorization} to another origin, because the preflight fails here.
+ * A page can become the same origin through DNS rebinding. It still lacks the secret, and requests with an
+ * {@code Origin} are refused as well.
+ */
+final class ChangeRoutes {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+    private static final Set<String> PATHS = Set.of("/members", "/leader", "/snapshot");
+    private static final Pattern SPACES = Pattern.compile("\\s+");
+
+    private final @Nullable AdminSecret secret;
+
+    ChangeRoutes(@Nullable AdminSecret secret) {
+        this.secret = secret;
+    }
+
+    static boolean serves(String path) {
+        return PATHS.contains(path);
+    }
+
+    CompletableFuture<HttpReply> answer(HttpRequest request, String client, @Nullable AttachedNode current) {
+        HttpReply refusal = refusalOf(request);
+        if (refusal != null) {
+            return refusal.now();
+        }
+        if (current == null) {
+            return replyOf(MemberReply.NOT_A_MEMBER).now();
+        }
+        List<String> words = SPACES.splitAsStream(request.body().strip())
+                .filter(word -> !word.isEmpty())
+                .toList();
+        try {
+            return switch (request.path()) {
+                case "/members" ->
+                    current.members().change(MemberRequest.parse(words), client).thenApply(ChangeRoutes::replyOf);
+                case "/leader" -> transfer(current.node(), words, client);
+                default -> snapshot(current.node(), client).now();
+            };
+        } catch (IllegalArgumentException invalid) {
+            return HttpReply.text("400 Bad Request", "ERR INVALID " + invalid.getMessage())
+                    .now();
+        }
+    }
+
+    private @Nullable HttpReply refusalOf(HttpRequest request) {
+        if (!request.isPost()) {
+            return HttpReply.text("405 Method Not Allowed", "a change needs POST");
+        }
+        if (secret == null) {
+            return HttpReply.text("403 Forbidden", "NOPERM changes are off; give the server's admin port a secret");
+        }
+        if (request.hasOrigin()) {
+            return HttpReply.text("403 Forbidden", "NOPERM a web page cannot request a change");
+        }
+        return secret.isIn(request.authorization())
+                ? null
+                : HttpReply.text("401 Unauthorized", "NOPERM the secret is missing or wrong");
+    }
+
+    /** Lists the members. Any client may do that. */
+    static CompletableFuture<HttpReply> listMembers(@Nullable AttachedNode current) {
+        CompletableFuture<Optional<MemberListing>> listing = current == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : current.members().list();
+        return listing.thenApply(found -> found.map(each -> HttpReply.text("200 OK", String.join("\n", each.lines())))
+                .orElseGet(() -> replyOf(MemberReply.NOT_A_MEMBER))
+                .allowingPost());
+    }
+
+    private static HttpReply replyOf(MemberReply reply) {
+        String status =
+                switch (reply.kind()) {
+                    case DONE -> "200 OK";
+                    case REFUSED -> "409 Conflict";
+                    case OPEN -> "504 Gateway Timeout";
+                    case UNAVAILABLE -> "503 Service Unavailable";
+                };
+        return HttpReply.text(status, reply.text());
+    }
+
+    private static CompletableFuture<HttpReply> transfer(PaxosNode node, List<String> words, String client) {
+        if (words.size() > 1) {
+            throw new IllegalArgumentException("name at most one successor, such as n2");
+        }
+        NodeId self = node.configuration().node();
+        Optional<NodeId> target = words.stream().findFirst().map(NodeId::parse);
+        if (!node.isLeader()) {
+            String leader = node.leader()
+                    .filter(id -> !id.equals(self))
+                    .map(id -> "ask " + id)
+                    .orElse("try again");
+            return HttpReply.text("409 Conflict", "NOTLEADER " + self + " does not lead; " + leader)
+                    .now();
+        }
+        if (target.equals(Optional.of(self))) {
+            return HttpReply.text("200 OK", self + " leads").now();
+        }
+        LOG.info("{}: {} requests a leadership transfer", self, client);
+        return target.map(node::transferLeadership)
+                .orElseGet(node::transferLeadership)
+                .handle((leader, failure) -> {
+                    if (failure != null) {
+                        return HttpReply.text("409 Conflict", "ERR " + failure.getMessage());
+                    }
+                    return target.orElse(leader).equals(leader)
+                            ? HttpReply.text("200 OK", leader + " leads")
+                            : HttpReply.text("409 Conflict", "ERR " + leader + " has taken over instead");
+                });
+    }
+
+    /** Does not wait, because a large snapshot takes minutes. The field {@code snapshot_slot} shows the result. */
+    private static HttpReply snapshot(PaxosNode node, String client) {
+        NodeId self = node.configuration().node();
+        if (!node.health().isLive() || node.status().applied() == 0) {
+            return HttpReply.unavailable("TRYAGAIN this node has stopped, or has applied nothing yet");
+        }
+        LOG.info("{}: {} requests a snapshot", self, client);
+        var unused = node.snapshot().whenComplete((slot, failure) -> {
+            if (failure != null) {
+                LOG.warn("{}: the requested snapshot failed: {}", self, failure.toString());
+            }
+        });
+        return HttpReply.text("202 Accepted", "the snapshot has started");
+    }
+}

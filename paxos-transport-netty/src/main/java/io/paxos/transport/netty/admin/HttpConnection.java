@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.SocketChannel;
+import io.paxos.transport.netty.connect.EventLoops;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads one HTTP request, answers it, and ends the connection. A client has ten seconds for that. */
+@SuppressWarnings("FutureReturnValueIgnored") // the deadline closes a connection that fails or stalls
+final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+    private static final long CONNECTION_SECONDS_MAX = 10;
+
+    /** Answers requests. Runs on the event loop, and must not block. */
+    interface Routes {
+        /** @param client the address of the client, for the log */
+        CompletableFuture<HttpReply> answer(HttpRequest request, String client);
+    }
+
+    private final SocketChannel channel;
+    private final Routes routes;
+    private final HttpRequestParser parser = new HttpRequestParser();
+    private Future<?> deadline;
+    private boolean isReplyStarted;
+    private boolean isReplySent;
+
+    HttpConnection(SocketChannel channel, Routes routes) {
+        this.channel = channel;
+        this.routes = routes;
+        this.deadline = closeLater(channel);
+        channel.closeFuture().addListener(closed -> deadline.cancel(false));
+    }
+
+    private static Future<?> closeLater(SocketChannel channel) {
+        Runnable close = channel::close;
+        return channel.eventLoop().schedule(close, CONNECTION_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+        if (isReplyStarted) {
+            return;
+        }
+        try {
+            HttpRequest request = parser.add(bytes);
+            if (request != null) {
+                isReplyStarted = true;
+                answer(request);
+            }
+        } catch (HttpRequestParser.BadRequestException bad) {
+            isReplyStarted = true;
+            send(bad.reply());
+        }
+    }
+
+    private void answer(HttpRequest request) {
+        if (request.isPost()) {
+            deadline.cancel(false); // A change has its own timeout, which may be longer.
+        }
+        CompletableFuture.completedFuture(request)
+                .thenCompose(each -> routes.answer(each, String.valueOf(channel.remoteAddress())))
+                .exceptionally(HttpConnection::onRouteFailure)
+                .thenAccept(reply -> EventLoops.executeUnlessShutDown(channel.eventLoop(), () -> send(reply)));
+    }
+
+    private static HttpReply onRouteFailure(Throwable cause) {
+        LOG.error("the admin port could not answer a request", cause);
+        return HttpReply.text("500 Internal Server Error", "the request failed; see the server's log");
+    }
+
+    /** Closes only the output after the reply. Closing a socket with unread input could discard the reply. */
+    private void send(HttpReply reply) {
+        if (deadline.isCancelled() && channel.isOpen()) {
+            deadline = closeLater(channel);
+        }
+        channel.writeAndFlush(Unpooled.wrappedBuffer(reply.encode(parser.wantsBody(), Instant.now())))
+                .addListener(written -> {
+                    isReplySent = true;
+                    if (channel.isInputShutdown()) {
+                        channel.close();
+                    } else {
+                        channel.shutdownOutput();
+                    }
+                });
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent && (isReplySent || !isReplyStarted)) {
+            channel.close();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        LOG.debug("closes the admin connection of {}: {}", channel.remoteAddress(), cause.toString());
+        channel.close();
+    }
+}

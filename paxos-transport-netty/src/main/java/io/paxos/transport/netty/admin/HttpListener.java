@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.paxos.transport.netty.guard.OpenFiles;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Accepts HTTP connections on one non-blocking thread, so that a slow client delays no health check. The JDK's server
+ * would block a thread for each such client. At the connection limit, a new connection replaces the oldest.
+ */
+final class HttpListener implements AutoCloseable {
+    /** Maximum number of connections. The actual limit is lower if the process may open only few files. */
+    static final int CONNECTIONS_MAX = 256;
+
+    private static final int CONNECTIONS_MIN = 20;
+    private static final long CLOSE_MILLIS_MAX = 2_000;
+
+    private final EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("paxos-admin", true), NioIoHandler.newFactory());
+    /** Ordered by age. Only the event loop uses it. */
+    private final Set<SocketChannel> connections = new LinkedHashSet<>();
+
+    private final long connectionsMax = connectionLimit();
+
+    /** Binds the port, and returns its address. */
+    InetSocketAddress bind(InetSocketAddress address, HttpConnection.Routes routes) throws IOException {
+        var bindResult = new ServerBootstrap()
+                .group(eventLoop)
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        admit(channel);
+                        channel.pipeline().addLast(new HttpConnection(channel, routes));
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bindResult.isSuccess()) {
+            throw new IOException(bindResult.cause().getMessage(), bindResult.cause());
+        }
+        return (InetSocketAddress) bindResult.channel().localAddress();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a failure to close needs no reaction
+    private void admit(SocketChannel channel) {
+        if (connections.size() >= connectionsMax) {
+            connections.iterator().next().close();
+        }
+        connections.add(channel);
+        channel.closeFuture().addListener(closed -> connections.remove(channel));
+    }
+
+    /** Uses only a small share of the file descriptors, because the log needs them too. */
+    private static long connectionLimit() {
+        return Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, OpenFiles.limit() / 64));
+    }
+
+    @Override
+    public void close() {
+        eventLoop.shutdownGracefully(0, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly(CLOSE_MILLIS_MAX);
+    }
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin.member;
+
+import io.paxos.MembershipChange;
+import io.paxos.MembershipStatus;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
+import io.paxos.transport.netty.admin.report.InfoParser;
+import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.AddressList;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The arguments of a command that changes the membership. Servers and the command line use this parser. */
+public final class MemberRequest {
+
+    private static final long WAIT_MILLIS_MAX = 86_400_000;
+    private static final long VERSION_MAX = 999_999_999_999_999_999L;
+    private static final Pattern SIZES = Pattern.compile("(\\d{1,9})[,/](\\d{1,9})");
+
+    private final Deque<String> words;
+    private final List<UnaryOperator<MembershipChange>> edits = new ArrayList<>();
+    private long baseVersion;
+    private @Nullable Duration timeout;
+
+    private MemberRequest(List<String> words) {
+        this.words = new ArrayDeque<>(words);
+    }
+
+    /**
+     * Parses a subcommand, its arguments, and {@code [QUORUMS sizes] [BASE version] [FORCE] [WAIT millis]}.
+     *
+     * @throws IllegalArgumentException with a message that names the invalid word
+     */
+    public static MemberRequest parse(List<String> words) {
+        MemberRequest request = new MemberRequest(words);
+        request.edits.add(request.parseEdit());
+        while (!request.words.isEmpty()) {
+            request.parseOption();
+        }
+        return request;
+    }
+
+    /** Parses {@code majority}, {@code 4,2} or {@code 4/2}. */
+    public static QuorumSystem quorumsOf(String text) {
+        if (text.equalsIgnoreCase("majority")) {
+            return new QuorumSystem.Majority();
+        }
+        Matcher sizes = SIZES.matcher(text);
+        if (!sizes.matches()) {
+            throw new IllegalArgumentException("'" + text + "' is neither majority nor two sizes such as 4,2");
+        }
+        return new QuorumSystem.FlexibleSizes(Integer.parseInt(sizes.group(1)), Integer.parseInt(sizes.group(2)));
+    }
+
+    boolean hasBaseVersion() {
+        return baseVersion != 0;
+    }
+
+    Duration timeoutOr(Duration fallback) {
+        return timeout == null ? fallback : timeout;
+    }
+
+    /** Builds the change. It applies to the membership version given with {@code BASE}, or else to {@code current}. */
+    MembershipChange toChange(MembershipStatus current) {
+        MembershipChange change = MembershipChange.from(current);
+        for (UnaryOperator<MembershipChange> edit : edits) {
+            change = edit.apply(change);
+        }
+        return hasBaseVersion() ? change.baseVersion(baseVersion) : change;
+    }
+
+    private UnaryOperator<MembershipChange> parseEdit() {
+        String name = next("a subcommand");
+        return switch (name.toUpperCase(Locale.ROOT)) {
+            case "ADD" -> parseAdd();
+            case "REMOVE" -> parseEditOfNode(MembershipChange::remove);
+            case "REPLACE" -> parseReplace();
+            case "PROMOTE" -> parseEditOfNode(MembershipChange::promote);
+            case "DEMOTE" -> parseEditOfNode(MembershipChange::demote);
+            case "SET" -> parseSet();
+            case "QUORUMS" -> parseQuorums();
+            default ->
+                throw new IllegalArgumentException(
+                        "'" + name + "' is none of LIST, ADD, REMOVE, REPLACE, PROMOTE, DEMOTE, SET, QUORUMS");
+        };
+    }
+
+    private UnaryOperator<MembershipChange> parseEditOfNode(
+            BiFunction<MembershipChange, NodeId, MembershipChange> edit) {
+        NodeId node = nextNode();
+        return change -> edit.apply(change, node);
+    }
+
+    private UnaryOperator<MembershipChange> parseAdd() {
+        NodeId node = nextNode();
+        String address = nextAddress(node);
+        if ("LEARNER".equalsIgnoreCase(words.peek())) {
+            words.remove();
+            return change -> change.addLearner(node, address);
+        }
+        return change -> change.add(node, address);
+    }
+
+    private UnaryOperator<MembershipChange> parseReplace() {
+        NodeId node = nextNode();
+        if (words.isEmpty() || words.element().matches("(?i)QUORUMS|BASE|FORCE|WAIT")) {
+            return change -> change.replace(node);
+        }
+        NodeId successor = nextNode();
+        String address = nextAddress(successor);
+        return change -> change.replace(node, successor, address);
+    }
+
+    private UnaryOperator<MembershipChange> parseSet() {
+        Map<NodeId, Address> voters = AddressList.parseByNode("cluster", next("the list of voters"));
+        if (voters.size() > Membership.VOTERS_MAX) {
+            throw new IllegalArgumentException(
+                    "cluster: " + voters.size() + " members are outside the allowed range 1.." + Membership.VOTERS_MAX);
+        }
+        voters.forEach((node, address) -> edits.add(change -> change.address(node, address.toString())));
+        return change -> change.voters(voters.keySet());
+    }
+
+    private UnaryOperator<MembershipChange> parseQuorums() {
+        QuorumSystem quorums = quorumsOf(next("the quorum system"));
+        return change -> change.quorums(quorums);
+    }
+
+    private void parseOption() {
+        String name = words.remove();
+        switch (name.toUpperCase(Locale.ROOT)) {
+            case "QUORUMS" -> edits.add(parseQuorums());
+            case "FORCE" -> edits.add(MembershipChange::force);
+            case "BASE" -> baseVersion = nextNumber("the base version", VERSION_MAX);
+            case "WAIT" -> timeout = Duration.ofMillis(nextNumber("the time to wait", WAIT_MILLIS_MAX));
+            default -> throw new IllegalArgumentException("'" + name + "' is none of QUORUMS, BASE, FORCE, WAIT");
+        }
+    }
+
+    private NodeId nextNode() {
+        return NodeId.parse(next("a node id"));
+    }
+
+    private String nextAddress(NodeId node) {
+        String text = next("the address of " + node);
+        Address address = Address.parseOrNull(text.strip());
+        if (address == null) {
+            throw new IllegalArgumentException("'" + text + "' is not of the form host:port with a port in 1..65535");
+        }
+        return address.toString();
+    }
+
+    private long nextNumber(String meaning, long max) {
+        String word = next(meaning);
+        long number = InfoParser.number(word).orElse(0);
+        if (number < 1 || number > max) {
+            throw new IllegalArgumentException(meaning + " '" + word + "' is not an integer in 1.." + max);
+        }
+        return number;
+    }
+
+    private String next(String meaning) {
+        if (words.isEmpty()) {
+            throw new IllegalArgumentException(meaning + " is missing");
+        }
+        return words.remove();
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin.report;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The voters of a cluster, as the {@code INFO} of one node describes them. */
+public record Voters(InfoFields node) {
+
+    /** Part of the health reason of a node whose TLS with a member works only on the open connection. */
+    private static final String TLS_WILL_FAIL = "will fail after the next restart";
+
+    /** Returns the ids of the voters. The list is empty until the node knows a membership. */
+    public List<String> all() {
+        return node.members().stream()
+                .filter(id -> node.parts("member_" + id).text("role").equals("voter"))
+                .toList();
+    }
+
+    /** Returns the voters that the node reaches, and that still have their vote. */
+    public List<String> available() {
+        return all().stream().filter(id -> node.reaches(id) && !hasLostVote(id)).toList();
+    }
+
+    private boolean hasLostVote(String id) {
+        return id.equals(node.text("node"))
+                ? isWithoutVote()
+                : node.parts("member_" + id).text("vote").equals("lost");
+    }
+
+    private boolean isWithoutVote() {
+        return node.text("role").equals("follower_without_vote");
+    }
+
+    /**
+     * Returns why the cluster tolerates fewer failures than it should, so that no further node may be restarted.
+     *
+     * @param isRelevant selects the other voters to check
+     */
+    public List<String> restartObstacles(Predicate<String> isRelevant) {
+        String self = node.text("node");
+        List<String> obstacles = new ArrayList<>();
+        if (isWithoutVote()) {
+            obstacles.add(describeLostVote(self));
+        }
+        if (node.text("membership_complete").equals("no")) {
+            obstacles.add("a membership change is not complete");
+        }
+        if (node.reasons().contains(TLS_WILL_FAIL)) {
+            obstacles.add(self + " expects TLS to fail after a restart: correct the certificates or CA files");
+        }
+        for (String id : all()) {
+            if (id.equals(self) || !isRelevant.test(id)) {
+                continue;
+            }
+            if (!node.reaches(id)) {
+                obstacles.add(self + " cannot reach the voter " + id);
+            } else if (hasLostVote(id)) {
+                obstacles.add(describeLostVote(id));
+            }
+        }
+        return obstacles;
+    }
+
+    private static String describeLostVote(String id) {
+        return id + " has no vote: run `member replace " + id + "`";
+    }
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.StateMachine;
+import io.paxos.testing.TestCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the guards of the paths that change a cluster. {@code AdminCommandsTest} tests the changes themselves. */
+class AdminChangesTest {
+
+    private static final String SECRET = "0123456789abcdef";
+    private static final String AUTHORIZED = "Authorization: Bearer " + SECRET + "\r\n";
+
+    private TestCluster<StateMachine> cluster;
+    private AdminServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster = TestCluster.of(1, () -> entry -> entry.command());
+        server = AdminServer.on("127.0.0.1", 0)
+                .node(cluster.node(1))
+                .secret("\ufeff" + SECRET + "\r\n")
+                .start();
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+        server.close();
+    }
+
+    /** Returns the status code and the body. */
+    private String exchange(String method, String path, String headers, String body) throws IOException {
+        try (Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(), server.localAddress().getPort())) {
+            socket.setSoTimeout(30_000);
+            String request = method + " " + path + " HTTP/1.1\r\n" + headers + "Content-Length: " + body.length();
+            socket.getOutputStream().write((request + "\r\n\r\n" + body).getBytes(UTF_8));
+            String reply = new String(socket.getInputStream().readAllBytes(), UTF_8);
+            assertFalse(reply.contains("Access-Control"), reply);
+            return reply.substring(9, 13)
+                    + reply.substring(reply.indexOf("\r\n\r\n")).strip();
+        }
+    }
+
+    @Test
+    void everyChangeNeedsPostAndTheSecretAndNoOrigin() throws IOException {
+        String wrong = "401 NOPERM the secret is missing or wrong";
+        for (String path : List.of("/members", "/leader", "/snapshot")) {
+            assertEquals(wrong, exchange("POST", path, "", ""));
+            assertEquals(wrong, exchange("POST", path, "Authorization: Bearer " + SECRET + "0\r\n", ""));
+            assertEquals(wrong, exchange("POST", path, "Authorization: Basic " + SECRET + "\r\n", ""));
+            assertEquals(wrong, exchange("POST", path + "?secret=" + SECRET, "Cookie: " + SECRET + "\r\n", SECRET));
+            assertEquals(
+                    "403 NOPERM a web page cannot request a change",
+                    exchange("POST", path, AUTHORIZED + "Origin: null\r\n", ""));
+            assertEquals("405 a change needs POST", exchange("OPTIONS", path, AUTHORIZED, ""));
+        }
+        assertEquals("405 a change needs POST", exchange("GET", "/snapshot", AUTHORIZED, ""));
+        assertEquals(0, cluster.node(1).status().snapshotSlot());
+    }
+
+    @Test
+    void theSecretOpensTheChanges() throws IOException {
+        assertEquals("200 n1 leads", exchange("POST", "/leader", "authorization:  bearer " + SECRET + "\r\n", "n1\n"));
+        assertEquals("202 the snapshot has started", exchange("POST", "/snapshot", AUTHORIZED, ""));
+        assertTrue(exchange("POST", "/members", AUTHORIZED, "remove n1").startsWith("409 ERR INVALID "));
+        assertTrue(exchange("GET", "/members", "", "").startsWith("200 version=1 complete=yes"));
+    }
+
+    @Test
+    void aMalformedChangeIsExplained() throws IOException {
+        assertEquals("400 ERR INVALID a node id is missing", exchange("POST", "/members", AUTHORIZED, "remove"));
+        assertEquals(
+                "400 ERR INVALID target: n7 is not one of the other voters of [n1]",
+                exchange("POST", "/leader", AUTHORIZED, "n7"));
+        assertEquals("413 the body exceeds 16 KiB", exchange("POST", "/members", AUTHORIZED, "x".repeat(20_000)));
+        assertTrue(exchange("POST", "/members", "Transfer-Encoding: chunked\r\n", "")
+                .startsWith("411 "));
+    }
+
+    @Test
+    void aWeakSecretIsRefusedAndNotQuoted() {
+        for (String weak : List.of("", "hunter2", "two words are no secret")) {
+            var refusal = assertThrows(IllegalArgumentException.class, () -> AdminServer.on("::1", 0)
+                    .secret(weak));
+            assertTrue(refusal.getMessage().startsWith("secret: must be 16 to 1,024"), refusal::toString);
+            assertTrue(weak.isEmpty() || !refusal.getMessage().contains(weak));
+        }
+    }
+}
