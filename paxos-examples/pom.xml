@@ -146,6 +146,19 @@
       <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- SpringBootPageIT runs the service of docs/spring-boot.md. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-logging</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- The benchmarks in src/jmh/java compile with the tests. The profile "benchmarks" runs them. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>

@@ -15,4 +15,10 @@ public final class CommandTooLargeException extends PaxosException {
     public boolean mayHaveBeenApplied() {
         return false;
     }
+
+    /** Returns false, because the command stays too large. */
+    @Override
+    public boolean isTransient() {
+        return false;
+    }
 }

@@ -22,4 +22,10 @@ public final class InvalidCommandException extends PaxosException {
     public boolean mayHaveBeenApplied() {
         return false;
     }
+
+    /** Returns false, because the state machine would refuse the command again. */
+    @Override
+    public boolean isTransient() {
+        return false;
+    }
 }

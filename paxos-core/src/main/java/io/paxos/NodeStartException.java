@@ -24,4 +24,10 @@ public final class NodeStartException extends PaxosException {
     public boolean mayHaveBeenApplied() {
         return false;
     }
+
+    /** Returns false, because an operator must act first. */
+    @Override
+    public boolean isTransient() {
+        return false;
+    }
 }

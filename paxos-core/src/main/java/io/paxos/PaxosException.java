@@ -18,4 +18,12 @@ public abstract class PaxosException extends RuntimeException {
 
     /** Returns whether the command may have taken effect, or still may. If not, it is safe to submit it again. */
     public abstract boolean mayHaveBeenApplied();
+
+    /**
+     * Returns whether the same request may succeed later, or through another node. It is false if the request itself is
+     * at fault. Retry a command only if this is true, and {@link #mayHaveBeenApplied()} is false.
+     */
+    public boolean isTransient() {
+        return true;
+    }
 }

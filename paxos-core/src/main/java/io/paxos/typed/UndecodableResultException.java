@@ -23,4 +23,10 @@ public final class UndecodableResultException extends PaxosException {
     public boolean mayHaveBeenApplied() {
         return isOfCommand;
     }
+
+    /** Returns false, because the codec would fail again. */
+    @Override
+    public boolean isTransient() {
+        return false;
+    }
 }

@@ -78,7 +78,7 @@ class TypedLogTest {
                     Codecs.of(Codec.STRING, Codec.LONG).on(cluster.leader()).submit("one"));
             var sums = Sums.CODECS.on(cluster.leader());
 
-            assertInstanceOf(InvalidCommandException.class, refusal);
+            assertFalse(assertInstanceOf(InvalidCommandException.class, refusal).isTransient());
             assertTrue(refusal.getMessage().endsWith("cannot decode 3 bytes: a long has 8 bytes"), refusal::toString);
             assertInstanceOf(InvalidCommandException.class, failureOf(sums.submit(Long.MAX_VALUE)));
             assertThrows(IllegalArgumentException.class, () -> sums.submitAll(Arrays.asList(5L, null)));

@@ -55,15 +55,18 @@ class GettingStartedTest {
     void readmeSnippetsCompile() throws IOException {
         SnippetCompiler.compile(List.of("""
                 import io.paxos.*;
-                import io.paxos.model.Entry;
                 import io.paxos.transport.netty.NettyTransport;
-                import java.io.*;
-                import java.math.BigInteger;
+                import io.paxos.typed.*;
                 import java.nio.file.Path;
                 import java.time.Duration;
 
                 final class Readme { void run() { %s } }
                 """.formatted(String.join("", readme.codeBlocks("java")))), project);
+    }
+
+    @Test
+    void theCounterOfTheReadmeHasAtMost15Lines() {
+        assertTrue(String.join("", readme.codeBlocks("java")).lines().count() <= 15);
     }
 
     @Test
@@ -80,7 +83,7 @@ class GettingStartedTest {
 
     private static MarkdownPage withFreePorts(MarkdownPage page) {
         String text = page.text();
-        for (String port : Set.copyOf(MarkdownPage.findAll("127\\.0\\.0\\.1:(\\d+)", text))) {
+        for (String port : Set.copyOf(MarkdownPage.findAll("\\b([78]\\d0\\d)\\b", text))) {
             text = text.replaceAll("\\b" + port + "\\b", Integer.toString(Ports.free()));
         }
         return new MarkdownPage(page.file(), text);

@@ -17,20 +17,30 @@ import javax.tools.ToolProvider;
 
 /** Compiles Java code of the manual. */
 final class SnippetCompiler {
+    private static final String LIBRARY = "paxos-[^/]*/target/classes|(paxos|netty|slf4j-api)-[^/]*(?<!tests)\\.jar";
+
     /** Only the library and its dependencies, as in the reader's project. */
-    static final String CLASS_PATH = Arrays.stream(
-                    System.getProperty("java.class.path").split(File.pathSeparator, -1))
-            .filter(entry ->
-                    entry.matches(".*/(paxos-[^/]*/target/classes|(paxos|netty|slf4j-api)-[^/]*(?<!tests)\\.jar)"))
-            .collect(Collectors.joining(File.pathSeparator));
+    static final String CLASS_PATH = classPath(".*/(" + LIBRARY + ")");
 
     private SnippetCompiler() {}
 
-    /** Compiles the sources into the directory. Each file gets the name of its first final class. */
+    /** Returns the entries of this JVM's class path that match. */
+    static String classPath(String regex) {
+        return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(entry -> entry.matches(regex))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
     static void compile(List<String> sources, Path directory) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", CLASS_PATH, "-d", directory.toString()));
+        compile(sources, CLASS_PATH, directory);
+    }
+
+    /** Compiles the sources into the directory. Each file gets the name of its first public or final class. */
+    static void compile(List<String> sources, String classPath, Path directory) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath, "-d", directory.toString()));
         for (String source : sources) {
-            String name = MarkdownPage.findAll("final class (\\w+)", source).get(0);
+            String name = MarkdownPage.findAll("(?:public|final) class (\\w+)", source)
+                    .get(0);
             arguments.add(
                     Files.writeString(directory.resolve(name + ".java"), source).toString());
         }

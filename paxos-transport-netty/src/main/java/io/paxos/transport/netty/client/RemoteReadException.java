@@ -27,4 +27,10 @@ public final class RemoteReadException extends PaxosException {
     public boolean mayHaveBeenApplied() {
         return false;
     }
+
+    /** Returns false if the query is too large, or the state machine has thrown. */
+    @Override
+    public boolean isTransient() {
+        return reason != ReadRefusal.TOO_LARGE && reason != ReadRefusal.THREW;
+    }
 }
