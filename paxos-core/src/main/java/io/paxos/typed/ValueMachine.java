@@ -45,7 +45,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     @FunctionalInterface
     public interface Step<S, C, R> {
 
-        /** @param entry the command's position, agreed time and session */
+        /** Applies a command. The entry has its position, agreed time and session. */
         Transition<S, R> apply(S state, C command, Entry entry);
     }
 

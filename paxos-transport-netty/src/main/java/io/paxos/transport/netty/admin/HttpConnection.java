@@ -23,7 +23,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** Answers requests. Runs on the event loop, and must not block. */
     interface Routes {
-        /** @param client the address of the client, for the log */
+        /** Returns the reply. The client's address is for the log. */
         CompletableFuture<HttpReply> answer(HttpRequest request, String client);
     }
 

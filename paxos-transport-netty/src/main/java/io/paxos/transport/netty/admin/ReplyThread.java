@@ -29,8 +29,8 @@ final class ReplyThread {
             return HttpReply.unavailable("too many requests are waiting; try again")
                     .now();
         }
-        return CompletableFuture.supplyAsync(work, executor)
-                .thenCompose(reply -> reply)
+        return CompletableFuture.completedFuture(work)
+                .thenComposeAsync(Supplier::get, executor)
                 .whenComplete((reply, failure) -> capacity.release());
     }
 
