@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
-import io.paxos.model.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,7 @@ class BatchingLogTest {
     private final BatchingLog log = new BatchingLog(target, loop::add);
 
     /** Records each batch, and answers each request with its key. */
-    private static final class EchoTarget implements BatchingLog.Target {
+    private static final class EchoTarget extends StubKvLog implements BatchingLog.Target {
         final List<String> batches = new ArrayList<>();
         boolean fails;
 
@@ -48,26 +47,6 @@ class BatchingLogTest {
                             ? CompletableFuture.<byte[]>failedFuture(new IllegalStateException("refused"))
                             : CompletableFuture.completedFuture(key))
                     .toList();
-        }
-
-        @Override
-        public CompletableFuture<byte[]> submit(KvCommand command) {
-            throw new AssertionError("a single write");
-        }
-
-        @Override
-        public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
-            throw new AssertionError("a single read");
-        }
-
-        @Override
-        public CompletableFuture<byte[]> submitOnce(OnceCommand command) {
-            throw new AssertionError("ONCE");
-        }
-
-        @Override
-        public CompletableFuture<byte[]> transferLeadership(NodeId successor) {
-            throw new AssertionError("FAILOVER");
         }
     }
 

@@ -12,7 +12,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.ReadLevel;
-import io.paxos.model.NodeId;
 import io.paxos.transport.netty.guard.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -256,7 +255,7 @@ class ClientMemoryTest {
         }
     }
 
-    private final class QueuedLog implements KvLog {
+    private final class QueuedLog extends StubKvLog {
         private CompletableFuture<byte[]> enqueue(Supplier<byte[]> work) {
             return CompletableFuture.supplyAsync(work, applyQueue::add);
         }
@@ -269,16 +268,6 @@ class ClientMemoryTest {
         @Override
         public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
             return enqueue(() -> gate.read(() -> store.execute(command)));
-        }
-
-        @Override
-        public CompletableFuture<byte[]> submitOnce(OnceCommand command) {
-            throw new AssertionError("unexpected ONCE command");
-        }
-
-        @Override
-        public CompletableFuture<byte[]> transferLeadership(NodeId target) {
-            throw new AssertionError("unexpected leadership transfer");
         }
     }
 }

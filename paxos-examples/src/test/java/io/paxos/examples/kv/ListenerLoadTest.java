@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.ReadLevel;
-import io.paxos.model.NodeId;
 import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -57,26 +55,11 @@ class ListenerLoadTest {
         }
     }
 
-    private final class SilentLog implements KvLog {
+    private final class SilentLog extends StubKvLog {
         @Override
         public CompletableFuture<byte[]> submit(KvCommand command) {
             writes.incrementAndGet();
             return new CompletableFuture<>();
-        }
-
-        @Override
-        public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
-            throw new AssertionError("unexpected read");
-        }
-
-        @Override
-        public CompletableFuture<byte[]> submitOnce(OnceCommand command) {
-            throw new AssertionError("unexpected ONCE command");
-        }
-
-        @Override
-        public CompletableFuture<byte[]> transferLeadership(NodeId target) {
-            throw new AssertionError("unexpected leadership transfer");
         }
     }
 }

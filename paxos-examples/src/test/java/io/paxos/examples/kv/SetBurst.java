@@ -2,14 +2,11 @@
 package io.paxos.examples.kv;
 
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.paxos.ReadLevel;
 import io.paxos.model.Entry;
-import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** A pipeline of SETs of 256 bytes, and a server connection over a store without replication. */
 final class SetBurst {
@@ -36,7 +33,7 @@ final class SetBurst {
     }
 
     /** Applies each command at once, on the caller's thread. */
-    private static final class NoLog implements KvLog {
+    private static final class NoLog extends StubKvLog {
 
         private final KvStateMachine machine = new KvStateMachine();
 
@@ -44,21 +41,6 @@ final class SetBurst {
         public CompletableFuture<byte[]> submit(KvCommand command) {
             Entry entry = new Entry(new Position(1, 0), 0, SessionId.NONE, command.encode());
             return CompletableFuture.completedFuture(machine.apply(entry));
-        }
-
-        @Override
-        public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
-            throw new IllegalStateException("unexpected read");
-        }
-
-        @Override
-        public CompletableFuture<byte[]> submitOnce(OnceCommand command) {
-            throw new IllegalStateException("unexpected ONCE command");
-        }
-
-        @Override
-        public CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target) {
-            throw new IllegalStateException("unexpected leadership transfer");
         }
     }
 }

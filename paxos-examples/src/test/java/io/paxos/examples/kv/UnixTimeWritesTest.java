@@ -9,13 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
-import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** A wait before the log does not move a deadline. The test controls the clock, and when the log has a leader. */
@@ -97,7 +95,7 @@ class UnixTimeWritesTest {
                 .toList();
     }
 
-    private final class WaitingLog implements KvLog {
+    private final class WaitingLog extends StubKvLog {
 
         @Override
         public CompletableFuture<byte[]> submit(KvCommand command) {
@@ -122,11 +120,6 @@ class UnixTimeWritesTest {
         @Override
         public CompletableFuture<byte[]> submitOnce(OnceCommand command) {
             return submit(command.command());
-        }
-
-        @Override
-        public CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target) {
-            throw new UnsupportedOperationException();
         }
     }
 }
