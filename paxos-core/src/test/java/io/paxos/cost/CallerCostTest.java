@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,13 +63,10 @@ class CallerCostTest {
     @Test
     void commandsOfSubmitAllShareASlot() {
         Bound bound = new Bound("submitAll", "slots per call", 1.1, "CommandSubmitter.submitAll");
-        List<byte[]> commands = Collections.nCopies(COMMANDS, new byte[256]);
-        Costs.of(BLOCKS_MAX, costs -> {
-            long before = appliedSlot();
+        assertSlotsPerRound(bound, commands -> {
             for (int round = 0; round < ROUNDS; round++) {
                 node.submitAll(commands).forEach(CompletableFuture::join);
             }
-            costs.saw(bound, (double) (appliedSlot() - before) / ROUNDS);
         });
     }
 
@@ -76,13 +74,20 @@ class CallerCostTest {
     @Test
     void callbacksOfASlotSubmitIntoOneSlot() {
         Bound bound = new Bound("closed loop", "slots per round", 1.5, "OpenSubmissions");
-        List<byte[]> commands = Collections.nCopies(COMMANDS, new byte[256]);
-        Costs.of(BLOCKS_MAX, costs -> {
-            long before = appliedSlot();
+        assertSlotsPerRound(bound, commands -> {
             List<CompletableFuture<byte[]>> chains = node.submitAll(commands).stream()
                     .map(first -> continueChain(first, ROUNDS - 1))
                     .toList();
             chains.forEach(CompletableFuture::join);
+        });
+    }
+
+    /** @param load runs {@link #ROUNDS} rounds of the given commands, and waits for their results */
+    private void assertSlotsPerRound(Bound bound, Consumer<List<byte[]>> load) {
+        List<byte[]> commands = Collections.nCopies(COMMANDS, new byte[256]);
+        Costs.of(BLOCKS_MAX, costs -> {
+            long before = appliedSlot();
+            load.accept(commands);
             costs.saw(bound, (double) (appliedSlot() - before) / ROUNDS);
         });
     }
