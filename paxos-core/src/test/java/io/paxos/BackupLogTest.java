@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import static io.paxos.LocalCluster.PATIENCE;
+import static io.paxos.Eventually.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -79,7 +79,7 @@ final class BackupLogTest {
                 .electionTimeout(Duration.ofMillis(20), Duration.ofMillis(40))
                 .stateMachine(machine)
                 .start();
-        node.awaitReady(PATIENCE);
+        node.awaitReady(TIMEOUT);
         return node;
     }
 
@@ -87,7 +87,7 @@ final class BackupLogTest {
         for (int i = 0; i < count; i++) {
             byte[] command = new byte[bytes];
             command[0] = (byte) i;
-            node.submitAndWait(command, PATIENCE);
+            node.submitAndWait(command, TIMEOUT);
         }
     }
 

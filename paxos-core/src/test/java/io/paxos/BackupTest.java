@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
+import static io.paxos.Eventually.TIMEOUT;
+import static io.paxos.RecordingMachine.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,6 +15,7 @@ import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.storage.FileStorage;
+import io.paxos.testing.TestCluster;
 import io.paxos.transport.InProcessNetwork;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
@@ -33,7 +34,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,7 +97,7 @@ final class BackupTest {
 
     private PaxosNode start(String name, StateMachine machine) {
         PaxosNode node = builder(name, machine).start();
-        node.awaitReady(PATIENCE);
+        node.awaitReady(TIMEOUT);
         return node;
     }
 
@@ -107,7 +107,7 @@ final class BackupTest {
 
     private static long write(PaxosNode node) {
         return assertInstanceOf(
-                        Outcome.Done.class, node.execute(bytes("x"), PATIENCE).join())
+                        Outcome.Done.class, node.execute(bytes("x"), TIMEOUT).join())
                 .position()
                 .slot();
     }
@@ -119,25 +119,21 @@ final class BackupTest {
 
     @Test
     void backupsOfAFollowerAndALearnerUnderLoadHoldTheStateOfTheirSlot() throws IOException {
-        try (LocalCluster cluster = new LocalCluster(home, 3, 1)) {
-            List<HashingMachine> machines =
-                    Stream.generate(HashingMachine::new).limit(4).toList();
-            for (int number = 1; number <= 4; number++) {
-                cluster.start(number, cluster.builder(number).stateMachine(machines.get(number - 1)));
-            }
-            int leader = cluster.leader();
+        try (var cluster = TestCluster.builder(HashingMachine::new).learners(1).start()) {
+            PaxosNode leader = cluster.leader();
             AtomicBoolean loading = new AtomicBoolean(true);
             CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
                 while (loading.get()) {
-                    write(cluster.node(leader));
+                    write(leader);
                 }
             });
-            for (int number : List.of(leader % 3 + 1, 4)) {
-                HashingMachine original = machines.get(number - 1);
+            for (PaxosNode node : List.of(cluster.followers().get(0), cluster.node(4))) {
+                int number = node.status().node().number();
+                HashingMachine original = cluster.machine(node);
                 Eventually.eventually("load", () -> original.hashAfterSlot.size() > 10);
-                cluster.node(number).snapshot().join();
+                node.snapshot().join();
                 Path file = home.resolve("file");
-                BackupInfo info = Backup.copy(home.resolve("n" + number), file);
+                BackupInfo info = Backup.copy(cluster.directory(number), file);
                 assertEquals(info, Backup.verify(file));
                 assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
                 assertEquals(info.slot(), restore("file", "from-" + number).certainSlot());
@@ -180,18 +176,18 @@ final class BackupTest {
 
     @Test
     void stateMachineWithoutSnapshotsIsRestoredFromItsLog() throws IOException {
-        try (PaxosNode node = start("old", new LocalCluster.Remembering())) {
+        try (PaxosNode node = start("old", new RecordingMachine())) {
             write(node);
         }
         restore("old", "new");
         InProcessNetwork network = new InProcessNetwork();
-        try (PaxosNode first = builder("new", new LocalCluster.Remembering())
+        try (PaxosNode first = builder("new", new RecordingMachine())
                         .transport(network.transport(N1))
                         .start();
-                PaxosNode second = joining("new", new LocalCluster.Remembering(), network)) {
-            assertArrayEquals(bytes("2"), first.submitAndWait(bytes("y"), PATIENCE));
+                PaxosNode second = joining("new", new RecordingMachine(), network)) {
+            assertArrayEquals(bytes("2"), first.submitAndWait(bytes("y"), TIMEOUT));
             addVoter(first);
-            assertArrayEquals(bytes("3"), second.submitAndWait(bytes("z"), PATIENCE));
+            assertArrayEquals(bytes("3"), second.submitAndWait(bytes("z"), TIMEOUT));
         }
     }
 
@@ -304,9 +300,9 @@ final class BackupTest {
     }
 
     private static void addVoter(PaxosNode node) {
-        node.awaitReady(PATIENCE);
+        node.awaitReady(TIMEOUT);
         MembershipOutcome outcome = node.changeMembership(
-                        MembershipChange.from(node.status().membership()).add(N2), PATIENCE)
+                        MembershipChange.from(node.status().membership()).add(N2), TIMEOUT)
                 .join();
         assertInstanceOf(MembershipOutcome.Done.class, outcome, outcome::toString);
     }

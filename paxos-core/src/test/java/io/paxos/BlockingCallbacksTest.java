@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
-import static io.paxos.LocalCluster.text;
+import static io.paxos.RecordingMachine.bytes;
+import static io.paxos.RecordingMachine.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.Path;
+import io.paxos.testing.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +19,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,26 +38,26 @@ class BlockingCallbacksTest {
     private final CompletableFuture<Void> chained = new CompletableFuture<>();
 
     private final HookedMachine machine = new HookedMachine();
-    private LocalCluster cluster;
+    private final TestCluster<HookedMachine> cluster = TestCluster.builder(HookedMachine::new)
+            .voters(1)
+            .configure(HookedMachine::useShortTimeouts)
+            .build();
 
-    @BeforeEach
-    void createCluster(@TempDir Path directory) {
-        cluster = new LocalCluster(directory, 1);
-    }
-
-    private PaxosNode start(UnaryOperator<NodeBuilder> settings) {
-        PaxosNode node = cluster.start(1, settings.apply(machine.builder(cluster, 1)));
-        node.awaitReady(PATIENCE);
+    private PaxosNode start(Consumer<NodeBuilder> settings) {
+        PaxosNode node = cluster.start(1, machine, settings);
+        node.awaitReady(TIMEOUT);
         return node;
     }
 
     private PaxosNode startWith(String executor) {
         machine.onApply = chained::join;
-        return start(builder -> switch (executor) {
-            case "direct" -> builder.completionExecutor(Runnable::run);
-            case "single" -> builder.completionExecutor(singleThread);
-            case "inline" -> builder.completeInline();
-            default -> builder;
+        return start(builder -> {
+            switch (executor) {
+                case "direct" -> builder.completionExecutor(Runnable::run);
+                case "single" -> builder.completionExecutor(singleThread);
+                case "inline" -> builder.completeInline();
+                default -> {}
+            }
         });
     }
 
@@ -76,8 +74,8 @@ class BlockingCallbacksTest {
         PaxosNode node = startWith(executor);
         List<CompletableFuture<byte[]>> results = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            results.add(node.submit(bytes("c" + i), PATIENCE).thenApply(first -> node.submit(first, PATIENCE)
-                    .thenApply(second -> node.submitAndWait(second, PATIENCE))
+            results.add(node.submit(bytes("c" + i), TIMEOUT).thenApply(first -> node.submit(first, TIMEOUT)
+                    .thenApply(second -> node.submitAndWait(second, TIMEOUT))
                     .join()));
         }
         chained.complete(null);
@@ -148,23 +146,23 @@ class BlockingCallbacksTest {
         started.complete(start(builder -> builder.listener(new NodeListener() {
             @Override
             public void ready() {
-                fromListener.complete(started.join().submitAndWait(bytes("a"), PATIENCE));
+                fromListener.complete(started.join().submitAndWait(bytes("a"), TIMEOUT));
                 release.join();
             }
         })));
         assertEquals("a", text(fromListener.get()));
-        assertEquals("b", text(started.get().submitAndWait(bytes("b"), PATIENCE)));
+        assertEquals("b", text(started.get().submitAndWait(bytes("b"), TIMEOUT)));
     }
 
     @Test
     void anInlineCallbackThatWouldWaitForItselfGetsAnException() {
         PaxosNode node = startWith("inline");
-        CompletableFuture<byte[]> nested = node.submit(bytes("a")).thenApply(a -> node.submitAndWait(a, PATIENCE));
+        CompletableFuture<byte[]> nested = node.submit(bytes("a")).thenApply(a -> node.submitAndWait(a, TIMEOUT));
         chained.complete(null);
         assertInstanceOf(
                 IllegalStateException.class,
                 assertThrows(ExecutionException.class, nested::get).getCause());
-        node.submitAndWait(bytes("b"), PATIENCE);
+        node.submitAndWait(bytes("b"), TIMEOUT);
         assertEquals(List.of("a", "b"), machine.applied);
     }
 }

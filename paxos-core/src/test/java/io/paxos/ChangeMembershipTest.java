@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
+import static io.paxos.RecordingMachine.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,6 +16,7 @@ import io.paxos.MembershipOutcome.Unknown;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
+import io.paxos.testing.TestCluster;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,6 +31,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +42,7 @@ class ChangeMembershipTest {
     @TempDir
     Path directory;
 
-    private LocalCluster cluster;
+    private TestCluster<CommandCount> cluster;
     private final AtomicLong increments = new AtomicLong();
 
     /** Counts its commands. */
@@ -76,33 +78,29 @@ class ChangeMembershipTest {
     }
 
     private void found(int voters) {
-        cluster = new LocalCluster(directory, voters);
-        for (int number = 1; number <= voters; number++) {
-            cluster.start(number, builder(number));
-        }
-        for (int number = 1; number <= voters; number++) {
-            cluster.node(number).awaitReady(PATIENCE);
-        }
+        cluster = TestCluster.builder(CommandCount::new)
+                .voters(voters)
+                .directory(directory)
+                .configure(builder -> builder.alpha(64)
+                        .heartbeat(Duration.ofMillis(20))
+                        .retransmit(Duration.ofMillis(30))
+                        .electionTimeout(Duration.ofMillis(200), Duration.ofMillis(300)))
+                .start();
         increment(1);
     }
 
-    private NodeBuilder builder(int number) {
-        return cluster.builder(number)
-                .stateMachine(new CommandCount())
-                .alpha(64)
-                .heartbeat(Duration.ofMillis(20))
-                .retransmit(Duration.ofMillis(30))
-                .electionTimeout(Duration.ofMillis(200), Duration.ofMillis(300));
+    private PaxosNode start(int number, Consumer<NodeBuilder> settings) {
+        return cluster.start(number, new CommandCount(), settings);
     }
 
     private void join(int... numbers) {
         for (int number : numbers) {
-            cluster.start(number, builder(number).formatIfEmpty(false).join(true));
+            start(number, builder -> builder.formatIfEmpty(false).join(true));
         }
     }
 
     private void stop(int... numbers) {
-        Arrays.stream(numbers).forEach(cluster::stop);
+        Arrays.stream(numbers).mapToObj(cluster::node).forEach(cluster::stop);
     }
 
     private static NodeId id(int number) {
@@ -122,7 +120,7 @@ class ChangeMembershipTest {
     }
 
     private MembershipOutcome submit(int number, MembershipChange change) {
-        return cluster.node(number).changeMembership(change, PATIENCE).join();
+        return cluster.node(number).changeMembership(change, TIMEOUT).join();
     }
 
     private Done complete(int number, MembershipChange change) {
@@ -149,12 +147,12 @@ class ChangeMembershipTest {
 
     /** Submits a command, and checks that every earlier command took effect exactly once. */
     private void increment(int number) {
-        byte[] count = cluster.node(number).submitAndWait(bytes("+"), PATIENCE);
+        byte[] count = cluster.node(number).submitAndWait(bytes("+"), TIMEOUT);
         assertEquals(increments.incrementAndGet(), ByteBuffer.wrap(count).getLong());
     }
 
     private Done completeUnderLoad(int number, MembershipChange change, int writer) {
-        var outcome = cluster.node(number).changeMembership(change, PATIENCE);
+        var outcome = cluster.node(number).changeMembership(change, TIMEOUT);
         while (!outcome.isDone()) {
             increment(writer);
         }
@@ -169,7 +167,7 @@ class ChangeMembershipTest {
             cluster.node(number).snapshot().join();
         }
         MembershipChange change = edit(2).add(id(3), "third:7101");
-        PaxosNode third = cluster.start(3, builder(3).join(true).alpha(8).clientAddress("third:7001"));
+        PaxosNode third = start(3, builder -> builder.join(true).alpha(8).clientAddress("third:7001"));
         assertTrue(third.health().toString().contains("waits to be added"), third.health()::toString);
         assertEquals(Reason.INVALID, ((Refused) submit(3, edit(3).add(id(3)))).reason());
 
@@ -186,7 +184,7 @@ class ChangeMembershipTest {
         eventually(
                 "the client address spreads",
                 () -> cluster.node(1).clients().clientAddress(id(3)).equals(Optional.of("third:7001")));
-        eventually("the leader knows every lag", () -> membership(cluster.leader()).members().stream()
+        eventually("the leader knows every lag", () -> cluster.leader().status().membership().members().stream()
                 .allMatch(member -> member.reachable() && member.lagSlots().equals(OptionalLong.of(0))));
         stop(1);
         increment(3);
@@ -197,15 +195,15 @@ class ChangeMembershipTest {
         found(3);
         stop(3);
         Path empty = directory.resolve("empty");
-        cluster.start(3, builder(3).directory(empty).rejoin(true));
+        start(3, builder -> builder.directory(empty).rejoin(true));
         completeUnderLoad(1, edit(1).replace(id(3)), 3);
         increment(3);
         stop(3);
 
-        cluster.start(3, builder(3));
+        cluster.start(3);
         awaitRole(3, NodeStatus.Role.REMOVED);
         stop(3, 1);
-        cluster.start(3, builder(3).directory(empty).rejoin(true));
+        start(3, builder -> builder.directory(empty).rejoin(true));
         increment(3);
     }
 
@@ -224,8 +222,8 @@ class ChangeMembershipTest {
         stop(4, 5, 6);
 
         join(4);
-        cluster.start(5, builder(5).voters(ids(4, 5, 6)));
-        cluster.start(6, builder(6));
+        start(5, builder -> builder.join(false).voters(ids(4, 5, 6)));
+        start(6, builder -> builder.join(false).voters(ids(1, 2, 3)));
         for (int number = 4; number <= 6; number++) {
             increment(number);
             PaxosNode node = cluster.node(number);
@@ -237,7 +235,7 @@ class ChangeMembershipTest {
     @Test
     void theLeaderOfTwoRemovesItselfAndMayStopAtOnce() {
         found(2);
-        int leader = cluster.leader();
+        int leader = cluster.leader().status().node().number();
         completeUnderLoad(leader, edit(leader).remove(id(leader)), 3 - leader);
         stop(leader);
         increment(3 - leader);
@@ -249,26 +247,27 @@ class ChangeMembershipTest {
         stop(3);
         complete(1, edit(1).remove(id(3)));
         List<String> events = new CopyOnWriteArrayList<>();
-        PaxosNode removed = cluster.start(3, builder(3).listener(new NodeListener() {
-            @Override
-            public void membershipChanged(MembershipStatus membership) {
-                if (membership.complete()) {
-                    events.add(membership.voters().toString());
-                }
-            }
+        PaxosNode removed = start(
+                3,
+                builder -> builder.listener(new NodeListener() {
+                    @Override
+                    public void membershipChanged(MembershipStatus membership) {
+                        if (membership.complete()) {
+                            events.add(membership.voters().toString());
+                        }
+                    }
 
-            @Override
-            public void removed() {
-                events.add("removed");
-            }
-        }));
+                    @Override
+                    public void removed() {
+                        events.add("removed");
+                    }
+                }));
         eventually("the listener is notified", () -> events.contains("removed"));
         assertEquals(List.of("[n1, n2]", "removed"), events);
         assertTrue(removed.clients().isRemoved());
         assertTrue(removed.health().toString().startsWith("live, not ready: this node was removed"));
 
-        stop(3);
-        cluster.start(3, builder(3));
+        cluster.restart(removed);
         awaitRole(3, NodeStatus.Role.REMOVED);
         var refusal = assertThrows(NodeClosedException.class, () -> increment(3));
         assertTrue(refusal.getMessage().contains("removed"), refusal.getMessage());
@@ -276,7 +275,7 @@ class ChangeMembershipTest {
         MembershipChange back = edit(1).add(id(3));
         awaitObstacle(1, back, Reason.ALREADY_REMOVED);
         stop(3);
-        cluster.start(3, builder(3).directory(directory.resolve("empty")).join(true));
+        start(3, builder -> builder.directory(directory.resolve("empty")).join(true));
         complete(2, back);
         stop(1);
         increment(3);
@@ -305,9 +304,9 @@ class ChangeMembershipTest {
         assertEquals(allVote, membership(3).quorums());
 
         stop(3);
-        var waiting = cluster.node(1).submit(bytes("+"), PATIENCE);
+        var waiting = cluster.node(1).submit(bytes("+"), TIMEOUT);
         assertThrows(TimeoutException.class, () -> waiting.get(100, TimeUnit.MILLISECONDS));
-        cluster.start(3, builder(3));
+        cluster.start(3);
         assertEquals(2, ByteBuffer.wrap(waiting.join()).getLong());
     }
 
@@ -315,8 +314,8 @@ class ChangeMembershipTest {
     void ofTwoOperatorsOneWinsAndTheOtherIsRefused() {
         found(4);
         MembershipChange base = edit(1);
-        var first = cluster.node(1).changeMembership(base.remove(id(3)), PATIENCE);
-        var second = cluster.node(2).changeMembership(base.remove(id(4)), PATIENCE);
+        var first = cluster.node(1).changeMembership(base.remove(id(3)), TIMEOUT);
+        var second = cluster.node(2).changeMembership(base.remove(id(4)), TIMEOUT);
         boolean firstWon = first.join() instanceof Done;
         assertInstanceOf(Done.class, (firstWon ? first : second).join());
         assertEquals(Reason.STALE_VERSION, ((Refused) (firstWon ? second : first).join()).reason());
@@ -329,7 +328,9 @@ class ChangeMembershipTest {
         stop(3);
         eventually(
                 "n3 counts as down",
-                () -> membership(cluster.leader())
+                () -> cluster.leader()
+                                .status()
+                                .membership()
                                 .member(id(3))
                                 .orElseThrow()
                                 .silentMillis()
@@ -337,14 +338,14 @@ class ChangeMembershipTest {
                         > 600);
         MembershipChange change = edit(1).remove(id(2));
         awaitObstacle(1, change, Reason.NO_QUORUM);
-        var forced = cluster.node(1).changeMembership(change.force(), PATIENCE);
+        var forced = cluster.node(1).changeMembership(change.force(), TIMEOUT);
         eventually(
                 "health names the change",
                 () -> cluster.node(1).health().toString().contains("version 2 is not complete"));
         assertEquals(
                 MemberStatus.Role.LEAVING,
                 membership(1).member(id(2)).orElseThrow().role());
-        cluster.start(3, builder(3));
+        cluster.start(3);
         assertInstanceOf(Done.class, forced.join());
         increment(3);
     }
@@ -355,13 +356,13 @@ class ChangeMembershipTest {
         MembershipChange change = edit(1).add(id(2));
         awaitObstacle(1, change, Reason.UNREACHABLE);
         PaxosNode first = cluster.node(1);
-        var open = first.changeMembership(change, PATIENCE);
+        var open = first.changeMembership(change, TIMEOUT);
         stop(1);
         Unknown unknown = (Unknown) open.join();
         assertEquals(Reason.CLOSED, unknown.reason());
-        assertEquals(unknown, first.changeMembership(change, PATIENCE).join());
+        assertEquals(unknown, first.changeMembership(change, TIMEOUT).join());
 
-        cluster.start(1, builder(1));
+        cluster.start(1);
         join(2);
         assertEquals(3, complete(1, unknown.change()).version());
     }
@@ -402,11 +403,15 @@ class ChangeMembershipTest {
 
         // The directory was formatted by mistake, so this node first tries to found a cluster.
         Path empty = directory.resolve("empty");
-        PaxosNode wiped = cluster.start(4, builder(4).voters(ids(2, 3, 4)).directory(empty));
+        PaxosNode wiped =
+                start(4, builder -> builder.join(false).voters(ids(2, 3, 4)).directory(empty));
         eventually("the members refuse it", () -> wiped.status().refusedBy().isPresent());
         stop(4);
-        cluster.start(4, builder(4).voters(ids(2, 3, 4)).directory(empty).rejoin(true));
-        cluster.start(5, builder(5).voters(ids(2)).join(true));
+        start(4, builder -> builder.join(false)
+                .voters(ids(2, 3, 4))
+                .directory(empty)
+                .rejoin(true));
+        start(5, builder -> builder.voters(ids(2)).join(true));
         complete(2, edit(2).replace(id(4)).addLearner(id(5)));
         increment(5);
         complete(5, edit(2).remove(id(5)));

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
-import static io.paxos.LocalCluster.text;
+import static io.paxos.RecordingMachine.bytes;
+import static io.paxos.RecordingMachine.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,7 +18,7 @@ import io.paxos.model.SessionId;
 import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
-import java.nio.file.Path;
+import io.paxos.testing.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,15 +30,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Sessions of remote clients through the gateways of real nodes, and outcomes as values. */
 class ClientSessionsTest {
 
     private static final SessionId CLIENT = new SessionId(0, 0x1234);
-
-    @TempDir
-    Path directory;
 
     /** Records the notifications of a session. */
     private static final class Told implements SessionReceiver {
@@ -72,7 +68,7 @@ class ClientSessionsTest {
 
         String text(long sequence) {
             SessionResult result = results.get(sequence);
-            return result == null ? "nothing" : result.status() + " " + LocalCluster.text(result.result());
+            return result == null ? "nothing" : result.status() + " " + RecordingMachine.text(result.result());
         }
     }
 
@@ -92,7 +88,7 @@ class ClientSessionsTest {
 
     @Test
     void aClientThatMovesLearnsTheFirstResultsAndNothingTakesEffectTwice() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
             ClientGateway one = cluster.node(1).clients();
             ClientGateway two = cluster.node(2).clients();
             Told first = new Told();
@@ -103,7 +99,7 @@ class ClientSessionsTest {
             assertTrue(one.submit(commands(2, 101)));
             eventually("all are applied", () -> first.results.size() == 101);
 
-            cluster.node(3).submitAndWait(bytes("other"), PATIENCE);
+            cluster.node(3).submitAndWait(bytes("other"), TIMEOUT);
             Told second = new Told();
             two.attach(CLIENT, 1, second);
             assertTrue(two.submit(commands(2, 102)));
@@ -119,7 +115,7 @@ class ClientSessionsTest {
             eventually("the gap is named", () -> second.due.contains(103L));
             eventually(
                     "n3 applies all commands",
-                    () -> cluster.machine(3).applied().size() == 102);
+                    () -> cluster.machine(cluster.node(3)).applied().size() == 102);
             Told third = new Told();
             two.attach(CLIENT, 1, third);
             eventually("the older receiver is replaced", () -> second.ends.size() == 1);
@@ -129,7 +125,7 @@ class ClientSessionsTest {
     /** Without commands, the leader's ticks advance agreed time. */
     @Test
     void anIdleSessionExpiresAndItsCommandsHaveNoEffect() {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
             ClientGateway gateway = cluster.node(2).clients();
             Told told = new Told();
             gateway.attach(CLIENT, 1, told);
@@ -142,13 +138,13 @@ class ClientSessionsTest {
             eventually("it has expired", () -> told.text(2).equals("EXPIRED "));
             gateway.submit(List.of(opening));
             eventually("its opening is too late", () -> told.text(1).equals("EXPIRED "));
-            assertEquals(List.of(), cluster.machine(2).applied());
+            assertEquals(List.of(), cluster.machine(cluster.node(2)).applied());
         }
     }
 
     @Test
     void gatewayRefusesNodeSessionsAndInternalOrOversizedCommands() {
-        try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
             ClientGateway gateway = cluster.node(1).clients();
             assertThrows(IllegalArgumentException.class, () -> gateway.attach(new SessionId(1, 7), 1, new Told()));
             assertThrows(
@@ -163,8 +159,8 @@ class ClientSessionsTest {
 
     @Test
     void outcomeHasAPositionAndCanBeLookedUpByToken() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            Outcome outcome = cluster.node(2).execute(bytes("x"), PATIENCE).get(30, TimeUnit.SECONDS);
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            Outcome outcome = cluster.node(2).execute(bytes("x"), TIMEOUT).get(30, TimeUnit.SECONDS);
             Outcome.Done done = assertInstanceOf(Outcome.Done.class, outcome);
             assertEquals("1", text(done.result()));
             assertTrue(done.position().slot() > 0);
@@ -174,19 +170,17 @@ class ClientSessionsTest {
             CommandToken token = new CommandToken(session, status.boot(), 2);
             eventually(
                     "another node reports the same position",
-                    () -> cluster.node(1).ask(token, PATIENCE).join() instanceof Outcome.Done again
+                    () -> cluster.node(1).ask(token, TIMEOUT).join() instanceof Outcome.Done again
                             && again.position().equals(done.position()));
-            cluster.stop(2);
-            cluster.start(2);
-            cluster.node(2).awaitReady(PATIENCE);
+            cluster.restart(cluster.node(2)).awaitReady(TIMEOUT);
             CommandToken never = new CommandToken(session, status.boot(), 3);
-            Outcome lost = cluster.node(2).ask(never, PATIENCE).get(30, TimeUnit.SECONDS);
+            Outcome lost = cluster.node(2).ask(never, TIMEOUT).get(30, TimeUnit.SECONDS);
             assertEquals(
                     Outcome.Reason.LOST,
                     assertInstanceOf(Outcome.Refused.class, lost).reason());
             assertInstanceOf(
                     Outcome.DoneResultGone.class,
-                    cluster.node(2).ask(token, PATIENCE).get(30, TimeUnit.SECONDS));
+                    cluster.node(2).ask(token, TIMEOUT).get(30, TimeUnit.SECONDS));
         }
     }
 
@@ -195,18 +189,18 @@ class ClientSessionsTest {
     void tokenLookupThatTimesOutIsUnknown() throws Exception {
         CountDownLatch goOn = new CountDownLatch(1);
         CountDownLatch hangs = new CountDownLatch(1);
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
-            PaxosNode node = cluster.start(1, cluster.builder(1).stateMachine(entry -> {
-                hangs.countDown();
-                try {
-                    assertTrue(goOn.await(60, TimeUnit.SECONDS));
-                } catch (InterruptedException gone) {
-                    throw new IllegalStateException(gone);
-                }
-                return entry.command();
-            }));
-            node.awaitReady(PATIENCE);
-            CompletableFuture<Outcome> hanging = node.execute(bytes("x"), PATIENCE);
+        StateMachine blocking = entry -> {
+            hangs.countDown();
+            try {
+                assertTrue(goOn.await(60, TimeUnit.SECONDS));
+            } catch (InterruptedException gone) {
+                throw new IllegalStateException(gone);
+            }
+            return entry.command();
+        };
+        try (var cluster = TestCluster.of(1, () -> blocking)) {
+            PaxosNode node = cluster.node(1);
+            CompletableFuture<Outcome> hanging = node.execute(bytes("x"), TIMEOUT);
             assertTrue(hangs.await(30, TimeUnit.SECONDS));
             CommandToken token = new CommandToken(new SessionId(0, 77), 1, 2);
             Outcome outcome = node.ask(token, Duration.ofMillis(50)).get(30, TimeUnit.SECONDS);
@@ -233,33 +227,33 @@ class ClientSessionsTest {
 
     @Test
     void divergedVoterStopsAndTheOthersContinue() {
-        theOddOneOutOf(new LocalCluster(directory, 3), 3, 2);
+        theOddOneOutOf(0, 2);
     }
 
     /** A learner's digest does not count towards the majority, but a diverged learner would serve wrong reads. */
     @Test
     void divergedLearnerStops() {
-        theOddOneOutOf(new LocalCluster(directory, 3, 1), 4, 4);
+        theOddOneOutOf(1, 4);
     }
 
-    private static void theOddOneOutOf(LocalCluster members, int size, int odd) {
+    private static void theOddOneOutOf(int learners, int odd) {
         List<String> failures = new CopyOnWriteArrayList<>();
-        try (LocalCluster cluster = members) {
-            for (int number = 1; number <= size; number++) {
-                cluster.start(
-                        number,
-                        cluster.builder(number)
-                                .stateMachine(new SecretlyDifferent(number == odd ? 666 : 1))
-                                .listener(new NodeListener() {
-                                    @Override
-                                    public void failed(String reason, Throwable cause) {
-                                        failures.add(reason);
-                                    }
-                                }));
+        NodeListener listener = new NodeListener() {
+            @Override
+            public void failed(String reason, Throwable cause) {
+                failures.add(reason);
             }
-            cluster.node(1).awaitReady(PATIENCE);
+        };
+        try (var cluster = TestCluster.builder(() -> new SecretlyDifferent(1))
+                .learners(learners)
+                .build()) {
+            for (int number = 1; number <= 3 + learners; number++) {
+                cluster.start(
+                        number, new SecretlyDifferent(number == odd ? 666 : 1), builder -> builder.listener(listener));
+            }
+            cluster.node(1).awaitReady(TIMEOUT);
             for (int i = 0; failures.isEmpty() && i < 2_000; i++) {
-                cluster.node(1).submitAndWait(bytes("x"), PATIENCE);
+                cluster.node(1).submitAndWait(bytes("x"), TIMEOUT);
             }
             eventually("it stops", () -> !cluster.node(odd).health().isLive());
             eventually("the reason is reported", () -> failures.size() == 1);

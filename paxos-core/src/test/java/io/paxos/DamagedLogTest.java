@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
-import static io.paxos.LocalCluster.text;
+import static io.paxos.RecordingMachine.bytes;
+import static io.paxos.RecordingMachine.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -33,13 +33,13 @@ import io.paxos.model.QuorumSystem;
 import io.paxos.model.SlotRange;
 import io.paxos.model.Value;
 import io.paxos.storage.FileStorage;
+import io.paxos.testing.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -107,79 +107,51 @@ class DamagedLogTest {
         }
     }
 
-    /** Nodes in this JVM, with their state machines. */
-    private final class Nodes implements AutoCloseable {
-        private final int size;
-        private final LocalCluster cluster;
-        private final List<Placing> machines = new ArrayList<>();
+    /** Starts the nodes without waiting, because damage may stall them. */
+    private TestCluster<Placing> start(int size) {
+        var cluster = TestCluster.builder(Placing::new)
+                .voters(size)
+                .directory(directory)
+                .build();
+        IntStream.rangeClosed(1, size).forEach(cluster::start);
+        return cluster;
+    }
 
-        Nodes(int size) {
-            this.size = size;
-            this.cluster = new LocalCluster(directory, size);
-            for (int number = 1; number <= size; number++) {
-                machines.add(null);
-                start(number);
-            }
-        }
+    /** Unlike {@link TestCluster#startAll}, this fails if a node has stopped. */
+    private static void awaitReady(TestCluster<Placing> cluster, int size) {
+        IntStream.rangeClosed(1, size).forEach(number -> cluster.node(number).awaitReady(TIMEOUT));
+    }
 
-        PaxosNode start(int number) {
-            Placing machine = new Placing();
-            machines.set(number - 1, machine);
-            return cluster.start(number, cluster.builder(number).stateMachine(machine));
-        }
+    /**
+     * Returns a status without lost values. A ready node can still report one: a read that overlaps the write of the
+     * repaired value finds the damage again, and the node fetches the value once more.
+     */
+    private static NodeStatus awaitRepair(PaxosNode node) {
+        NodeStatus[] last = new NodeStatus[1];
+        eventually(node.status().node() + " has repaired its log", () -> {
+            last[0] = node.status();
+            return last[0].heldUpAt().isEmpty() && last[0].unknownSlots().isEmpty();
+        });
+        return last[0];
+    }
 
-        void awaitReady() {
-            for (int number = 1; number <= size; number++) {
-                cluster.node(number).awaitReady(PATIENCE);
-            }
+    /** Applies one command per slot on all nodes. Returns the needle's slot once every log contains it. */
+    private static long fill(TestCluster<Placing> cluster, int size) {
+        awaitReady(cluster, size);
+        PaxosNode first = cluster.node(1);
+        first.submitAndWait(bytes("before"), TIMEOUT);
+        first.submitAndWait(bytes(NEEDLE), TIMEOUT);
+        for (int i = 0; i < AFTER; i++) {
+            first.submitAndWait(bytes("after-" + i), TIMEOUT);
         }
-
-        PaxosNode node(int number) {
-            return cluster.node(number);
+        for (int number = 1; number <= size; number++) {
+            Placing machine = cluster.machine(cluster.node(number));
+            eventually("all is applied at n" + number, () -> machine.bySlot.containsValue("after-" + (AFTER - 1)));
+            // A node can apply a value that the others have chosen before its own write completes.
+            Path log = cluster.directory(number);
+            eventually("the needle is in the log of n" + number, () -> holdsNeedle(log));
         }
-
-        NodeStatus status(int number) {
-            return node(number).status();
-        }
-
-        /**
-         * Returns a status without lost values. A ready node can still report one: a read that overlaps the write of
-         * the repaired value finds the damage again, and the node fetches the value once more.
-         */
-        NodeStatus awaitRepair(int number) {
-            NodeStatus[] last = new NodeStatus[1];
-            eventually("n" + number + " has repaired its log", () -> {
-                last[0] = status(number);
-                return last[0].heldUpAt().isEmpty() && last[0].unknownSlots().isEmpty();
-            });
-            return last[0];
-        }
-
-        Placing machine(int number) {
-            return machines.get(number - 1);
-        }
-
-        /** Applies one command per slot on all nodes. Returns the needle's slot once every log contains it. */
-        long fill() {
-            node(1).submitAndWait(bytes("before"), PATIENCE);
-            node(1).submitAndWait(bytes(NEEDLE), PATIENCE);
-            for (int i = 0; i < AFTER; i++) {
-                node(1).submitAndWait(bytes("after-" + i), PATIENCE);
-            }
-            for (int number = 1; number <= size; number++) {
-                Placing machine = machine(number);
-                eventually("all is applied at n" + number, () -> machine.bySlot.containsValue("after-" + (AFTER - 1)));
-                // A node can apply a value that the others have chosen before its own write completes.
-                Path log = directory.resolve("n" + number);
-                eventually("the needle is in the log of n" + number, () -> holdsNeedle(log));
-            }
-            return machine(1).slotOf(NEEDLE);
-        }
-
-        @Override
-        public void close() {
-            cluster.close();
-        }
+        return cluster.machine(first).slotOf(NEEDLE);
     }
 
     // ---- bytes on the disk ----------------------------------------------------------------------------------
@@ -226,18 +198,17 @@ class DamagedLogTest {
     @Test
     void damageOnOneNodeIsReportedAndRepairedFromAPeer() throws IOException {
         long slot;
-        try (Nodes nodes = new Nodes(3)) {
-            nodes.awaitReady();
-            slot = nodes.fill();
-            assertEquals(List.of(), nodes.status(1).journalDamage());
-            assertEquals(List.of(), nodes.status(1).unknownSlots());
+        try (var cluster = start(3)) {
+            slot = fill(cluster, 3);
+            assertEquals(List.of(), cluster.node(1).status().journalDamage());
+            assertEquals(List.of(), cluster.node(1).status().unknownSlots());
         }
         assertTrue(flipNeedle(2) >= 1);
-        try (Nodes nodes = new Nodes(3)) {
-            nodes.awaitReady();
-            assertEquals(NEEDLE, nodes.machine(2).bySlot.get(slot));
-            NodeStatus status = nodes.awaitRepair(2);
-            assertEquals(List.of(), nodes.status(1).journalDamage());
+        try (var cluster = start(3)) {
+            awaitReady(cluster, 3);
+            assertEquals(NEEDLE, cluster.machine(cluster.node(2)).bySlot.get(slot));
+            NodeStatus status = awaitRepair(cluster.node(2));
+            assertEquals(List.of(), cluster.node(1).status().journalDamage());
             List<JournalFinding> damage = status.journalDamage();
             assertTrue(damage.size() >= 1, damage::toString);
             JournalFinding finding = damage.get(0);
@@ -248,7 +219,7 @@ class DamagedLogTest {
             assertEquals(List.of(), finding.unknown());
             assertEquals(List.of(new SlotRange(slot, slot)), finding.refilled());
             assertTrue(status.toString().contains("damaged places in the log " + damage.size() + ", unknown slots []"));
-            assertEquals("live, ready", nodes.node(2).health().toString());
+            assertEquals("live, ready", cluster.node(2).health().toString());
         }
     }
 
@@ -256,17 +227,18 @@ class DamagedLogTest {
     @Test
     void slotDamagedOnAllNodesStallsTheClusterAndIsNotOverwritten() throws IOException {
         long slot;
-        try (Nodes nodes = new Nodes(3)) {
-            nodes.awaitReady();
-            slot = nodes.fill();
+        try (var cluster = start(3)) {
+            slot = fill(cluster, 3);
         }
         for (int number = 1; number <= 3; number++) {
             assertTrue(flipNeedle(number) >= 1);
         }
-        try (Nodes nodes = new Nodes(3)) {
+        try (var cluster = start(3)) {
             for (int number = 1; number <= 3; number++) {
                 int node = number;
-                eventually("n" + node + " is held up", () -> isHeldUpAt(slot, nodes.status(node)));
+                eventually(
+                        "n" + node + " is held up",
+                        () -> isHeldUpAt(slot, cluster.node(node).status()));
             }
             List<String> said = IntStream.rangeClosed(1, 3)
                     .mapToObj(number -> "n" + number + ": stalled at slot " + slot + ": ")
@@ -274,19 +246,20 @@ class DamagedLogTest {
             eventually("the slot is named in each log", () -> said.stream()
                     .allMatch(line -> errors.stream().anyMatch(error -> error.startsWith(line))));
             for (int number = 1; number <= 3; number++) {
-                assertStandsStill(nodes, number, slot);
+                assertStandsStill(cluster, number, slot);
             }
 
             // After one log is repaired, every node recovers the chosen value.
-            nodes.cluster.stop(2);
+            cluster.stop(cluster.node(2));
             assertTrue(flipNeedle(2) >= 1);
-            nodes.start(2);
-            nodes.awaitReady();
+            cluster.start(2);
+            awaitReady(cluster, 3);
             for (int number = 1; number <= 3; number++) {
-                assertEquals(NEEDLE, nodes.machine(number).bySlot.get(slot));
-                nodes.awaitRepair(number);
+                assertEquals(
+                        NEEDLE, cluster.machine(cluster.node(number)).bySlot.get(slot));
+                awaitRepair(cluster.node(number));
             }
-            assertEquals("at last", text(nodes.node(3).submitAndWait(bytes("at last"), PATIENCE)));
+            assertEquals("at last", text(cluster.node(3).submitAndWait(bytes("at last"), TIMEOUT)));
         }
     }
 
@@ -295,13 +268,13 @@ class DamagedLogTest {
         return next && status.heldUpAt().equals(OptionalLong.of(slot));
     }
 
-    private static void assertStandsStill(Nodes nodes, int number, long slot) {
-        PaxosNode node = nodes.node(number);
+    private static void assertStandsStill(TestCluster<Placing> cluster, int number, long slot) {
+        PaxosNode node = cluster.node(number);
         assertEquals(List.of(new SlotRange(slot, slot)), node.status().unknownSlots());
         JournalFinding finding = node.status().journalDamage().get(0);
         assertEquals(List.of(new SlotRange(slot, slot)), finding.unknown());
         assertEquals(List.of(), finding.refilled());
-        assertTrue(nodes.machine(number).bySlot.lastKey() < slot);
+        assertTrue(cluster.machine(cluster.node(number)).bySlot.lastKey() < slot);
         NodeHealth health = node.health();
         assertTrue(health.isLive() && !health.isReady(), health::toString);
         assertTrue(health.reasons().get(0).contains("slot " + slot + " "), health::toString);
@@ -371,35 +344,35 @@ class DamagedLogTest {
             writeLog(member);
             flipVote(member);
         }
-        try (Nodes nodes = new Nodes(3)) {
+        try (var cluster = start(3)) {
             eventually("a node reports slot 2", () -> IntStream.rangeClosed(1, 3)
-                    .anyMatch(number -> isHeldUpAt(2, nodes.status(number))
-                            && nodes.node(number).health().reasons().get(0).contains("in slot 2 to damage")));
+                    .anyMatch(number -> isHeldUpAt(2, cluster.node(number).status())
+                            && cluster.node(number).health().reasons().get(0).contains("in slot 2 to damage")));
             for (int number = 1; number <= 3; number++) {
-                NodeStatus status = nodes.status(number);
+                NodeStatus status = cluster.node(number).status();
                 assertEquals(1, status.knownChosen());
                 assertEquals(List.of(new SlotRange(2, 2)), status.unknownSlots());
                 assertFalse(status.isReady());
             }
-            assertThrows(NoLeaderException.class, () -> nodes.node(1)
+            assertThrows(NoLeaderException.class, () -> cluster.node(1)
                     .submitAndWait(bytes("in vain"), Duration.ofMillis(300)));
 
             // The leader needs the votes of a quorum, because a lost vote may have had a higher ballot.
-            nodes.cluster.stop(1);
+            cluster.stop(cluster.node(1));
             flipVote(A);
-            nodes.start(1);
-            assertThrows(NoLeaderException.class, () -> nodes.node(1).awaitReady(Duration.ofSeconds(2)));
-            assertEquals(1, nodes.status(1).knownChosen());
+            cluster.start(1);
+            assertThrows(NoLeaderException.class, () -> cluster.node(1).awaitReady(Duration.ofSeconds(2)));
+            assertEquals(1, cluster.node(1).status().knownChosen());
 
-            nodes.cluster.stop(2);
+            cluster.stop(cluster.node(2));
             flipVote(B);
-            nodes.start(2);
-            nodes.awaitReady();
+            cluster.start(2);
+            awaitReady(cluster, 3);
             for (int number = 1; number <= 3; number++) {
                 int node = number;
                 eventually(
                         "n" + node + " has no unknown slot",
-                        () -> nodes.status(node).unknownSlots().isEmpty());
+                        () -> cluster.node(node).status().unknownSlots().isEmpty());
             }
         }
         for (MemberId member : List.of(A, B, C)) {
@@ -420,20 +393,19 @@ class DamagedLogTest {
     @Test
     void aClusterOfOneRefusesToStartAndNamesFileOffsetAndSlot() throws IOException {
         long slot;
-        try (Nodes nodes = new Nodes(1)) {
-            nodes.awaitReady();
-            slot = nodes.fill();
+        try (var cluster = start(1)) {
+            slot = fill(cluster, 1);
         }
         assertTrue(flipNeedle(1) >= 1);
-        NodeStartException refused = assertThrows(NodeStartException.class, () -> new Nodes(1).close());
+        NodeStartException refused = assertThrows(NodeStartException.class, () -> start(1).close());
         String message = String.valueOf(refused.getMessage());
         assertTrue(message.contains(directory.resolve("n1").toString()), message);
         assertTrue(message.matches(".*journal file segment-[0-9]{16}\\.log at offset [0-9]+: .*"), message);
         assertTrue(message.contains("slots concerned: " + slot + ";"), message);
         flipNeedle(1);
-        try (Nodes nodes = new Nodes(1)) {
-            nodes.awaitReady();
-            assertEquals(NEEDLE, nodes.machine(1).bySlot.get(slot));
+        try (var cluster = start(1)) {
+            awaitReady(cluster, 1);
+            assertEquals(NEEDLE, cluster.machine(cluster.node(1)).bySlot.get(slot));
         }
     }
 }

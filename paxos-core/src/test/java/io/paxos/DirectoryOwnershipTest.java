@@ -4,30 +4,19 @@ package io.paxos;
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.Entry;
-import io.paxos.model.NodeId;
-import io.paxos.transport.InProcessNetwork;
+import io.paxos.testing.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A running node checks its directory even while it writes nothing. */
 final class DirectoryOwnershipTest {
 
     @Test
-    void idleNodeRestoresItsLockFileAndStopsWithoutItsIdentity(@TempDir Path directory) throws Exception {
-        try (PaxosNode node = PaxosNode.builder()
-                .cluster("c")
-                .node("n1")
-                .voters("n1")
-                .directory(directory)
-                .formatIfEmpty(true)
-                .transport(new InProcessNetwork().transport(new NodeId(1)))
-                .stateMachine(Entry::command)
-                .start()) {
-            node.awaitReady(Duration.ofSeconds(30));
+    void idleNodeRestoresItsLockFileAndStopsWithoutItsIdentity() throws Exception {
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
+            PaxosNode node = cluster.node(1);
+            Path directory = cluster.directory(1);
             Files.delete(directory.resolve("lock"));
             eventually("the lock file is back", () -> Files.exists(directory.resolve("lock")));
             assertTrue(node.health().isLive());

@@ -1,25 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
+import io.paxos.testing.TestCluster;
 import java.io.DataInput;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the remedy that the message of a diverged node gives. */
 class DivergedNodeRepairTest {
-
-    @TempDir
-    Path directory;
 
     private static final class Counter implements StateMachine {
         private long count;
@@ -30,7 +26,7 @@ class DivergedNodeRepairTest {
 
         @Override
         public byte[] apply(Entry entry) {
-            return LocalCluster.bytes(Long.toString(++count));
+            return RecordingMachine.bytes(Long.toString(++count));
         }
 
         @Override
@@ -50,25 +46,20 @@ class DivergedNodeRepairTest {
         }
     }
 
-    private static PaxosNode start(LocalCluster cluster, int number, long initial) {
-        return cluster.start(number, cluster.builder(number).stateMachine(new Counter(initial)));
-    }
-
     private static long increment(PaxosNode node) {
-        return Long.parseLong(LocalCluster.text(node.submitAndWait(new byte[1], PATIENCE)));
+        return Long.parseLong(RecordingMachine.text(node.submitAndWait(new byte[1], TIMEOUT)));
     }
 
     @Test
     void aSnapshotOfTheHealthyNodesReplacesAWrongState() {
-        try (LocalCluster cluster = new LocalCluster(directory, 3)) {
-            List<PaxosNode> healthy = List.of(start(cluster, 1, 0), start(cluster, 2, 0));
-            increment(start(cluster, 3, 1_000));
+        try (var cluster = TestCluster.builder(() -> new Counter(0)).build()) {
+            List<PaxosNode> healthy = List.of(cluster.start(1), cluster.start(2));
+            increment(cluster.start(3, new Counter(1_000), builder -> {}));
             cluster.node(3).snapshot().join();
-            cluster.stop(3);
-            PaxosNode diverged = start(cluster, 3, 0);
+            PaxosNode diverged = cluster.restart(cluster.node(3));
             eventually("the node stops", () -> !diverged.health().isLive());
             assertTrue(diverged.health().toString().contains("call snapshot() on the healthy nodes"));
-            cluster.stop(3);
+            cluster.stop(diverged);
 
             increment(healthy.get(0));
             long laterSlot = healthy.get(0).snapshot().join();
@@ -81,8 +72,8 @@ class DivergedNodeRepairTest {
             }
 
             long count = increment(healthy.get(0));
-            PaxosNode repaired = start(cluster, 3, 0);
-            repaired.awaitReady(PATIENCE);
+            PaxosNode repaired = cluster.start(3);
+            repaired.awaitReady(TIMEOUT);
             assertEquals(count + 1, increment(repaired));
         }
     }

@@ -3,6 +3,7 @@ package io.paxos;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -10,17 +11,19 @@ import java.util.function.BooleanSupplier;
 /** Polls a condition until it holds or a deadline passes. */
 public final class Eventually {
 
-    private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** Limit of each wait for something that must happen. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
+
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private Eventually() {}
 
-    /** Returns once the condition holds; fails after 30 s. */
+    /** Returns once the condition holds; fails after {@link #TIMEOUT}. */
     public static void eventually(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + DEADLINE_NANOS;
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                fail("not within 30 s: " + what);
+                fail("not within " + TIMEOUT.toSeconds() + " s: " + what);
             }
             LockSupport.parkNanos(LOOK_NANOS);
         }

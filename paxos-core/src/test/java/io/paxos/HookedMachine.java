@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import static io.paxos.LocalCluster.text;
+import static io.paxos.RecordingMachine.text;
 
 import io.paxos.model.Entry;
 import java.io.DataInput;
@@ -24,12 +24,9 @@ final class HookedMachine implements StateMachine {
     volatile Runnable onRestore = () -> {};
     volatile int snapshotBytes = 1;
 
-    /** Returns a builder for a node with this state machine and a short election timeout. */
-    NodeBuilder builder(LocalCluster cluster, int number) {
-        return cluster.builder(number)
-                .stateMachine(this)
-                .heartbeat(Duration.ofMillis(10))
-                .electionTimeout(Duration.ofMillis(30), Duration.ofMillis(60));
+    /** Shortens the heartbeat and the election timeout, so that a single node leads soon after its start. */
+    static void useShortTimeouts(NodeBuilder builder) {
+        builder.heartbeat(Duration.ofMillis(10)).electionTimeout(Duration.ofMillis(30), Duration.ofMillis(60));
     }
 
     /** Returns a hook that throws anything, as code in other JVM languages can. */

@@ -1,25 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.paxos.model.NodeId;
-import java.nio.file.Path;
+import io.paxos.testing.TestCluster;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A node that has ended does not lead in any of its reports. */
 class LeadershipEndTest {
-
-    @TempDir
-    Path directory;
 
     private final HookedMachine machine = new HookedMachine();
     private final List<String> events = new CopyOnWriteArrayList<>();
@@ -42,10 +38,9 @@ class LeadershipEndTest {
         }
     };
 
-    private PaxosNode startLeader(LocalCluster cluster) {
-        PaxosNode node =
-                cluster.start(1, cluster.builder(1).stateMachine(machine).listener(listener));
-        node.awaitReady(PATIENCE);
+    private PaxosNode startLeader(TestCluster<HookedMachine> cluster) {
+        PaxosNode node = cluster.start(1, machine, builder -> builder.listener(listener));
+        node.awaitReady(TIMEOUT);
         eventually(
                 "the node leads",
                 () -> events.contains("leads") && node.status().role() == NodeStatus.Role.LEADING);
@@ -69,7 +64,7 @@ class LeadershipEndTest {
 
     @Test
     void aFailedLeaderReportsTheLossBeforeTheFailure() {
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
+        try (var cluster = TestCluster.builder(HookedMachine::new).voters(1).build()) {
             assertFailureFollowsTheLoss(startLeader(cluster));
         }
     }
@@ -78,7 +73,7 @@ class LeadershipEndTest {
     void aBlockedListenerStillLearnsOfTheLossFirst() {
         CompletableFuture<Boolean> resumed = new CompletableFuture<>();
         onReady = resumed::join;
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
+        try (var cluster = TestCluster.builder(HookedMachine::new).voters(1).build()) {
             assertFailureFollowsTheLoss(startLeader(cluster));
         } finally {
             resumed.complete(true);
@@ -87,7 +82,7 @@ class LeadershipEndTest {
 
     @Test
     void aClosedLeaderWithoutASuccessorReportsTheLoss() {
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
+        try (var cluster = TestCluster.builder(HookedMachine::new).voters(1).build()) {
             PaxosNode node = startLeader(cluster);
             node.close();
             assertNamesNoLeader(node);
@@ -97,14 +92,15 @@ class LeadershipEndTest {
 
     @Test
     void aRemovedLeaderReportsTheLoss() {
-        try (LocalCluster cluster = new LocalCluster(directory, 1, 1)) {
+        try (var cluster =
+                TestCluster.builder(HookedMachine::new).voters(1).learners(1).build()) {
             cluster.start(2);
             PaxosNode node = startLeader(cluster);
-            cluster.node(2).awaitReady(PATIENCE);
+            cluster.node(2).awaitReady(TIMEOUT);
             MembershipChange change =
                     MembershipChange.from(node.status().membership()).voters(List.of(new NodeId(2)));
             MembershipOutcome outcome =
-                    cluster.node(2).changeMembership(change, PATIENCE).join();
+                    cluster.node(2).changeMembership(change, TIMEOUT).join();
             assertInstanceOf(MembershipOutcome.Done.class, outcome, outcome::toString);
             eventually("the node is removed", () -> node.status().role() == NodeStatus.Role.REMOVED);
             eventually("the listener learns of the loss", () -> List.of("no leader", "leader n2")

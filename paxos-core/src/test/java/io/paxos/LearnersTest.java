@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
-import static io.paxos.LocalCluster.text;
+import static io.paxos.RecordingMachine.bytes;
+import static io.paxos.RecordingMachine.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.model.Ballot;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
+import io.paxos.testing.TestCluster;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests three voters and the learner n4 through the public API. The cluster must neither wait for the learner nor count
@@ -32,11 +32,8 @@ class LearnersTest {
 
     private static final NodeId N4 = new NodeId(4);
 
-    @TempDir
-    private Path directory;
-
-    private void loseDirectory(String node) throws IOException {
-        try (Stream<Path> files = Files.list(directory.resolve(node))) {
+    private static void loseDirectory(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {
                 Files.delete(file);
             }
@@ -52,18 +49,20 @@ class LearnersTest {
 
     @Test
     void learnerAppliesValuesAcceptsCommandsAndReportsTheLeader() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3, 1).startAll()) {
-            cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
+        try (var cluster =
+                TestCluster.builder(RecordingMachine::new).learners(1).start()) {
+            cluster.node(1).submitAndWait(bytes("a"), TIMEOUT);
             PaxosNode learner = cluster.node(4);
-            assertEquals("2", text(learner.submitAndWait(bytes("b"), PATIENCE)));
+            assertEquals("2", text(learner.submitAndWait(bytes("b"), TIMEOUT)));
             eventually("all apply both", () -> Stream.of(1, 2, 3, 4)
-                    .allMatch(node -> cluster.machine(node).applied().equals(List.of("a", "b"))));
+                    .allMatch(node ->
+                            cluster.machine(cluster.node(node)).applied().equals(List.of("a", "b"))));
 
             NodeStatus status = learner.status();
             assertEquals(NodeStatus.Role.LEARNER, status.role());
             assertEquals(Ballot.NONE, status.promised());
             assertEquals(List.of(), status.learners());
-            assertEquals(new NodeId(cluster.leader()), status.leader().orElseThrow());
+            assertEquals(cluster.leader().status().node(), status.leader().orElseThrow());
             assertTrue(learner.health().isReady());
             assertEquals(List.of(), learner.health().reasons());
         }
@@ -71,8 +70,9 @@ class LearnersTest {
 
     @Test
     void everyVoterReportsTheLearnersLag() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3, 1).startAll()) {
-            cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
+        try (var cluster =
+                TestCluster.builder(RecordingMachine::new).learners(1).start()) {
+            cluster.node(1).submitAndWait(bytes("a"), TIMEOUT);
             for (int number = 1; number <= 3; number++) {
                 PaxosNode voter = cluster.node(number);
                 eventually(
@@ -82,36 +82,37 @@ class LearnersTest {
             }
             eventually("n4 reports no lag", () -> cluster.node(4).status().lagSlots() == 0);
 
-            cluster.stop(4);
+            cluster.stop(cluster.node(4));
             for (int i = 0; i < 5; i++) {
-                cluster.node(1).submitAndWait(bytes("b"), PATIENCE);
+                cluster.node(1).submitAndWait(bytes("b"), TIMEOUT);
             }
-            PaxosNode leader = cluster.node(cluster.leader());
+            PaxosNode leader = cluster.leader();
             eventually("it falls behind", () -> n4AsSeenBy(leader).lagSlots() >= 5);
             eventually("it is silent", () -> n4AsSeenBy(leader).silentMillis().orElseThrow() > 500);
             assertTrue(
                     leader.status().toString().contains("learners [n4 "),
                     leader.status().toString());
 
-            cluster.start(4).awaitReady(PATIENCE);
+            cluster.start(4).awaitReady(TIMEOUT);
             eventually("n4 catches up again", () -> n4AsSeenBy(leader).lagSlots() == 0);
-            assertEquals(6, cluster.machine(4).applied().size());
+            assertEquals(6, cluster.machine(cluster.node(4)).applied().size());
         }
     }
 
     /** The founding, elections and commands need only the voters. The learner can start at any time. */
     @Test
     void votersDoNotWaitForAStoppedLearner() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3, 1)) {
+        try (var cluster =
+                TestCluster.builder(RecordingMachine::new).learners(1).build()) {
             Stream.of(1, 2, 3).forEach(cluster::start);
-            cluster.node(1).awaitReady(PATIENCE);
-            cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
-            assertTrue(n4AsSeenBy(cluster.node(cluster.leader())).silentMillis().isEmpty());
+            cluster.node(1).awaitReady(TIMEOUT);
+            cluster.node(1).submitAndWait(bytes("a"), TIMEOUT);
+            assertTrue(n4AsSeenBy(cluster.leader()).silentMillis().isEmpty());
 
             PaxosNode learner = cluster.start(4);
-            learner.awaitReady(PATIENCE);
-            assertEquals(List.of("a"), cluster.machine(4).applied());
-            assertEquals("2", text(learner.submitAndWait(bytes("b"), PATIENCE)));
+            learner.awaitReady(TIMEOUT);
+            assertEquals(List.of("a"), cluster.machine(cluster.node(4)).applied());
+            assertEquals("2", text(learner.submitAndWait(bytes("b"), TIMEOUT)));
         }
     }
 
@@ -121,59 +122,65 @@ class LearnersTest {
      */
     @Test
     void nonVoterCountsInNoQuorum() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3, 1).startAll()) {
-            int last = cluster.leader();
-            List<Integer> others =
-                    Stream.of(1, 2, 3).filter(voter -> voter != last).toList();
+        try (var cluster =
+                TestCluster.builder(RecordingMachine::new).learners(1).start()) {
+            PaxosNode alone = cluster.leader();
+            List<PaxosNode> others = Stream.of(1, 2, 3)
+                    .map(cluster::node)
+                    .filter(voter -> !voter.equals(alone))
+                    .toList();
             others.forEach(cluster::stop);
-            PaxosNode alone = cluster.node(last);
             eventually(
                     "it knows that it has no quorum",
                     () -> alone.status().leader().isEmpty());
             PaxosException failed = assertThrows(
                     PaxosException.class, () -> alone.submitAndWait(bytes("alone"), Duration.ofMillis(500)));
             assertFalse(failed.mayHaveBeenApplied());
-            assertEquals(List.of(), cluster.machine(last).applied());
-            assertEquals(List.of(), cluster.machine(4).applied());
-            cluster.start(others.get(0)).awaitReady(PATIENCE);
-            cluster.node(4).submitAndWait(bytes("two"), PATIENCE);
+            assertEquals(List.of(), cluster.machine(alone).applied());
+            assertEquals(List.of(), cluster.machine(cluster.node(4)).applied());
+            cluster.restart(others.get(0)).awaitReady(TIMEOUT);
+            cluster.node(4).submitAndWait(bytes("two"), TIMEOUT);
         }
     }
 
     /** A learner that is cut off from the leader fetches values and forwards commands through another voter. */
     @Test
     void learnerCutOffFromTheLeaderUsesAnotherVoter() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3, 1).startAll()) {
-            NodeId leader = new NodeId(cluster.leader());
+        try (var cluster =
+                TestCluster.builder(RecordingMachine::new).learners(1).start()) {
+            NodeId leader = cluster.leader().status().node();
             cluster.network().cut(leader, N4);
             cluster.network().cut(N4, leader);
-            assertEquals("1", text(cluster.node(4).submitAndWait(bytes("a"), PATIENCE)));
-            cluster.node(leader.number()).submitAndWait(bytes("b"), PATIENCE);
-            eventually("it applies both", () -> cluster.machine(4).applied().equals(List.of("a", "b")));
+            assertEquals("1", text(cluster.node(4).submitAndWait(bytes("a"), TIMEOUT)));
+            cluster.node(leader.number()).submitAndWait(bytes("b"), TIMEOUT);
+            eventually(
+                    "it applies both",
+                    () -> cluster.machine(cluster.node(4)).applied().equals(List.of("a", "b")));
         }
     }
 
     @Test
     void learnerRecoversFromALostDirectory() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3, 1).startAll()) {
-            cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
-            cluster.stop(4);
-            loseDirectory("n4");
-            cluster.node(1).submitAndWait(bytes("b"), PATIENCE);
+        try (var cluster =
+                TestCluster.builder(RecordingMachine::new).learners(1).start()) {
+            cluster.node(1).submitAndWait(bytes("a"), TIMEOUT);
+            cluster.stop(cluster.node(4));
+            loseDirectory(cluster.directory(4));
+            cluster.node(1).submitAndWait(bytes("b"), TIMEOUT);
             PaxosNode learner = cluster.start(4);
-            learner.awaitReady(PATIENCE);
+            learner.awaitReady(TIMEOUT);
             assertEquals(NodeStatus.Role.LEARNER, learner.status().role());
-            assertEquals(List.of("a", "b"), cluster.machine(4).applied());
-            PaxosNode leader = cluster.node(cluster.leader());
+            assertEquals(List.of("a", "b"), cluster.machine(cluster.node(4)).applied());
+            PaxosNode leader = cluster.leader();
             eventually("it counts as n4", () -> n4AsSeenBy(leader).lagSlots() == 0);
         }
     }
 
     @Test
     void healthNamesTheVotersUntilOneAnswers() {
-        LocalCluster cluster = new LocalCluster(directory, 3, 1);
-        try (PaxosNode learner =
-                cluster.builder(4).stateMachine(new LocalCluster.Remembering()).start()) {
+        try (var cluster =
+                TestCluster.builder(RecordingMachine::new).learners(1).build()) {
+            PaxosNode learner = cluster.start(4);
             assertEquals(
                     List.of("a learner, and no voter has answered yet; asking [n1, n2, n3]"),
                     learner.health().reasons());
@@ -221,27 +228,26 @@ class LearnersTest {
         }
     }
 
-    private static PaxosNode start(LocalCluster cluster, int number, Diary diary) {
-        return cluster.start(number, cluster.builder(number).stateMachine(diary).snapshotEverySlots(20));
-    }
-
     @Test
     void lateLearnerReceivesASnapshotAndTrimsItsLog() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3, 1)) {
-            Stream.of(1, 2, 3).forEach(number -> start(cluster, number, new Diary()));
-            cluster.node(1).awaitReady(PATIENCE);
+        try (var cluster = TestCluster.builder(Diary::new)
+                .learners(1)
+                .configure(builder -> builder.snapshotEverySlots(20))
+                .build()) {
+            Stream.of(1, 2, 3).forEach(cluster::start);
+            cluster.node(1).awaitReady(TIMEOUT);
             int submitted = 0;
             while (Stream.of(1, 2, 3)
                     .anyMatch(number -> cluster.node(number).status().floor() == 0)) {
-                cluster.node(1).submitAndWait(bytes("command " + submitted++), PATIENCE);
+                cluster.node(1).submitAndWait(bytes("command " + submitted++), TIMEOUT);
             }
-            Diary diary = new Diary();
-            PaxosNode learner = start(cluster, 4, diary);
-            learner.awaitReady(PATIENCE);
+            PaxosNode learner = cluster.start(4);
+            Diary diary = cluster.machine(learner);
+            learner.awaitReady(TIMEOUT);
             assertEquals(submitted, diary.size());
             assertTrue(diary.restored() > 0);
             while (learner.status().floor() == 0) {
-                cluster.node(1).submitAndWait(bytes("command " + submitted++), PATIENCE);
+                cluster.node(1).submitAndWait(bytes("command " + submitted++), TIMEOUT);
             }
             int all = submitted;
             eventually("it applies all", () -> diary.size() == all);

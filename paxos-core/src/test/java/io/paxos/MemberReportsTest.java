@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.message.Frame;
-import io.paxos.model.Entry;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
+import io.paxos.testing.TestCluster;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.nio.file.Path;
@@ -36,7 +36,10 @@ class MemberReportsTest {
     }
 
     private void foundSingleNode() {
-        try (LocalCluster alone = new LocalCluster(directory, 1).startAll()) {
+        try (var alone = TestCluster.builder(RecordingMachine::new)
+                .voters(1)
+                .directory(directory)
+                .start()) {
             assertEquals(List.of(), alone.node(1).health().reasons());
         }
     }
@@ -44,9 +47,13 @@ class MemberReportsTest {
     @Test
     void addedNodesAreNoMembersAndTheFirstNodeNamesBothLists() {
         foundSingleNode();
-        try (LocalCluster extended = new LocalCluster(directory, 2, 1)) {
+        try (var extended = TestCluster.builder(RecordingMachine::new)
+                .voters(2)
+                .learners(1)
+                .directory(directory)
+                .build()) {
             PaxosNode first = extended.start(1);
-            first.awaitReady(PATIENCE);
+            first.awaitReady(TIMEOUT);
             awaitReason(first, "configured with voters [n1, n2], learners [n3]");
             awaitReason(first, "founded with voters [n1],");
             awaitReason(extended.start(2), "this node is not a founding member: n1 reports");
@@ -74,21 +81,21 @@ class MemberReportsTest {
 
     @Test
     void aMemberWithoutAnAddressIsNamed() {
-        try (LocalCluster cluster = new LocalCluster(directory, 3, 1)) {
+        try (var cluster =
+                TestCluster.builder(RecordingMachine::new).learners(1).build()) {
             PaxosNode node = cluster.start(
-                    1,
-                    cluster.builder(1).stateMachine(Entry::command).transport(new Unconnected(Set.of(new NodeId(2)))));
+                    1, new RecordingMachine(), builder -> builder.transport(new Unconnected(Set.of(new NodeId(2)))));
             awaitReason(node, "the transport has no address for [n3, n4]");
         }
     }
 
     @Test
     void aNodeWithoutALeaderNamesTheMissingVoters() {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            cluster.stop(2);
-            cluster.stop(3);
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            cluster.stop(cluster.node(2));
+            cluster.stop(cluster.node(3));
             awaitReason(cluster.node(1), "no leader is known; voters [n2, n3] cannot be reached");
-            cluster.start(2, cluster.builder(2).stateMachine(Entry::command).directory(directory.resolve("empty")));
+            cluster.start(2, new RecordingMachine(), builder -> builder.directory(directory.resolve("empty")));
             awaitReason(cluster.node(1), "voters [n3] cannot be reached");
             awaitReason(cluster.node(1), "voters [n2] run on new directories and have no vote");
         }
@@ -96,12 +103,12 @@ class MemberReportsTest {
 
     @Test
     void aReadyVoterNamesAVoterThatIsUnreachableOrHasLostItsVote() {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            cluster.stop(3);
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            cluster.stop(cluster.node(3));
             PaxosNode first = cluster.node(1);
             awaitReason(first, "live, ready: voters [n3] cannot be reached");
 
-            cluster.start(3, cluster.builder(3).stateMachine(Entry::command).directory(directory.resolve("empty")));
+            cluster.start(3, new RecordingMachine(), builder -> builder.directory(directory.resolve("empty")));
             awaitReason(first, "live, ready: n3 has lost its vote");
             MembershipStatus membership = first.status().membership();
             assertEquals(
@@ -116,23 +123,24 @@ class MemberReportsTest {
 
     @Test
     void nodesThatBeganAloneRefuseCommandsUntilOneJoinsTheOther() {
-        try (LocalCluster cluster = new LocalCluster(directory, 2)) {
+        try (var cluster = TestCluster.builder(RecordingMachine::new).voters(2).build()) {
             for (int number = 1; number <= 2; number++) {
-                NodeBuilder alone = cluster.builder(number).voters(List.of(new NodeId(number)));
-                cluster.start(number, alone.stateMachine(Entry::command)).awaitReady(PATIENCE);
-                cluster.stop(number);
+                NodeId self = new NodeId(number);
+                PaxosNode alone = cluster.start(number, new RecordingMachine(), builder -> builder.voters(self));
+                alone.awaitReady(TIMEOUT);
+                cluster.stop(alone);
             }
             for (PaxosNode node : List.of(cluster.start(1), cluster.start(2))) {
                 awaitReason(node, "not ready: this node is its cluster's only voter");
-                String refusal = assertThrows(NoLeaderException.class, () -> node.submitAndWait(new byte[1], PATIENCE))
+                String refusal = assertThrows(NoLeaderException.class, () -> node.submitAndWait(new byte[1], TIMEOUT))
                         .getMessage();
                 assertTrue(refusal.contains("Restore once: start the others empty with --join"), refusal);
             }
-            cluster.stop(2);
-            NodeBuilder empty = cluster.builder(2).directory(directory.resolve("empty"));
-            cluster.start(2, empty.join(true).stateMachine(Entry::command));
-            cluster.node(1).awaitReady(PATIENCE);
-            assertEquals(List.of(), cluster.machine(1).applied());
+            cluster.stop(cluster.node(2));
+            cluster.start(2, new RecordingMachine(), builder -> builder.directory(directory.resolve("empty"))
+                    .join(true));
+            cluster.node(1).awaitReady(TIMEOUT);
+            assertEquals(List.of(), cluster.machine(cluster.node(1)).applied());
         }
     }
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
-import static io.paxos.LocalCluster.text;
+import static io.paxos.RecordingMachine.bytes;
+import static io.paxos.RecordingMachine.text;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,38 +13,33 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.NodeId;
-import java.nio.file.Path;
+import io.paxos.testing.TestCluster;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The methods that wait, the end of a node, and the reasons in its errors. */
 @Timeout(60)
 class NodeApiTest {
 
     private final HookedMachine machine = new HookedMachine();
-    private LocalCluster cluster;
+    private final TestCluster<HookedMachine> cluster = TestCluster.builder(HookedMachine::new)
+            .voters(1)
+            .configure(HookedMachine::useShortTimeouts)
+            .build();
 
-    @BeforeEach
-    void createCluster(@TempDir Path directory) {
-        cluster = new LocalCluster(directory, 1);
-    }
-
-    private PaxosNode start(UnaryOperator<NodeBuilder> settings) {
-        PaxosNode node = cluster.start(1, settings.apply(machine.builder(cluster, 1)));
-        node.awaitReady(PATIENCE);
+    private PaxosNode start(Consumer<NodeBuilder> settings) {
+        PaxosNode node = cluster.start(1, machine, settings);
+        node.awaitReady(TIMEOUT);
         return node;
     }
 
@@ -55,12 +50,12 @@ class NodeApiTest {
 
     @Test
     void aNodeHasTheMethodsOfAClient() throws Exception {
-        PaxosNode node = start(builder -> builder);
+        PaxosNode node = start(builder -> {});
         assertEquals("a", text(node.execute(bytes("a")).get().resultOrThrow()));
-        assertEquals("b", text(node.executeAndWait(bytes("b"), PATIENCE).resultOrThrow()));
+        assertEquals("b", text(node.executeAndWait(bytes("b"), TIMEOUT).resultOrThrow()));
         assertEquals(
                 "q",
-                text(node.queryAndWait(ReadLevel.LINEARIZABLE, bytes("q"), PATIENCE)
+                text(node.queryAndWait(ReadLevel.LINEARIZABLE, bytes("q"), TIMEOUT)
                         .value()));
         assertEquals(Optional.of(new NodeId(1)), node.leader());
         node.close();
@@ -69,7 +64,7 @@ class NodeApiTest {
 
     @Test
     void submitAllAnswersEachCommandSeparately() throws Exception {
-        PaxosNode node = start(builder -> builder);
+        PaxosNode node = start(builder -> {});
 
         var futures = node.submitAll(List.of(bytes("a"), new byte[64 << 20], bytes("b")));
 
@@ -83,15 +78,11 @@ class NodeApiTest {
 
     @Test
     void submitAllKeepsTheOrder() {
-        List<String> applied = new CopyOnWriteArrayList<>();
-        PaxosNode node = start(builder -> builder.stateMachine(entry -> {
-            applied.add(text(entry.command()));
-            return entry.command();
-        }));
+        PaxosNode node = start(builder -> {});
 
         node.submitAll(List.of(bytes("a"), bytes("b"), bytes("c"))).forEach(CompletableFuture::join);
 
-        assertEquals(List.of("a", "b", "c"), applied);
+        assertEquals(List.of("a", "b", "c"), machine.applied);
     }
 
     /** The core ticks every 200 ms here. If each call waited for a tick, the test would exceed its timeout. */
@@ -108,9 +99,9 @@ class NodeApiTest {
 
     @Test
     void aCallerThatPollsTheStatusSeesEachSnapshotWhenItsFutureCompletes() {
-        PaxosNode node = start(builder -> builder);
+        PaxosNode node = start(builder -> {});
         for (int i = 0; i < 20; i++) {
-            node.submitAndWait(bytes("a"), PATIENCE);
+            node.submitAndWait(bytes("a"), TIMEOUT);
             CompletableFuture<Long> slot = node.snapshot();
             while (!slot.isDone()) {
                 node.status();
@@ -121,17 +112,17 @@ class NodeApiTest {
 
     @Test
     void submitAllWithANullSubmitsNothing() {
-        PaxosNode node = start(builder -> builder);
+        PaxosNode node = start(builder -> {});
 
         assertThrows(NullPointerException.class, () -> node.submitAll(Arrays.asList(bytes("a"), null)));
 
-        node.submitAndWait(bytes("b"), PATIENCE);
+        node.submitAndWait(bytes("b"), TIMEOUT);
         assertEquals(1, node.counts().commandsApplied());
     }
 
     @Test
     void awaitEndWaitsUntilTheNodeIsClosed() throws Exception {
-        PaxosNode node = start(builder -> builder);
+        PaxosNode node = start(builder -> {});
         FutureTask<NodeEnd> end = new FutureTask<>(node::awaitEnd);
         Thread main = new Thread(end);
         main.start();
@@ -142,10 +133,10 @@ class NodeApiTest {
 
     @Test
     void awaitEndReturnsTheFailure() throws Exception {
-        PaxosNode node = start(builder -> builder);
+        PaxosNode node = start(builder -> {});
         ArithmeticException bug = new ArithmeticException("overflow");
         machine.onApply = HookedMachine.throwing(bug);
-        assertThrows(NodeFailedException.class, () -> node.submitAndWait(bytes("a"), PATIENCE));
+        assertThrows(NodeFailedException.class, () -> node.submitAndWait(bytes("a"), TIMEOUT));
         NodeEnd end = node.awaitEnd();
         assertTrue(end.failed());
         assertTrue(end.reason().contains("overflow"), end.reason());
@@ -157,7 +148,7 @@ class NodeApiTest {
         PaxosNode node = start(NodeBuilder::completeInline);
         long previous = 0;
         for (int i = 0; i < 4; i++) {
-            node.submitAndWait(bytes("a"), PATIENCE);
+            node.submitAndWait(bytes("a"), TIMEOUT);
             CompletableFuture<Long> snapshot = node.snapshot();
             NodeStatus status = snapshot.thenApply(slot -> node.status()).get();
             assertEquals(snapshot.get(), status.snapshotSlot());
@@ -173,7 +164,7 @@ class NodeApiTest {
         Semaphore permits = new Semaphore(100);
         for (int i = 0; i < 1_000; i++) {
             permits.acquire();
-            var unused = node.submit(bytes("a"), PATIENCE).whenComplete((result, failure) -> permits.release());
+            var unused = node.submit(bytes("a"), TIMEOUT).whenComplete((result, failure) -> permits.release());
         }
         permits.acquire(100);
         assertEquals(1_000, machine.applied.size());
@@ -181,7 +172,7 @@ class NodeApiTest {
 
     @Test
     void aTimeoutWithoutALeaderNamesTheMissingMembers() throws Exception {
-        PaxosNode node = cluster.start(1, machine.builder(cluster, 1).voters("n1", "n5", "n8"));
+        PaxosNode node = cluster.start(1, machine, builder -> builder.voters("n1", "n5", "n8"));
         Duration brief = Duration.ofMillis(20);
         for (String message : List.of(
                 assertThrows(NoLeaderException.class, () -> node.submitAndWait(bytes("a"), brief))
@@ -196,11 +187,10 @@ class NodeApiTest {
     }
 
     @Test
-    void theLastNodeClosesWithoutTransferringLeadership(@TempDir Path directory) {
-        try (LocalCluster pair = new LocalCluster(directory, 2).startAll()) {
-            int leader = pair.leader();
-            PaxosNode last = pair.node(leader);
-            pair.stop(3 - leader);
+    void theLastNodeClosesWithoutTransferringLeadership() {
+        try (var pair = TestCluster.of(2, RecordingMachine::new)) {
+            PaxosNode last = pair.leader();
+            pair.followers().forEach(pair::stop);
             FutureTask<Boolean> transferred = new FutureTask<>(() -> {
                 boolean seen = false;
                 while (last.health().isLive()) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,9 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paxos.micrometer.PaxosMetrics;
+import io.paxos.testing.TestCluster;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,21 +21,17 @@ import javax.management.AttributeNotFoundException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class NodeMetricsTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-    @TempDir
-    Path home;
 
     private final MeterRegistry registry = new SimpleMeterRegistry();
     private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
 
-    private static PaxosNode start(LocalCluster cluster) {
-        PaxosNode node = cluster.start(1, new HookedMachine().builder(cluster, 1));
-        node.awaitReady(TIMEOUT);
-        return node;
+    private static TestCluster<HookedMachine> startSingleNode() {
+        return TestCluster.builder(HookedMachine::new)
+                .voters(1)
+                .configure(HookedMachine::useShortTimeouts)
+                .start();
     }
 
     private double gauge(String name) {
@@ -44,13 +40,14 @@ class NodeMetricsTest {
 
     @Test
     void aRestartedNodeReplacesTheMetersOfItsPredecessor() {
-        try (LocalCluster cluster = new LocalCluster(home, 1)) {
-            PaxosMetrics first = new PaxosMetrics(start(cluster));
+        try (var cluster = startSingleNode()) {
+            PaxosMetrics first = new PaxosMetrics(cluster.node(1));
             first.bindTo(registry);
-            cluster.stop(1);
+            cluster.stop(cluster.node(1));
             assertEquals(List.of(0.0, 0.0), List.of(gauge("paxos.live"), gauge("paxos.leader")));
 
-            PaxosMetrics second = new PaxosMetrics(start(cluster));
+            cluster.start(1).awaitReady(TIMEOUT);
+            PaxosMetrics second = new PaxosMetrics(cluster.node(1));
             second.bindTo(registry);
             first.close();
             cluster.node(1).submitAndWait(new byte[1], TIMEOUT);
@@ -66,8 +63,8 @@ class NodeMetricsTest {
 
     @Test
     void countersSurviveGarbageCollectionOfTheBinder() {
-        try (LocalCluster cluster = new LocalCluster(home, 1)) {
-            new PaxosMetrics(start(cluster)).bindTo(registry);
+        try (var cluster = startSingleNode()) {
+            new PaxosMetrics(cluster.node(1)).bindTo(registry);
             System.gc();
             cluster.node(1).submitAndWait(new byte[1], TIMEOUT);
 
@@ -84,16 +81,17 @@ class NodeMetricsTest {
     @Test
     void theMBeanIsReadOnlyAndEndsWithItsNode() throws Exception {
         ObjectName name = new ObjectName("io.paxos:type=Node,cluster=test,node=n1");
-        try (LocalCluster cluster = new LocalCluster(home, 1)) {
-            Runnable unregisterFirst = start(cluster).registerMBean();
+        try (var cluster = startSingleNode()) {
+            Runnable unregisterFirst = cluster.node(1).registerMBean();
             assertThrows(IllegalStateException.class, cluster.node(1)::registerMBean);
             assertThrows(
                     AttributeNotFoundException.class,
                     () -> server.setAttribute(name, new Attribute("paxos.live", 0.0)));
-            cluster.stop(1);
+            cluster.stop(cluster.node(1));
             assertFalse(server.isRegistered(name));
 
-            start(cluster).registerMBean();
+            cluster.start(1).awaitReady(TIMEOUT);
+            cluster.node(1).registerMBean();
             unregisterFirst.run();
             assertEquals(1.0, server.getAttribute(name, "paxos.live"));
         }
@@ -101,8 +99,8 @@ class NodeMetricsTest {
 
     @Test
     void aLeaderWhoseCoreHangsIsNotReportedAsLeader() {
-        try (LocalCluster cluster = new LocalCluster(home, 1)) {
-            new PaxosMetrics(start(cluster)).bindTo(registry);
+        try (var cluster = startSingleNode()) {
+            new PaxosMetrics(cluster.node(1)).bindTo(registry);
             eventually("the node leads", () -> gauge("paxos.leader") == 1);
             CompletableFuture<Boolean> resumed = new CompletableFuture<>();
             var unused = cluster.node(1).observe(new NodeTimings() {
@@ -124,10 +122,9 @@ class NodeMetricsTest {
 
     @Test
     void aNodeWithWrongResultsShowsThemInItsMetricsAndHealth() {
-        try (LocalCluster cluster = new LocalCluster(home, 3).startAll()) {
+        try (var cluster = TestCluster.<StateMachine>of(3, RecordingMachine::new)) {
             cluster.node(2).submitAndWait(new byte[1], TIMEOUT);
-            cluster.stop(1);
-            PaxosNode wrong = cluster.start(1, cluster.builder(1).stateMachine(entry -> new byte[] {9}));
+            PaxosNode wrong = cluster.restart(cluster.node(1), () -> entry -> new byte[] {9});
             new PaxosMetrics(wrong).bindTo(registry);
             eventually(
                     "the majority differs",
@@ -139,8 +136,8 @@ class NodeMetricsTest {
 
     @Test
     void figuresWorkWithoutTheOtherTimers() {
-        try (LocalCluster cluster = new LocalCluster(home, 1)) {
-            PaxosNode node = start(cluster);
+        try (var cluster = startSingleNode()) {
+            PaxosNode node = cluster.node(1);
             Metric latency = node.metrics().figures().get(0);
             node.submitAndWait(new byte[1], TIMEOUT);
             eventually("the command is timed", () -> latency.value() > 0);

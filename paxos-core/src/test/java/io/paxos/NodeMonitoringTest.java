@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
+import static io.paxos.RecordingMachine.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.NodeId;
+import io.paxos.testing.TestCluster;
 import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -27,24 +28,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The counters, timings and health of running nodes. */
 class NodeMonitoringTest {
 
-    @TempDir
-    Path directory;
-
     private final HookedMachine machine = new HookedMachine();
     private final Semaphore gate = new Semaphore(0);
+    private final TestCluster<HookedMachine> cluster = TestCluster.builder(HookedMachine::new)
+            .voters(1)
+            .configure(HookedMachine::useShortTimeouts)
+            .build();
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
 
     private PaxosNode startAlone() {
-        PaxosNode node = machine.builder(new LocalCluster(directory, 1), 1)
-                .electionTimeout(Duration.ofMillis(150), Duration.ofMillis(200))
-                .start();
-        node.awaitReady(PATIENCE);
+        PaxosNode node = cluster.start(
+                1, machine, builder -> builder.electionTimeout(Duration.ofMillis(150), Duration.ofMillis(200)));
+        node.awaitReady(TIMEOUT);
         return node;
     }
 
@@ -56,18 +62,18 @@ class NodeMonitoringTest {
     @Test
     void everyOutcomeIsCountedOnce() {
         try (PaxosNode node = startAlone()) {
-            node.submitAndWait(bytes("done"), PATIENCE);
+            node.submitAndWait(bytes("done"), TIMEOUT);
             assertInstanceOf(
                     Outcome.Refused.class, node.execute(new byte[2 << 20]).join());
             machine.onApply = this::waitAtGate;
             var late = (Outcome.Unknown)
                     node.execute(bytes("late"), Duration.ofMillis(200)).join();
-            var waiting = node.submit(bytes("waits"), PATIENCE);
+            var waiting = node.submit(bytes("waits"), TIMEOUT);
             assertEquals(1, node.counts().commandsWaiting());
             eventually("the stall has an age", () -> node.status().applyStalledMillis() > 0);
             gate.release();
             waiting.join();
-            node.ask(late.token().orElseThrow(), PATIENCE).join();
+            node.ask(late.token().orElseThrow(), TIMEOUT).join();
 
             NodeCounts counts = node.counts();
             assertEquals(2, counts.commandsDone());
@@ -83,7 +89,7 @@ class NodeMonitoringTest {
         final Map<String, Long> amounts = new ConcurrentHashMap<>();
 
         private void add(String name, long nanos, long amount) {
-            amounts.merge(nanos > 0 && nanos < PATIENCE.toNanos() ? name : "implausible", amount, Long::sum);
+            amounts.merge(nanos > 0 && nanos < TIMEOUT.toNanos() ? name : "implausible", amount, Long::sum);
         }
 
         @Override
@@ -118,11 +124,11 @@ class NodeMonitoringTest {
             Totals totals = new Totals();
             Runnable remove = node.observe(totals);
             for (int i = 0; i < 5; i++) {
-                node.submitAndWait(new byte[100], PATIENCE);
+                node.submitAndWait(new byte[100], TIMEOUT);
             }
             node.snapshot().join();
             remove.run();
-            node.submitAndWait(bytes("unobserved"), PATIENCE);
+            node.submitAndWait(bytes("unobserved"), TIMEOUT);
 
             assertEquals(5, totals.amounts.get("applied"));
             assertEquals(5, totals.amounts.get("answered"));
@@ -145,8 +151,8 @@ class NodeMonitoringTest {
                     throw new NoClassDefFoundError("a metrics library");
                 }
             });
-            node.submitAndWait(bytes("one"), PATIENCE);
-            node.submitAndWait(bytes("two"), PATIENCE);
+            node.submitAndWait(bytes("one"), TIMEOUT);
+            node.submitAndWait(bytes("two"), TIMEOUT);
             assertEquals(1, calls.get());
         }
     }
@@ -159,7 +165,7 @@ class NodeMonitoringTest {
             node.snapshot().join();
         }
         long hour = TimeUnit.HOURS.toMillis(1);
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory.resolve("n1"), "*.snap")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(cluster.directory(1), "*.snap")) {
             files.forEach(file -> assertTrue(file.toFile().setLastModified(System.currentTimeMillis() - hour)));
         }
         try (PaxosNode node = startAlone()) {
@@ -187,7 +193,7 @@ class NodeMonitoringTest {
     void aHangingStateMachineMakesTheNodeNotReady() {
         try (PaxosNode node = startAlone()) {
             machine.onApply = this::waitAtGate;
-            var pending = node.execute(bytes("hangs"), PATIENCE);
+            var pending = node.execute(bytes("hangs"), TIMEOUT);
             String health = awaitStall(node, "the state machine has not returned for 1");
             long slot = ((Outcome.Done) pending.join()).position().slot();
             assertTrue(health.contains("at slots " + slot + " to " + slot), health);
@@ -196,9 +202,13 @@ class NodeMonitoringTest {
 
     @Test
     void aCoreThatBlocksInTheTransportMakesTheNodeNotReady() {
-        try (LocalCluster cluster = new LocalCluster(directory, 1, 1)) {
+        try (var pair = TestCluster.builder(HookedMachine::new)
+                .voters(1)
+                .configure(HookedMachine::useShortTimeouts)
+                .learners(1)
+                .build()) {
             AtomicBoolean blocks = new AtomicBoolean();
-            Transport real = cluster.network().transport(new NodeId(1));
+            Transport real = pair.network().transport(new NodeId(1));
             Transport blocking = (Transport) Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
                         if (blocks.get() && method.getName().equals("send")) {
@@ -206,8 +216,8 @@ class NodeMonitoringTest {
                         }
                         return method.invoke(real, arguments);
                     });
-            PaxosNode node = cluster.start(1, machine.builder(cluster, 1).transport(blocking));
-            node.awaitReady(PATIENCE);
+            PaxosNode node = pair.start(1, machine, builder -> builder.transport(blocking));
+            node.awaitReady(TIMEOUT);
             blocks.set(true);
             awaitStall(node, "this node has not worked for ");
         }
@@ -221,7 +231,7 @@ class NodeMonitoringTest {
         assertFalse(node.status().isReady());
         assertThrows(NoLeaderException.class, () -> node.awaitReady(Duration.ofMillis(1)));
         gate.release();
-        node.awaitReady(PATIENCE);
+        node.awaitReady(TIMEOUT);
         return health;
     }
 }

@@ -1,33 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
+import static io.paxos.RecordingMachine.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.nio.file.Path;
+import io.paxos.testing.TestCluster;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Reads with a bound on their age, through the public API. */
 class NotOlderThanTest {
 
     @Test
-    void aLearnerWithoutALeaderAnswersOnlyWithinTheBound(@TempDir Path directory) throws InterruptedException {
-        try (LocalCluster cluster = new LocalCluster(directory, 1, 1).startAll()) {
+    void aLearnerWithoutALeaderAnswersOnlyWithinTheBound() throws InterruptedException {
+        try (var cluster =
+                TestCluster.builder(RecordingMachine::new).voters(1).learners(1).start()) {
             PaxosNode learner = cluster.node(2);
             ReadLevel hour = ReadLevel.notOlderThan(Duration.ofHours(1));
-            Supplier<Integer> count = cluster.machine(2).applied()::size;
-            cluster.node(1).submitAndWait(bytes("one"), PATIENCE);
-            assertEquals(1, learner.read(hour, count, PATIENCE).join().value());
-            cluster.stop(1);
+            Supplier<Integer> count = cluster.machine(learner).applied()::size;
+            cluster.node(1).submitAndWait(bytes("one"), TIMEOUT);
+            assertEquals(1, learner.read(hour, count, TIMEOUT).join().value());
+            cluster.stop(cluster.node(1));
             eventually("the leader is lost", () -> learner.leader().isEmpty());
 
-            assertEquals(1, learner.read(hour, count, PATIENCE).join().value());
+            assertEquals(1, learner.read(hour, count, TIMEOUT).join().value());
             ReadLevel recent = ReadLevel.notOlderThan(Duration.ofMillis(50));
             assertThrows(NoLeaderException.class, () -> learner.queryAndWait(recent, bytes(""), Duration.ofMillis(50)));
         }

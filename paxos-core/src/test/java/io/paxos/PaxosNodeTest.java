@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
-import static io.paxos.LocalCluster.text;
+import static io.paxos.RecordingMachine.bytes;
+import static io.paxos.RecordingMachine.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
+import io.paxos.testing.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,52 +42,52 @@ class PaxosNodeTest {
 
     @Test
     void aSingleNodeAppliesWhatIsSubmittedAndRemembersItAcrossARestart() {
-        try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
-            assertEquals("1", text(cluster.node(1).submitAndWait(bytes("a"), PATIENCE)));
-            assertEquals("2", text(cluster.node(1).submitAndWait(bytes("b"), PATIENCE)));
-            cluster.stop(1);
-            cluster.start(1).awaitReady(PATIENCE);
-            assertEquals(List.of("a", "b"), cluster.machine(1).applied());
-            assertEquals("3", text(cluster.node(1).submitAndWait(bytes("c"), PATIENCE)));
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
+            assertEquals("1", text(cluster.node(1).submitAndWait(bytes("a"), TIMEOUT)));
+            assertEquals("2", text(cluster.node(1).submitAndWait(bytes("b"), TIMEOUT)));
+            cluster.restart(cluster.node(1)).awaitReady(TIMEOUT);
+            assertEquals(List.of("a", "b"), cluster.machine(cluster.node(1)).applied());
+            assertEquals("3", text(cluster.node(1).submitAndWait(bytes("c"), TIMEOUT)));
             assertEquals(2, cluster.node(1).status().boot());
         }
     }
 
     @Test
     void clusterContinuesWithoutItsLeaderAndAgreesAfterItReturns() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
             for (int number = 1; number <= 3; number++) {
-                cluster.node(number).submitAndWait(bytes("from n" + number), PATIENCE);
+                cluster.node(number).submitAndWait(bytes("from n" + number), TIMEOUT);
             }
-            int leader = cluster.leader();
+            PaxosNode leader = cluster.leader();
             cluster.stop(leader);
-            int other = leader == 1 ? 2 : 1;
+            PaxosNode other = cluster.nodes().get(0);
             for (int i = 0; i < 20; i++) {
-                cluster.node(other).submitAndWait(bytes("without " + i), PATIENCE);
+                other.submitAndWait(bytes("without " + i), TIMEOUT);
             }
-            cluster.start(leader).awaitReady(PATIENCE);
-            cluster.node(leader).submitAndWait(bytes("back"), PATIENCE);
+            PaxosNode returned = cluster.restart(leader);
+            returned.awaitReady(TIMEOUT);
+            returned.submitAndWait(bytes("back"), TIMEOUT);
             for (int number = 1; number <= 3; number++) {
-                LocalCluster.Remembering machine = cluster.machine(number);
+                RecordingMachine machine = cluster.machine(cluster.node(number));
                 eventually(
                         "all 24 commands are applied", () -> machine.applied().size() == 24);
-                assertEquals(cluster.machine(leader).applied(), machine.applied());
+                assertEquals(cluster.machine(returned).applied(), machine.applied());
             }
         }
     }
 
     @Test
     void everythingSubmittedIsAppliedOnceAndInTheOrderOfItsSubmitter() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
             List<CompletableFuture<byte[]>> results = new ArrayList<>();
             for (int i = 0; i < 3_000; i++) {
                 results.add(cluster.node(1 + i % 3).submit(bytes(i % 3 + ":" + i)));
             }
             for (CompletableFuture<byte[]> result : results) {
-                result.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                result.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             }
             for (int number = 1; number <= 3; number++) {
-                LocalCluster.Remembering machine = cluster.machine(number);
+                RecordingMachine machine = cluster.machine(cluster.node(number));
                 eventually("all are applied", () -> machine.applied().size() == 3_000);
                 for (int submitter = 0; submitter < 3; submitter++) {
                     String prefix = submitter + ":";
@@ -108,17 +109,17 @@ class PaxosNodeTest {
 
     @Test
     void allNodesStopOneAfterAnotherAndNothingIsLost() {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
             for (int round = 0; round < 3; round++) {
                 for (int number = 1; number <= 3; number++) {
-                    cluster.stop(number);
+                    cluster.stop(cluster.node(number));
                     int other = number == 1 ? 2 : 1;
-                    cluster.node(other).submitAndWait(bytes("r" + round + "n" + number), PATIENCE);
-                    cluster.start(number).awaitReady(PATIENCE);
+                    cluster.node(other).submitAndWait(bytes("r" + round + "n" + number), TIMEOUT);
+                    cluster.start(number).awaitReady(TIMEOUT);
                 }
             }
             for (int number = 1; number <= 3; number++) {
-                LocalCluster.Remembering machine = cluster.machine(number);
+                RecordingMachine machine = cluster.machine(cluster.node(number));
                 eventually("all 9 commands are applied", () -> machine.applied().size() == 9);
                 assertEquals(
                         List.of("r0n1", "r0n2", "r0n3", "r1n1", "r1n2", "r1n3", "r2n1", "r2n2", "r2n3"),
@@ -131,57 +132,55 @@ class PaxosNodeTest {
 
     @Test
     void leadershipMovesToTheTargetWhileCommandsContinue() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            int leader = cluster.leader();
-            cluster.node(leader).submitAndWait(bytes("before"), PATIENCE);
-            NodeId target = new NodeId(leader == 3 ? 2 : 3);
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            PaxosNode leader = cluster.leader();
+            leader.submitAndWait(bytes("before"), TIMEOUT);
+            NodeId target = cluster.followers().get(1).status().node();
             List<CompletableFuture<byte[]>> meanwhile = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
-                meanwhile.add(cluster.node(1 + i % 3).submit(bytes("c" + i), PATIENCE));
+                meanwhile.add(cluster.node(1 + i % 3).submit(bytes("c" + i), TIMEOUT));
             }
-            CompletableFuture<NodeId> transfer = cluster.node(leader).transferLeadership(target);
-            assertEquals(target, transfer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+            CompletableFuture<NodeId> transfer = leader.transferLeadership(target);
+            assertEquals(target, transfer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
             for (CompletableFuture<byte[]> each : meanwhile) {
-                each.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                each.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             }
             // A node's status can be up to one tick old.
-            eventually("the target leads", () -> cluster.leader() == target.number());
+            eventually(
+                    "the target leads", () -> cluster.leader().status().node().equals(target));
 
             NodeId next =
-                    cluster.node(target.number()).transferLeadership().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                    cluster.node(target.number()).transferLeadership().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             assertFalse(next.equals(target));
-            assertEquals("102", text(cluster.node(1).submitAndWait(bytes("after"), PATIENCE)));
+            assertEquals("102", text(cluster.node(1).submitAndWait(bytes("after"), TIMEOUT)));
         }
     }
 
     @Test
     void transferFromANonLeaderOrToAnUnusableTargetIsRefused() {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            int leader = cluster.leader();
-            int other = leader == 1 ? 2 : 1;
-            NodeId third = new NodeId(6 - leader - other);
-            assertEquals(
-                    "no transfer: this node does not lead",
-                    refusal(cluster.node(other).transferLeadership(third)));
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            PaxosNode leader = cluster.leader();
+            List<PaxosNode> followers = cluster.followers();
+            PaxosNode other = followers.get(0);
+            NodeId third = followers.get(1).status().node();
+            assertEquals("no transfer: this node does not lead", refusal(other.transferLeadership(third)));
             assertThrows(
-                    IllegalArgumentException.class, () -> cluster.node(leader).transferLeadership(new NodeId(leader)));
-            assertThrows(
-                    IllegalArgumentException.class, () -> cluster.node(leader).transferLeadership(new NodeId(4)));
-            cluster.stop(third.number());
-            eventually("the third is missed", () -> refusal(
-                            cluster.node(cluster.leader()).transferLeadership(third))
+                    IllegalArgumentException.class,
+                    () -> leader.transferLeadership(leader.status().node()));
+            assertThrows(IllegalArgumentException.class, () -> leader.transferLeadership(new NodeId(4)));
+            cluster.stop(followers.get(1));
+            eventually("the third is missed", () -> refusal(cluster.leader().transferLeadership(third))
                     .contains("is unreachable"));
-            cluster.node(other).submitAndWait(bytes("still there"), PATIENCE);
-            PaxosNode closed = cluster.node(leader);
+            other.submitAndWait(bytes("still there"), TIMEOUT);
             cluster.stop(leader);
-            assertEquals("no transfer: the node has ended", refusal(closed.transferLeadership()));
+            assertEquals("no transfer: the node has ended", refusal(leader.transferLeadership()));
         }
     }
 
     /** Returns the reason why a transfer was refused, or an empty string if it succeeded. */
     private static String refusal(CompletableFuture<NodeId> transfer) {
         try {
-            transfer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            transfer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return "";
         } catch (ExecutionException refused) {
             return assertInstanceOf(IllegalStateException.class, refused.getCause())
@@ -197,25 +196,21 @@ class PaxosNodeTest {
     @Test
     void aStateMachineThatThrowsOnOneNodeStopsThatNodeOnly() throws Exception {
         CountDownLatch failed = new CountDownLatch(1);
-        try (LocalCluster cluster = new LocalCluster(directory, 3)) {
+        HookedMachine buggy = new HookedMachine();
+        buggy.onApply = HookedMachine.throwing(new IllegalStateException("a bug on n1 only"));
+        try (var cluster = TestCluster.builder(HookedMachine::new).build()) {
             PaxosNode victim = cluster.start(
                     1,
-                    cluster.builder(1)
-                            .stateMachine(entry -> {
-                                if (text(entry.command()).equals("poison")) {
-                                    throw new IllegalStateException("a bug on n1 only");
-                                }
-                                return entry.command();
-                            })
-                            .listener(new NodeListener() {
-                                @Override
-                                public void failed(String reason, Throwable cause) {
-                                    failed.countDown();
-                                }
-                            }));
+                    buggy,
+                    builder -> builder.listener(new NodeListener() {
+                        @Override
+                        public void failed(String reason, Throwable cause) {
+                            failed.countDown();
+                        }
+                    }));
             cluster.start(2);
             cluster.start(3);
-            victim.awaitReady(PATIENCE);
+            victim.awaitReady(TIMEOUT);
             CompletableFuture<byte[]> poison = victim.submit(bytes("poison"));
             ExecutionException failure = assertThrows(ExecutionException.class, () -> poison.get(30, TimeUnit.SECONDS));
             NodeFailedException nodeFailed = assertInstanceOf(NodeFailedException.class, failure.getCause());
@@ -224,32 +219,33 @@ class PaxosNodeTest {
             assertTrue(failed.await(30, TimeUnit.SECONDS));
             assertFalse(victim.health().isLive());
             assertFalse(victim.status().isReady());
-            assertThrows(NodeFailedException.class, () -> victim.awaitReady(PATIENCE));
+            assertThrows(NodeFailedException.class, () -> victim.awaitReady(TIMEOUT));
 
-            cluster.node(2).submitAndWait(bytes("after"), PATIENCE);
-            LocalCluster.Remembering third = cluster.machine(3);
-            eventually("n3 applies both", () -> third.applied().size() == 2);
-            assertEquals(List.of("poison", "after"), third.applied());
+            cluster.node(2).submitAndWait(bytes("after"), TIMEOUT);
+            HookedMachine third = cluster.machine(cluster.node(3));
+            eventually("n3 applies both", () -> third.applied.size() == 2);
+            assertEquals(List.of("poison", "after"), third.applied);
         }
     }
 
     /** If the failure occurs on all nodes, each stops at that slot, and again after a restart. */
     @Test
     void aPoisonCommandHaltsTheNodeAtItsSlotAlsoAfterARestart() {
-        LocalCluster cluster = new LocalCluster(directory, 1);
         StateMachine poisoned = entry -> {
             if (text(entry.command()).equals("poison")) {
                 throw new IllegalStateException("at " + entry.position());
             }
             return entry.command();
         };
-        try (PaxosNode node = cluster.builder(1).stateMachine(poisoned).start()) {
-            node.submitAndWait(bytes("good"), PATIENCE);
-            assertThrows(NodeFailedException.class, () -> node.submitAndWait(bytes("poison"), PATIENCE));
-        }
-        try (PaxosNode node = cluster.builder(1).stateMachine(poisoned).start()) {
-            eventually("it halts again", () -> !node.health().isLive());
-            assertTrue(node.health().reasons().get(0).contains("IllegalStateException: at "), node.health()::toString);
+        try (var cluster = TestCluster.of(1, () -> poisoned)) {
+            PaxosNode node = cluster.node(1);
+            node.submitAndWait(bytes("good"), TIMEOUT);
+            assertThrows(NodeFailedException.class, () -> node.submitAndWait(bytes("poison"), TIMEOUT));
+
+            PaxosNode again = cluster.restart(node);
+            eventually("it halts again", () -> !again.health().isLive());
+            assertTrue(
+                    again.health().reasons().get(0).contains("IllegalStateException: at "), again.health()::toString);
         }
     }
 
@@ -257,7 +253,7 @@ class PaxosNodeTest {
 
     @Test
     void withoutAMajorityACommandFailsAndCertainlyWasNotApplied() {
-        try (LocalCluster cluster = new LocalCluster(directory, 3)) {
+        try (var cluster = TestCluster.builder(RecordingMachine::new).build()) {
             PaxosNode alone = cluster.start(1);
             PaxosException failure = assertThrows(
                     NoLeaderException.class, () -> alone.submitAndWait(bytes("x"), Duration.ofMillis(200)));
@@ -274,14 +270,15 @@ class PaxosNodeTest {
 
     @Test
     void aCommandThatWasSentAndNotAnsweredIsUnknown() {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            int leader = cluster.leader();
-            IntStream.rangeClosed(1, 3).filter(number -> number != leader).forEach(number -> cluster.network()
-                    .cut(new NodeId(leader), new NodeId(number)));
-            UnknownOutcomeException unknown = assertThrows(UnknownOutcomeException.class, () -> cluster.node(leader)
-                    .submitAndWait(bytes("x"), Duration.ofMillis(200)));
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            PaxosNode leader = cluster.leader();
+            NodeId id = leader.status().node();
+            cluster.followers().forEach(follower -> cluster.network()
+                    .cut(id, follower.status().node()));
+            UnknownOutcomeException unknown = assertThrows(
+                    UnknownOutcomeException.class, () -> leader.submitAndWait(bytes("x"), Duration.ofMillis(200)));
             assertTrue(unknown.mayHaveBeenApplied());
-            assertEquals(leader, unknown.session().owner());
+            assertEquals(id.number(), unknown.session().owner());
             assertEquals(1, unknown.boot());
             assertEquals(2, unknown.sequence());
         }
@@ -289,9 +286,9 @@ class PaxosNodeTest {
 
     @Test
     void aCommandThatFitsNoBatchIsRefused() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
             int max = (1 << 20) - 20 - 45;
-            cluster.node(1).submitAndWait(new byte[max], PATIENCE);
+            cluster.node(1).submitAndWait(new byte[max], TIMEOUT);
             ExecutionException failure = assertThrows(
                     ExecutionException.class,
                     () -> cluster.node(1).submit(new byte[max + 1]).get(1, TimeUnit.SECONDS));
@@ -305,15 +302,12 @@ class PaxosNodeTest {
     @Test
     void commandBeyondTheSubmissionLimitIsRefusedAtOnce() throws Exception {
         CountDownLatch go = new CountDownLatch(1);
-        LocalCluster cluster = new LocalCluster(directory, 1);
-        try (PaxosNode node = cluster.builder(1)
-                .submittedCommandsMax(10)
-                .stateMachine(entry -> {
-                    awaitQuietly(go);
-                    return entry.command();
-                })
+        try (var cluster = TestCluster.builder(HookedMachine::new)
+                .voters(1)
+                .configure(builder -> builder.submittedCommandsMax(10))
                 .start()) {
-            node.awaitReady(PATIENCE);
+            PaxosNode node = cluster.node(1);
+            cluster.machine(node).onApply = () -> awaitQuietly(go);
             List<CompletableFuture<byte[]>> taken = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
                 taken.add(node.submit(bytes("c" + i)));
@@ -325,57 +319,58 @@ class PaxosNodeTest {
             for (int i = 0; i < 10; i++) {
                 assertEquals("c" + i, text(taken.get(i).get(30, TimeUnit.SECONDS)));
             }
-            node.submitAndWait(bytes("later"), PATIENCE);
+            node.submitAndWait(bytes("later"), TIMEOUT);
         }
     }
 
     @Test
     void closeUnderLoadCompletesEveryFutureWithACorrectOutcome() throws Exception {
-        LocalCluster cluster = new LocalCluster(directory, 3).startAll();
-        List<CompletableFuture<byte[]>> results = new ArrayList<>();
-        for (int i = 0; i < 2_000; i++) {
-            results.add(cluster.node(1).submit(bytes("c" + i)));
-        }
-        long before = System.nanoTime();
-        cluster.stop(1);
-        assertTrue(System.nanoTime() - before < TimeUnit.SECONDS.toNanos(8));
-        int answered = 0;
-        for (CompletableFuture<byte[]> result : results) {
-            try {
-                result.get(10, TimeUnit.SECONDS);
-                answered++;
-            } catch (ExecutionException failure) {
-                boolean honest = failure.getCause() instanceof UnknownOutcomeException
-                        || failure.getCause() instanceof NodeClosedException;
-                assertTrue(honest, () -> "unexpected failure: " + failure.getCause());
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            List<CompletableFuture<byte[]>> results = new ArrayList<>();
+            for (int i = 0; i < 2_000; i++) {
+                results.add(cluster.node(1).submit(bytes("c" + i)));
             }
+            long before = System.nanoTime();
+            cluster.stop(cluster.node(1));
+            assertTrue(System.nanoTime() - before < TimeUnit.SECONDS.toNanos(8));
+            int answered = 0;
+            for (CompletableFuture<byte[]> result : results) {
+                try {
+                    result.get(10, TimeUnit.SECONDS);
+                    answered++;
+                } catch (ExecutionException failure) {
+                    boolean honest = failure.getCause() instanceof UnknownOutcomeException
+                            || failure.getCause() instanceof NodeClosedException;
+                    assertTrue(honest, () -> "unexpected failure: " + failure.getCause());
+                }
+            }
+            List<String> applied = cluster.machine(cluster.node(2)).applied();
+            int atLeast = answered;
+            eventually("everything answered is applied elsewhere", () -> applied.size() >= atLeast);
         }
-        List<String> applied = cluster.machine(2).applied();
-        int atLeast = answered;
-        eventually("everything answered is applied elsewhere", () -> applied.size() >= atLeast);
-        cluster.close();
     }
 
     @Test
     void closedNodeRefusesCallsWithNodeClosedException() throws Exception {
-        LocalCluster cluster = new LocalCluster(directory, 1).startAll();
-        PaxosNode node = cluster.node(1);
-        node.close();
-        node.close();
-        ExecutionException failure = assertThrows(
-                ExecutionException.class, () -> node.submit(bytes("x")).get());
-        assertInstanceOf(NodeClosedException.class, failure.getCause());
-        assertThrows(NodeClosedException.class, () -> node.awaitReady(PATIENCE));
-        assertFalse(node.health().isLive());
-        assertEquals(new NodeId(1), node.status().node());
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
+            PaxosNode node = cluster.node(1);
+            node.close();
+            node.close();
+            ExecutionException failure = assertThrows(
+                    ExecutionException.class, () -> node.submit(bytes("x")).get());
+            assertInstanceOf(NodeClosedException.class, failure.getCause());
+            assertThrows(NodeClosedException.class, () -> node.awaitReady(TIMEOUT));
+            assertFalse(node.health().isLive());
+            assertEquals(new NodeId(1), node.status().node());
+        }
     }
 
     @Test
     void interruptedCallerKeepsItsInterruptAndGetsAnUnknownOutcome() {
-        try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
             Thread.currentThread().interrupt();
             UnknownOutcomeException unknown = assertThrows(
-                    UnknownOutcomeException.class, () -> cluster.node(1).submitAndWait(bytes("x"), PATIENCE));
+                    UnknownOutcomeException.class, () -> cluster.node(1).submitAndWait(bytes("x"), TIMEOUT));
             assertTrue(Thread.interrupted());
             assertEquals(0, unknown.sequence());
         }
@@ -385,13 +380,12 @@ class PaxosNodeTest {
 
     @Test
     void futuresCompleteOnTheHostsExecutor() throws Exception {
-        LocalCluster cluster = new LocalCluster(directory, 1);
         Executor executor = work -> new Thread(work, "host").start();
-        try (PaxosNode node = cluster.builder(1)
-                .completionExecutor(executor)
-                .stateMachine(entry -> entry.command())
+        try (var cluster = TestCluster.builder(HookedMachine::new)
+                .voters(1)
+                .configure(builder -> builder.completionExecutor(executor))
                 .start()) {
-            node.awaitReady(PATIENCE);
+            PaxosNode node = cluster.node(1);
             CompletableFuture<byte[]> result = new CompletableFuture<>();
             CompletableFuture<String> thread =
                     result.thenApply(unused -> Thread.currentThread().getName());
@@ -402,24 +396,24 @@ class PaxosNodeTest {
 
     @Test
     void resultIsDeliveredDespiteARejectingExecutor() {
-        LocalCluster cluster = new LocalCluster(directory, 1);
         Executor executor = work -> {
             throw new RejectedExecutionException("shut down");
         };
-        try (PaxosNode node = cluster.builder(1)
-                .completionExecutor(executor)
-                .stateMachine(entry -> entry.command())
+        try (var cluster = TestCluster.builder(HookedMachine::new)
+                .voters(1)
+                .configure(builder -> builder.completionExecutor(executor))
                 .start()) {
-            assertEquals("x", text(node.submitAndWait(bytes("x"), PATIENCE)));
+            PaxosNode node = cluster.node(1);
+            assertEquals("x", text(node.submitAndWait(bytes("x"), TIMEOUT)));
         }
     }
 
     @Test
     void cancellingTheFutureDoesNotWithdrawTheCommand() {
-        try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
             cluster.node(1).submit(bytes("a")).cancel(true);
-            cluster.node(1).submitAndWait(bytes("b"), PATIENCE);
-            assertEquals(List.of("a", "b"), cluster.machine(1).applied());
+            cluster.node(1).submitAndWait(bytes("b"), TIMEOUT);
+            assertEquals(List.of("a", "b"), cluster.machine(cluster.node(1)).applied());
         }
     }
 
@@ -427,14 +421,15 @@ class PaxosNodeTest {
 
     @Test
     void anEmptyDirectoryIsNotFormattedByAccident() {
-        LocalCluster cluster = new LocalCluster(directory, 1);
-        NodeBuilder builder = cluster.builder(1).formatIfEmpty(false).stateMachine(new LocalCluster.Remembering());
-        NodeStartException failure = assertThrows(NodeStartException.class, builder::start);
-        assertTrue(failure.getMessage().contains("formatIfEmpty(true)"), failure.getMessage());
-        assertFalse(Files.exists(directory.resolve("n1")));
-        PaxosNode.format(directory.resolve("n1"), new ClusterId("test"), new NodeId(1));
-        try (PaxosNode node = builder.start()) {
-            node.awaitReady(PATIENCE);
+        try (var cluster = TestCluster.builder(RecordingMachine::new)
+                .voters(1)
+                .configure(builder -> builder.formatIfEmpty(false))
+                .build()) {
+            NodeStartException failure = assertThrows(NodeStartException.class, () -> cluster.start(1));
+            assertTrue(failure.getMessage().contains("formatIfEmpty(true)"), failure.getMessage());
+            assertFalse(Files.exists(cluster.directory(1)));
+            PaxosNode.format(cluster.directory(1), new ClusterId("test"), new NodeId(1));
+            cluster.start(1).awaitReady(TIMEOUT);
         }
     }
 
@@ -446,10 +441,22 @@ class PaxosNodeTest {
         assertTrue(failure.getMessage().contains(directory.toString()), failure.getMessage());
     }
 
+    /** Returns a builder for a second n1 in the same network. */
+    private static NodeBuilder duplicateOfFirst(TestCluster<?> cluster) {
+        return PaxosNode.builder()
+                .cluster("test")
+                .node("n1")
+                .voters("n1")
+                .directory(cluster.directory(1))
+                .formatIfEmpty(true)
+                .transport(cluster.network().transport(new NodeId(1)))
+                .stateMachine(new RecordingMachine());
+    }
+
     @Test
     void aDirectoryOfAnotherClusterOrInUseIsRefusedInOneSentence() {
-        try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
-            NodeBuilder other = cluster.builder(1).stateMachine(new LocalCluster.Remembering());
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
+            NodeBuilder other = duplicateOfFirst(cluster);
             NodeStartException inUse = assertThrows(NodeStartException.class, other::start);
             assertFalse(inUse.getMessage().contains("\n"));
             cluster.node(1).close();
@@ -461,17 +468,15 @@ class PaxosNodeTest {
 
     @Test
     void aTransportThatCannotBeOpenedLeavesTheDirectoryFree() {
-        try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
             Path other = directory.resolve("other");
-            NodeBuilder taken = cluster.builder(1).directory(other).stateMachine(new LocalCluster.Remembering());
+            NodeBuilder taken = duplicateOfFirst(cluster).directory(other);
             NodeStartException failure = assertThrows(NodeStartException.class, taken::start);
             assertTrue(failure.getMessage().startsWith("the transport cannot be opened: "), failure.getMessage());
             cluster.node(1).close();
-            try (PaxosNode node = cluster.builder(1)
-                    .directory(other)
-                    .stateMachine(new LocalCluster.Remembering())
-                    .start()) {
-                node.awaitReady(PATIENCE);
+            try (PaxosNode node = duplicateOfFirst(cluster).directory(other).start()) {
+
+                node.awaitReady(TIMEOUT);
             }
         }
     }
@@ -479,19 +484,19 @@ class PaxosNodeTest {
     /** Node n3 loses its disk and returns as a new incarnation. It gets no vote, and the others continue. */
     @Test
     void aMemberWhoseDirectoryWasLostIsNotTakenBack() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            cluster.node(1).submitAndWait(bytes("before"), PATIENCE);
-            cluster.stop(3);
-            try (Stream<Path> files = Files.list(directory.resolve("n3"))) {
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            cluster.node(1).submitAndWait(bytes("before"), TIMEOUT);
+            cluster.stop(cluster.node(3));
+            try (Stream<Path> files = Files.list(cluster.directory(3))) {
                 for (Path file : files.toList()) {
                     Files.delete(file);
                 }
             }
             PaxosNode stranger = cluster.start(3);
-            cluster.node(1).submitAndWait(bytes("after"), PATIENCE);
+            cluster.node(1).submitAndWait(bytes("after"), TIMEOUT);
             assertThrows(NoLeaderException.class, () -> stranger.awaitReady(Duration.ofSeconds(1)));
             assertEquals(NodeStatus.Role.FOUNDING, stranger.status().role());
-            assertEquals(List.of(), cluster.machine(3).applied());
+            assertEquals(List.of(), cluster.machine(cluster.node(3)).applied());
             assertTrue(stranger.health().isLive());
             assertTrue(
                     stranger.health().reasons().get(0).contains("is not part of its founding"),

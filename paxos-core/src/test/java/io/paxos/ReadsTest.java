@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
-import static io.paxos.LocalCluster.text;
+import static io.paxos.Eventually.TIMEOUT;
+import static io.paxos.RecordingMachine.bytes;
+import static io.paxos.RecordingMachine.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
-import java.nio.file.Path;
+import io.paxos.testing.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,13 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class ReadsTest {
-
-    @TempDir
-    Path directory;
 
     private static <R> R valueOf(CompletableFuture<ReadResult<R>> read) throws Exception {
         return read.get(30, TimeUnit.SECONDS).value();
@@ -49,11 +45,11 @@ class ReadsTest {
 
     @Test
     void linearizableReadsSeeAcknowledgedWritesOnEveryNode() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
             for (int number = 1; number <= 3; number++) {
-                cluster.node(number).submitAndWait(bytes("from n" + number), PATIENCE);
+                cluster.node(number).submitAndWait(bytes("from n" + number), TIMEOUT);
                 for (int reader = 1; reader <= 3; reader++) {
-                    LocalCluster.Remembering machine = cluster.machine(reader);
+                    RecordingMachine machine = cluster.machine(cluster.node(reader));
                     ReadResult<Integer> read = cluster.node(reader)
                             .read(ReadLevel.LINEARIZABLE, () -> machine.applied()
                                     .size())
@@ -73,8 +69,8 @@ class ReadsTest {
 
     @Test
     void readsLeaveNothingInTheLog() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
-            cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
+            cluster.node(1).submitAndWait(bytes("a"), TIMEOUT);
             long before = slotOf(cluster.node(1));
             for (int i = 0; i < 100; i++) {
                 assertEquals(before, slotOf(cluster.node(1)));
@@ -84,14 +80,14 @@ class ReadsTest {
 
     @Test
     void readAtLeastASlotNeverSeesAnOlderState() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
             for (int i = 1; i <= 20; i++) {
-                cluster.node(1).submitAndWait(bytes("x" + i), PATIENCE);
-                LocalCluster.Remembering first = cluster.machine(1);
+                cluster.node(1).submitAndWait(bytes("x" + i), TIMEOUT);
+                RecordingMachine first = cluster.machine(cluster.node(1));
                 ReadResult<Integer> seen = cluster.node(1)
                         .read(ReadLevel.LOCAL, () -> first.applied().size())
                         .get(30, TimeUnit.SECONDS);
-                LocalCluster.Remembering second = cluster.machine(2);
+                RecordingMachine second = cluster.machine(cluster.node(2));
                 ReadResult<Integer> later = cluster.node(2)
                         .read(ReadLevel.atLeast(seen.slot()), () -> second.applied()
                                 .size())
@@ -104,10 +100,10 @@ class ReadsTest {
 
     @Test
     void withoutAQuorumOnlyLocalReadsAreAnsweredAndTheirAgeGrows() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
-            cluster.stop(2);
-            cluster.stop(3);
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            cluster.node(1).submitAndWait(bytes("a"), TIMEOUT);
+            cluster.stop(cluster.node(2));
+            cluster.stop(cluster.node(3));
             PaxosNode alone = cluster.node(1);
             assertUnapplied(
                     NoLeaderException.class, alone.read(ReadLevel.LINEARIZABLE, () -> 1, Duration.ofMillis(1_500)));
@@ -121,18 +117,14 @@ class ReadsTest {
 
     @Test
     void leasedReadsSeeAcknowledgedWrites() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3)) {
-            for (int number = 1; number <= 3; number++) {
-                cluster.startLeased(number);
-            }
-            for (int number = 1; number <= 3; number++) {
-                cluster.node(number).awaitReady(PATIENCE);
-            }
+        try (var cluster = TestCluster.builder(RecordingMachine::new)
+                .configure(builder -> builder.leasedReads(1_000))
+                .start()) {
             for (int i = 1; i <= 30; i++) {
                 int asked = 1 + i % 3;
-                cluster.node(asked).submitAndWait(bytes("x" + i), PATIENCE);
+                cluster.node(asked).submitAndWait(bytes("x" + i), TIMEOUT);
                 int reader = 1 + (i / 3) % 3;
-                LocalCluster.Remembering machine = cluster.machine(reader);
+                RecordingMachine machine = cluster.machine(cluster.node(reader));
                 assertEquals(i, valueOf(cluster.node(reader).read(ReadLevel.LEASED, () -> machine.applied()
                         .size())));
             }
@@ -141,27 +133,27 @@ class ReadsTest {
 
     @Test
     void queryIsAnsweredByTheStateMachineOrFailsAsUnsupported() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
-            List<String> applied = new ArrayList<>();
-            cluster.start(1, cluster.builder(1).stateMachine(new StateMachine() {
-                @Override
-                public byte[] apply(Entry entry) {
-                    applied.add(text(entry.command()));
-                    return new byte[0];
-                }
+        List<String> applied = new ArrayList<>();
+        StateMachine machine = new StateMachine() {
+            @Override
+            public byte[] apply(Entry entry) {
+                applied.add(text(entry.command()));
+                return new byte[0];
+            }
 
-                @Override
-                public byte[] query(byte[] query) {
-                    return bytes(text(query) + applied);
-                }
-            }));
-            cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
+            @Override
+            public byte[] query(byte[] query) {
+                return bytes(text(query) + applied);
+            }
+        };
+        try (var cluster = TestCluster.of(1, () -> machine)) {
+            cluster.node(1).submitAndWait(bytes("a"), TIMEOUT);
             byte[] question = bytes("all: ");
             CompletableFuture<ReadResult<byte[]>> answer = cluster.node(1).query(ReadLevel.LINEARIZABLE, question);
             question[0] = 'X';
             assertEquals("all: [a]", text(valueOf(answer)));
         }
-        try (LocalCluster cluster = new LocalCluster(directory.resolve("none"), 1).startAll()) {
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
             assertInstanceOf(
                     UnsupportedOperationException.class,
                     failureOf(cluster.node(1).query(ReadLevel.LOCAL, new byte[0])));
@@ -198,22 +190,25 @@ class ReadsTest {
     @Test
     void queryGroupIsAdmittedAsAWholeAndAnsweredIndividually() throws Exception {
         CountDownLatch busy = new CountDownLatch(1);
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
-            PaxosNode node = cluster.start(1, cluster.builder(1).readsMax(3).stateMachine(new StateMachine() {
-                @Override
-                public byte[] apply(Entry entry) {
-                    return new byte[0];
-                }
+        StateMachine machine = new StateMachine() {
+            @Override
+            public byte[] apply(Entry entry) {
+                return new byte[0];
+            }
 
-                @Override
-                public byte[] query(byte[] query) {
-                    if (query.length == 0) {
-                        throw new IllegalArgumentException("nothing asked");
-                    }
-                    return query;
+            @Override
+            public byte[] query(byte[] query) {
+                if (query.length == 0) {
+                    throw new IllegalArgumentException("nothing asked");
                 }
-            }));
-            node.awaitReady(PATIENCE);
+                return query;
+            }
+        };
+        try (var cluster = TestCluster.builder(() -> machine)
+                .voters(1)
+                .configure(builder -> builder.readsMax(3))
+                .start()) {
+            PaxosNode node = cluster.node(1);
             ClientGateway gateway = node.clients();
             Heard heard = new Heard(3);
             gateway.read(ReadLevel.LINEARIZABLE, List.of(bytes("a"), bytes(""), bytes("c")), 30_000, heard);
@@ -245,19 +240,19 @@ class ReadsTest {
     /** Without a limit, the answers to a few hundred queries of one client could fill the heap. */
     @Test
     void queriesBeyondTheAnswerSizeLimitOfAGroupAreRefused() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
-            PaxosNode node = cluster.start(1, cluster.builder(1).stateMachine(new StateMachine() {
-                @Override
-                public byte[] apply(Entry entry) {
-                    return new byte[0];
-                }
+        StateMachine machine = new StateMachine() {
+            @Override
+            public byte[] apply(Entry entry) {
+                return new byte[0];
+            }
 
-                @Override
-                public byte[] query(byte[] query) {
-                    return new byte[5 << 20];
-                }
-            }));
-            node.awaitReady(PATIENCE);
+            @Override
+            public byte[] query(byte[] query) {
+                return new byte[5 << 20];
+            }
+        };
+        try (var cluster = TestCluster.of(1, () -> machine)) {
+            PaxosNode node = cluster.node(1);
             AtomicInteger answered = new AtomicInteger();
             CountDownLatch all = new CountDownLatch(10);
             List<String> refused = new ArrayList<>();
@@ -284,7 +279,7 @@ class ReadsTest {
 
     @Test
     void readerExceptionReachesTheCallerAndTheNodeContinues() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
             IllegalStateException mine = new IllegalStateException("mine");
             assertSame(mine, failureOf(cluster.node(1).read(ReadLevel.LOCAL, () -> {
                 throw mine;
@@ -300,12 +295,13 @@ class ReadsTest {
 
     @Test
     void excessReadsAreRefusedAndPendingReadsFailOnClose() throws Exception {
-        LocalCluster cluster = new LocalCluster(directory, 1);
+        var cluster = TestCluster.builder(RecordingMachine::new)
+                .voters(1)
+                .configure(builder -> builder.readsMax(2))
+                .start();
         CountDownLatch busy = new CountDownLatch(1);
         try {
-            PaxosNode node = cluster.start(
-                    1, cluster.builder(1).stateMachine(entry -> new byte[0]).readsMax(2));
-            node.awaitReady(PATIENCE);
+            PaxosNode node = cluster.node(1);
             CompletableFuture<ReadResult<Integer>> first = node.read(ReadLevel.LOCAL, () -> {
                 try {
                     busy.await();

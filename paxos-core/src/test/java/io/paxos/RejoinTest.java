@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
-import static io.paxos.LocalCluster.text;
+import static io.paxos.RecordingMachine.bytes;
+import static io.paxos.RecordingMachine.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,6 +14,8 @@ import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
+import io.paxos.testing.TestCluster;
+import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,31 +31,27 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RejoinTest {
 
-    @TempDir
-    private Path directory;
-
-    private void loseDirectory() throws IOException {
-        try (Stream<Path> files = Files.list(directory.resolve("n3"))) {
+    private static void loseDirectory(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {
                 Files.delete(file);
             }
         }
     }
 
-    private static PaxosNode rejoin(LocalCluster cluster, LocalCluster.Remembering machine) {
-        return cluster.start(3, cluster.builder(3).rejoin(true).stateMachine(machine));
+    private static PaxosNode rejoin(TestCluster<RecordingMachine> cluster) {
+        return cluster.start(3, new RecordingMachine(), builder -> builder.rejoin(true));
     }
 
     @Test
     void rejoinedNodeAppliesTheLogAndAcceptsCommandsWithoutAVote() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
-            cluster.stop(3);
-            loseDirectory();
-            cluster.node(1).submitAndWait(bytes("b"), PATIENCE);
-            LocalCluster.Remembering machine = new LocalCluster.Remembering();
-            PaxosNode follower = rejoin(cluster, machine);
-            follower.awaitReady(PATIENCE);
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            cluster.node(1).submitAndWait(bytes("a"), TIMEOUT);
+            cluster.stop(cluster.node(3));
+            loseDirectory(cluster.directory(3));
+            cluster.node(1).submitAndWait(bytes("b"), TIMEOUT);
+            PaxosNode follower = rejoin(cluster);
+            follower.awaitReady(TIMEOUT);
 
             assertEquals(
                     NodeStatus.Role.FOLLOWER_WITHOUT_VOTE, follower.status().role());
@@ -66,12 +64,12 @@ class RejoinTest {
                             .filter(metric -> metric.name().equals("paxos.awaiting.vote"))
                             .map(Metric::value)
                             .toList());
-            assertEquals("3", text(follower.submitAndWait(bytes("c"), PATIENCE)));
-            assertEquals(List.of("a", "b", "c"), machine.applied());
+            assertEquals("3", text(follower.submitAndWait(bytes("c"), TIMEOUT)));
+            assertEquals(List.of("a", "b", "c"), cluster.machine(follower).applied());
             eventually(
                     "the voters apply its command",
-                    () -> cluster.machine(1).applied().equals(List.of("a", "b", "c"))
-                            && cluster.machine(2).applied().equals(List.of("a", "b", "c")));
+                    () -> cluster.machine(cluster.node(1)).applied().equals(List.of("a", "b", "c"))
+                            && cluster.machine(cluster.node(2)).applied().equals(List.of("a", "b", "c")));
             assertEquals(Ballot.NONE, follower.status().promised());
         }
     }
@@ -79,55 +77,53 @@ class RejoinTest {
     /** Stops the follower. A closing leader would transfer leadership, and the command's outcome could be unknown. */
     @Test
     void nonVoterCountsInNoQuorum() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            cluster.stop(3);
-            loseDirectory();
-            PaxosNode follower = rejoin(cluster, new LocalCluster.Remembering());
-            follower.awaitReady(PATIENCE);
-            int last = cluster.leader();
-            int other = last == 1 ? 2 : 1;
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            cluster.stop(cluster.node(3));
+            loseDirectory(cluster.directory(3));
+            PaxosNode follower = rejoin(cluster);
+            follower.awaitReady(TIMEOUT);
+            PaxosNode alone = cluster.leader();
+            PaxosNode other = cluster.followers().get(0);
             cluster.stop(other);
-            PaxosNode alone = cluster.node(last);
             eventually(
                     "it knows that it has no quorum",
                     () -> alone.status().leader().isEmpty());
             PaxosException failed = assertThrows(
                     PaxosException.class, () -> alone.submitAndWait(bytes("alone"), Duration.ofMillis(500)));
             assertFalse(failed.mayHaveBeenApplied());
-            cluster.start(other).awaitReady(PATIENCE);
-            cluster.node(1).submitAndWait(bytes("two"), PATIENCE);
+            cluster.restart(other).awaitReady(TIMEOUT);
+            cluster.node(1).submitAndWait(bytes("two"), TIMEOUT);
         }
     }
 
     @Test
     void rejoinedNodeKeepsItsRoleAfterARestartWithoutTheFlag() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
-            cluster.stop(3);
-            loseDirectory();
-            PaxosNode first = rejoin(cluster, new LocalCluster.Remembering());
-            first.awaitReady(PATIENCE);
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            cluster.node(1).submitAndWait(bytes("a"), TIMEOUT);
+            cluster.stop(cluster.node(3));
+            loseDirectory(cluster.directory(3));
+            PaxosNode first = rejoin(cluster);
+            first.awaitReady(TIMEOUT);
             Incarnation incarnation = first.status().incarnation();
-            cluster.stop(3);
 
-            PaxosNode again = cluster.start(3);
-            again.awaitReady(PATIENCE);
+            PaxosNode again = cluster.restart(first);
+            again.awaitReady(TIMEOUT);
             assertEquals(NodeStatus.Role.FOLLOWER_WITHOUT_VOTE, again.status().role());
             assertEquals(incarnation, again.status().incarnation());
             assertEquals(2, again.status().boot());
-            assertEquals(List.of("a"), cluster.machine(3).applied());
-            cluster.stop(3);
-            rejoin(cluster, new LocalCluster.Remembering()).awaitReady(PATIENCE);
+            assertEquals(List.of("a"), cluster.machine(cluster.node(3)).applied());
+            cluster.stop(cluster.node(3));
+            rejoin(cluster).awaitReady(TIMEOUT);
         }
     }
 
     /** The members refuse the reformatted node. Its health report names a remedy, which this test follows. */
     @Test
     void directoryReformattedByMistakeCanRejoin() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
-            cluster.stop(3);
-            loseDirectory();
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            cluster.node(1).submitAndWait(bytes("a"), TIMEOUT);
+            cluster.stop(cluster.node(3));
+            loseDirectory(cluster.directory(3));
             PaxosNode refused = cluster.start(3);
             eventually("it is refused", () -> refused.status().refusedBy().isPresent());
             String reason = refused.health().reasons().get(0);
@@ -135,10 +131,10 @@ class RejoinTest {
                     reason.matches(
                             "this directory was wiped or replaced: n[12] reports that this node is not part of its founding, so its votes do not count; start it with rejoin to follow without a vote, then run `member replace n3`"),
                     reason);
-            cluster.stop(3);
+            cluster.stop(cluster.node(3));
 
-            PaxosNode follower = rejoin(cluster, new LocalCluster.Remembering());
-            follower.awaitReady(PATIENCE);
+            PaxosNode follower = rejoin(cluster);
+            follower.awaitReady(TIMEOUT);
             assertEquals(
                     NodeStatus.Role.FOLLOWER_WITHOUT_VOTE, follower.status().role());
         }
@@ -146,20 +142,26 @@ class RejoinTest {
 
     @Test
     void aVotersDirectoryDoesNotLoseItsVote() {
-        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
-            cluster.stop(3);
-            NodeBuilder builder = cluster.builder(3).rejoin(true).stateMachine(new LocalCluster.Remembering());
-            NodeStartException refused = assertThrows(NodeStartException.class, builder::start);
+        try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
+            cluster.stop(cluster.node(3));
+            NodeStartException refused = assertThrows(NodeStartException.class, () -> rejoin(cluster));
             assertTrue(refused.getMessage().contains("holds the log of a voter of founding"), refused.getMessage());
-            cluster.start(3).awaitReady(PATIENCE);
+            cluster.start(3).awaitReady(TIMEOUT);
             assertEquals(NodeStatus.Role.FOLLOWER, cluster.node(3).status().role());
         }
     }
 
     @Test
-    void onlyVoterCannotRejoin() {
-        NodeBuilder builder =
-                new LocalCluster(directory, 1).builder(1).rejoin(true).stateMachine(new LocalCluster.Remembering());
+    void onlyVoterCannotRejoin(@TempDir Path directory) {
+        NodeBuilder builder = PaxosNode.builder()
+                .cluster("test")
+                .node("n1")
+                .voters("n1")
+                .directory(directory)
+                .formatIfEmpty(true)
+                .transport(new InProcessNetwork().transport(new NodeId(1)))
+                .stateMachine(new RecordingMachine())
+                .rejoin(true);
         assertEquals(
                 "rejoin: true, but n1 is the only voter, so no other member can provide the log",
                 assertThrows(IllegalArgumentException.class, builder::build).getMessage());
@@ -167,11 +169,8 @@ class RejoinTest {
 
     @Test
     void healthNamesTheVotersUntilOneAnswers() {
-        LocalCluster cluster = new LocalCluster(directory, 3);
-        try (PaxosNode follower = cluster.builder(3)
-                .rejoin(true)
-                .stateMachine(new LocalCluster.Remembering())
-                .start()) {
+        try (var cluster = TestCluster.builder(RecordingMachine::new).build()) {
+            PaxosNode follower = rejoin(cluster);
             assertEquals(
                     List.of("follows without a vote, and no member has answered yet; asking [n1, n2]"),
                     follower.health().reasons());
@@ -180,15 +179,18 @@ class RejoinTest {
 
     @Test
     void aRefusedStartLeavesTheVoteOfAFormattedDirectory() {
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
-            PaxosNode.format(directory.resolve("n1"), new ClusterId("test"), new NodeId(1));
+        try (var cluster = TestCluster.builder(HookedMachine::new)
+                .voters(1)
+                .configure(HookedMachine::useShortTimeouts)
+                .build()) {
+            PaxosNode.format(cluster.directory(1), new ClusterId("test"), new NodeId(1));
             assertThrows(
                     IllegalArgumentException.class,
-                    new HookedMachine().builder(cluster, 1).rejoin(true)::start);
+                    () -> cluster.start(1, new HookedMachine(), builder -> builder.rejoin(true)));
             assertThrows(
                     IllegalArgumentException.class,
-                    new HookedMachine().builder(cluster, 1).join(true)::start);
-            cluster.start(1, new HookedMachine().builder(cluster, 1)).awaitReady(PATIENCE);
+                    () -> cluster.start(1, new HookedMachine(), builder -> builder.join(true)));
+            cluster.start(1).awaitReady(TIMEOUT);
         }
     }
 }

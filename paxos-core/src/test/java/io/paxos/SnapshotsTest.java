@@ -1,38 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.bytes;
-import static io.paxos.LocalCluster.text;
+import static io.paxos.RecordingMachine.bytes;
+import static io.paxos.RecordingMachine.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
+import io.paxos.testing.TestCluster;
+import io.paxos.testing.TestClusterBuilder;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests snapshots of running nodes (hazards R1, R5, S22). A restart must restore the snapshot and apply only later
  * commands. The log must be trimmed. A member must catch up even if all others have trimmed its missing slots.
  */
 class SnapshotsTest {
-
-    private static final Duration LONG = Duration.ofSeconds(30);
-
-    @TempDir
-    Path directory;
 
     /** Records every command in order, and counts the restored and the applied ones. */
     private static final class Diary implements StateMachine {
@@ -87,20 +83,20 @@ class SnapshotsTest {
         for (int i = 0; i < count; i++) {
             String command = "command " + submitted.size();
             submitted.add(command);
-            assertEquals(Integer.toString(submitted.size()), text(node.submitAndWait(bytes(command), LONG)));
+            assertEquals(Integer.toString(submitted.size()), text(node.submitAndWait(bytes(command), TIMEOUT)));
         }
     }
 
     /** No fixed number of commands is enough: a node starts no snapshot while it is still writing the previous one. */
-    private void submitUntilTrimmed(LocalCluster cluster, int number, long slot) {
+    private void submitUntilTrimmed(TestCluster<Diary> cluster, int number, long slot) {
         eventually("n" + number + " trims its log beyond slot " + slot, () -> {
             submit(cluster.node(1), 1);
             return cluster.node(number).status().floor() > slot;
         });
     }
 
-    private static PaxosNode start(LocalCluster cluster, int number, Diary diary, long everySlots) {
-        return cluster.start(number, cluster.builder(number).stateMachine(diary).snapshotEverySlots(everySlots));
+    private static TestClusterBuilder<Diary> snapshotsEvery(long slots) {
+        return TestCluster.builder(Diary::new).configure(builder -> builder.snapshotEverySlots(slots));
     }
 
     private static List<String> snapshotFiles(Path of) throws IOException {
@@ -114,9 +110,8 @@ class SnapshotsTest {
 
     @Test
     void restartUsesTheNewestSnapshotAndTheLogBeginsAfterThePreviousOne() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
-            PaxosNode node = start(cluster, 1, new Diary(), 0);
-            node.awaitReady(LONG);
+        try (var cluster = snapshotsEvery(0).voters(1).start()) {
+            PaxosNode node = cluster.node(1);
             submit(node, 20);
             long first = node.snapshot().get(30, TimeUnit.SECONDS);
             assertEquals(first, node.snapshot().get(30, TimeUnit.SECONDS), "nothing was applied since");
@@ -127,12 +122,12 @@ class SnapshotsTest {
             assertTrue(second > first);
             eventually("the floor is the older one", () -> node.status().floor() == first);
             submit(node, 5);
-            cluster.stop(1);
-            assertEquals(2, snapshotFiles(directory.resolve("n1")).size());
+            cluster.stop(node);
+            assertEquals(2, snapshotFiles(cluster.directory(1)).size());
 
-            Diary again = new Diary();
-            PaxosNode restarted = start(cluster, 1, again, 0);
-            restarted.awaitReady(LONG);
+            PaxosNode restarted = cluster.start(1);
+            Diary again = cluster.machine(restarted);
+            restarted.awaitReady(TIMEOUT);
             submit(restarted, 1);
             assertEquals(submitted, again.state());
             assertEquals(40, again.restored());
@@ -144,41 +139,33 @@ class SnapshotsTest {
 
     @Test
     void snapshotsAreTakenAutomaticallyAndTwoAreKept() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3)) {
-            Diary[] diaries = {new Diary(), new Diary(), new Diary()};
-            for (int number = 1; number <= 3; number++) {
-                start(cluster, number, diaries[number - 1], 20);
-            }
-            for (int number = 1; number <= 3; number++) {
-                cluster.node(number).awaitReady(LONG);
-            }
+        try (var cluster = snapshotsEvery(20).start()) {
             for (int number = 1; number <= 3; number++) {
                 submitUntilTrimmed(cluster, number, 50);
-                assertTrue(snapshotFiles(directory.resolve("n" + number)).size() >= 2);
+                assertTrue(snapshotFiles(cluster.directory(number)).size() >= 2);
             }
         }
     }
 
     @Test
     void aDamagedSnapshotFallsBackToTheOneBefore() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
-            PaxosNode node = start(cluster, 1, new Diary(), 0);
-            node.awaitReady(LONG);
+        try (var cluster = snapshotsEvery(0).voters(1).start()) {
+            PaxosNode node = cluster.node(1);
             submit(node, 10);
             node.snapshot().get(30, TimeUnit.SECONDS);
             submit(node, 10);
             node.snapshot().get(30, TimeUnit.SECONDS);
             submit(node, 3);
-            cluster.stop(1);
-            List<String> files = snapshotFiles(directory.resolve("n1"));
-            Path newest = directory.resolve("n1").resolve(files.get(1));
+            cluster.stop(node);
+            List<String> files = snapshotFiles(cluster.directory(1));
+            Path newest = cluster.directory(1).resolve(files.get(1));
             byte[] content = Files.readAllBytes(newest);
             content[content.length / 2] ^= 1;
             Files.write(newest, content);
 
-            Diary again = new Diary();
-            PaxosNode restarted = start(cluster, 1, again, 0);
-            restarted.awaitReady(LONG);
+            PaxosNode restarted = cluster.start(1);
+            Diary again = cluster.machine(restarted);
+            restarted.awaitReady(TIMEOUT);
             submit(restarted, 1);
             assertEquals(submitted, again.state());
             assertEquals(10, again.restored());
@@ -188,26 +175,20 @@ class SnapshotsTest {
     /** Node n3 is down while n1 and n2 trim slots that it has not received. */
     @Test
     void nodeThatMissedTrimmedSlotsReceivesASnapshot() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3)) {
-            for (int number = 1; number <= 3; number++) {
-                start(cluster, number, new Diary(), 20);
-            }
-            for (int number = 1; number <= 3; number++) {
-                cluster.node(number).awaitReady(LONG);
-            }
+        try (var cluster = snapshotsEvery(20).start()) {
             submit(cluster.node(1), 5);
             eventually(
                     "n3 has them",
                     () -> cluster.node(3).status().applied()
                             == cluster.node(1).status().applied());
             long known = cluster.node(3).status().knownChosen();
-            cluster.stop(3);
+            cluster.stop(cluster.node(3));
             for (int number = 1; number <= 2; number++) {
                 submitUntilTrimmed(cluster, number, known);
             }
-            Diary behind = new Diary();
-            PaxosNode node = start(cluster, 3, behind, 20);
-            node.awaitReady(LONG);
+            PaxosNode node = cluster.start(3);
+            Diary behind = cluster.machine(node);
+            node.awaitReady(TIMEOUT);
             submit(node, 2);
             assertEquals(submitted, behind.state());
             assertTrue(behind.restored() > 5);
@@ -216,10 +197,9 @@ class SnapshotsTest {
                     "the fetch is over", () -> node.status().snapshotProgress().isEmpty());
             eventually("n3 trims its log", () -> node.status().floor() > known);
 
-            cluster.stop(3);
-            Diary restarted = new Diary();
-            PaxosNode again = start(cluster, 3, restarted, 20);
-            again.awaitReady(LONG);
+            PaxosNode again = cluster.restart(node);
+            Diary restarted = cluster.machine(again);
+            again.awaitReady(TIMEOUT);
             submit(again, 1);
             assertEquals(submitted, restarted.state());
         }
@@ -232,22 +212,16 @@ class SnapshotsTest {
     /** Node n3 loses all its snapshots. Its log is trimmed, so it must fetch the state from another node. */
     @Test
     void nodeThatLostItsSnapshotsFetchesOneAndKeepsItsVote() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3)) {
-            for (int number = 1; number <= 3; number++) {
-                start(cluster, number, new Diary(), 20);
-            }
-            for (int number = 1; number <= 3; number++) {
-                cluster.node(number).awaitReady(LONG);
-            }
+        try (var cluster = snapshotsEvery(20).start()) {
             submitUntilTrimmed(cluster, 3, 20);
-            cluster.stop(3);
-            for (String each : snapshotFiles(directory.resolve("n3"))) {
-                Files.delete(directory.resolve("n3").resolve(each));
+            cluster.stop(cluster.node(3));
+            for (String each : snapshotFiles(cluster.directory(3))) {
+                Files.delete(cluster.directory(3).resolve(each));
             }
-            Diary empty = new Diary();
-            PaxosNode node = start(cluster, 3, empty, 20);
-            node.awaitReady(LONG);
-            cluster.stop(2);
+            PaxosNode node = cluster.start(3);
+            Diary empty = cluster.machine(node);
+            node.awaitReady(TIMEOUT);
+            cluster.stop(cluster.node(2));
             submit(node, 3); // needs its vote
             assertEquals(submitted, empty.state());
             assertTrue(empty.restored() > 0);
@@ -257,8 +231,8 @@ class SnapshotsTest {
     /** The founding needs all three nodes, but only one runs. */
     @Test
     void snapshotIsRefusedBeforeTheFirstAppliedSlot() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 3)) {
-            PaxosNode node = start(cluster, 1, new Diary(), 0);
+        try (var cluster = snapshotsEvery(0).build()) {
+            PaxosNode node = cluster.start(1);
             ExecutionException refused =
                     assertThrows(ExecutionException.class, () -> node.snapshot().get(30, TimeUnit.SECONDS));
             assertInstanceOf(IllegalStateException.class, refused.getCause());
@@ -268,44 +242,42 @@ class SnapshotsTest {
 
     @Test
     void snapshotFailsIfTheStateMachineDoesNotSupportIt() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
-            PaxosNode node = cluster.start(1);
-            node.awaitReady(LONG);
-            node.submitAndWait(bytes("x"), LONG);
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
+            PaxosNode node = cluster.node(1);
+            node.submitAndWait(bytes("x"), TIMEOUT);
             ExecutionException refused =
                     assertThrows(ExecutionException.class, () -> node.snapshot().get(30, TimeUnit.SECONDS));
             assertInstanceOf(UnsupportedOperationException.class, refused.getCause());
             assertThrows(ExecutionException.class, () -> node.snapshot().get(30, TimeUnit.SECONDS));
-            node.submitAndWait(bytes("y"), LONG);
+            node.submitAndWait(bytes("y"), TIMEOUT);
         }
     }
 
     @Test
     void aSnapshotThatCannotBeWrittenIsNoReasonToStop() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
-            Diary diary = new Diary();
-            StateMachine failing = new StateMachine() {
-                @Override
-                public byte[] apply(Entry entry) {
-                    return diary.apply(entry);
-                }
+        Diary diary = new Diary();
+        StateMachine failing = new StateMachine() {
+            @Override
+            public byte[] apply(Entry entry) {
+                return diary.apply(entry);
+            }
 
-                @Override
-                public Snapshot snapshot() {
-                    return out -> {
-                        out.writeInt(7);
-                        throw new IOException("the state would not be written");
-                    };
-                }
-            };
-            PaxosNode node = cluster.start(1, cluster.builder(1).stateMachine(failing));
-            node.awaitReady(LONG);
+            @Override
+            public Snapshot snapshot() {
+                return out -> {
+                    out.writeInt(7);
+                    throw new IOException("the state would not be written");
+                };
+            }
+        };
+        try (var cluster = TestCluster.of(1, () -> failing)) {
+            PaxosNode node = cluster.node(1);
             submit(node, 2);
             ExecutionException failed =
                     assertThrows(ExecutionException.class, () -> node.snapshot().get(30, TimeUnit.SECONDS));
             assertEquals("the state would not be written", failed.getCause().getMessage());
             submit(node, 2);
-            assertEquals(List.of(), snapshotFiles(directory.resolve("n1")));
+            assertEquals(List.of(), snapshotFiles(cluster.directory(1)));
             assertTrue(node.health().isLive());
         }
     }

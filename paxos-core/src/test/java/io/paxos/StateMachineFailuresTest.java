@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.LocalCluster.PATIENCE;
-import static io.paxos.LocalCluster.bytes;
-import static io.paxos.LocalCluster.text;
+import static io.paxos.RecordingMachine.bytes;
+import static io.paxos.RecordingMachine.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -14,21 +14,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionOpening;
+import io.paxos.testing.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A node survives exceptions and interrupts from its state machine, unless they can affect the state. */
 @Timeout(60)
@@ -41,16 +39,14 @@ class StateMachineFailuresTest {
             new StackOverflowError("deep tree"));
 
     private final HookedMachine machine = new HookedMachine();
-    private LocalCluster cluster;
+    private final TestCluster<HookedMachine> cluster = TestCluster.builder(HookedMachine::new)
+            .voters(1)
+            .configure(HookedMachine::useShortTimeouts)
+            .build();
 
-    @BeforeEach
-    void createCluster(@TempDir Path directory) {
-        cluster = new LocalCluster(directory, 1);
-    }
-
-    private PaxosNode start(UnaryOperator<NodeBuilder> settings) {
-        PaxosNode node = cluster.start(1, settings.apply(machine.builder(cluster, 1)));
-        node.awaitReady(PATIENCE);
+    private PaxosNode start(Consumer<NodeBuilder> settings) {
+        PaxosNode node = cluster.start(1, machine, settings);
+        node.awaitReady(TIMEOUT);
         return node;
     }
 
@@ -65,7 +61,7 @@ class StateMachineFailuresTest {
 
     @Test
     void aFailedSnapshotKeepsTheLogAndTheNextOneSucceeds() throws Exception {
-        PaxosNode node = start(builder -> builder);
+        PaxosNode node = start(builder -> {});
         for (Throwable failure : FAILURES) {
             machine.onSnapshot = HookedMachine.throwing(failure);
             assertSame(failure, failureOf(node.snapshot()));
@@ -74,7 +70,7 @@ class StateMachineFailuresTest {
             assertSame(failure, failureOf(node.snapshot()));
             assertFalse(node.status().isTakingSnapshot());
             assertEquals(0, node.status().floor());
-            assertEquals("a", text(node.submitAndWait(bytes("a"), PATIENCE)));
+            assertEquals("a", text(node.submitAndWait(bytes("a"), TIMEOUT)));
         }
         machine.onWrite = () -> {};
         assertEquals(node.snapshot().get(), node.status().snapshotSlot());
@@ -88,7 +84,7 @@ class StateMachineFailuresTest {
         };
         PaxosNode node = start(builder -> builder.snapshotEverySlots(4));
         eventually("the node takes a snapshot", () -> {
-            node.submitAndWait(bytes("a"), PATIENCE);
+            node.submitAndWait(bytes("a"), TIMEOUT);
             return node.status().snapshotSlot() > 0;
         });
     }
@@ -105,16 +101,16 @@ class StateMachineFailuresTest {
         for (int i = 0; i < 3; i++) {
             node.submit(bytes("a")).thenRun(interrupt).join();
             Thread.interrupted(); // The callback runs on this thread if the result arrives first.
-            long slot = node.queryAndWait(ReadLevel.LINEARIZABLE, bytes("q"), PATIENCE)
+            long slot = node.queryAndWait(ReadLevel.LINEARIZABLE, bytes("q"), TIMEOUT)
                     .slot();
             assertTrue(node.snapshot().get() >= slot);
         }
-        cluster.stop(1);
+        cluster.stop(cluster.node(1));
 
         machine.onRestore = interrupt;
-        PaxosNode restarted = cluster.start(1, machine.builder(cluster, 1));
+        PaxosNode restarted = cluster.start(1, machine, builder -> {});
         assertTrue(Thread.interrupted(), "the caller of start() keeps its interrupt status");
-        assertEquals("b", text(restarted.submitAndWait(bytes("b"), PATIENCE)));
+        assertEquals("b", text(restarted.submitAndWait(bytes("b"), TIMEOUT)));
     }
 
     @Test
@@ -126,15 +122,15 @@ class StateMachineFailuresTest {
         };
         PaxosNode node = start(builder -> builder.batchCommandsMax(1));
         for (int i = 0; i < 256; i++) {
-            var unused = node.submit(bytes("a"), PATIENCE);
+            var unused = node.submit(bytes("a"), TIMEOUT);
         }
-        assertEquals("b", text(node.submitAndWait(bytes("b"), PATIENCE)));
+        assertEquals("b", text(node.submitAndWait(bytes("b"), TIMEOUT)));
         assertEquals(1, calls.get());
     }
 
     @Test
     void anUndeclaredExceptionOfAQueryReachesTheCaller() {
-        PaxosNode node = start(builder -> builder);
+        PaxosNode node = start(builder -> {});
         IOException failure = new IOException("truncated");
         machine.onQuery = HookedMachine.throwing(failure);
         assertSame(failure, failureOf(node.query(ReadLevel.LOCAL, bytes("q"))));
@@ -143,11 +139,11 @@ class StateMachineFailuresTest {
 
     @Test
     void anInvalidLocalCommandIsRefusedAndLeavesNoGap() throws Exception {
-        PaxosNode node = start(builder -> builder);
+        PaxosNode node = start(builder -> {});
         for (Throwable failure : FAILURES) {
             machine.onValidate = HookedMachine.throwing(failure);
             InvalidCommandException refusal =
-                    assertThrows(InvalidCommandException.class, () -> node.submitAndWait(bytes("bad"), PATIENCE));
+                    assertThrows(InvalidCommandException.class, () -> node.submitAndWait(bytes("bad"), TIMEOUT));
             assertSame(failure, refusal.getCause());
             assertFalse(refusal.mayHaveBeenApplied());
             assertEquals(
@@ -155,13 +151,13 @@ class StateMachineFailuresTest {
                     node.execute(bytes("bad")).get());
         }
         machine.onValidate = () -> {};
-        node.submitAndWait(bytes("good"), PATIENCE);
+        node.submitAndWait(bytes("good"), TIMEOUT);
         assertEquals(List.of("good"), machine.applied);
     }
 
     @Test
     void theGatewayRefusesAnInvalidCommandAndLeavesItsNumberFree() {
-        ClientGateway gateway = start(builder -> builder).clients();
+        ClientGateway gateway = start(builder -> {}).clients();
         SessionId session = new SessionId(0, 7);
         byte[] opening =
                 SessionOpening.at(gateway.agreedTimeMillis(), 1, 2, 600_000).encode();

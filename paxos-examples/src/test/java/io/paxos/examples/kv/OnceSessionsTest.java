@@ -8,61 +8,40 @@ import io.paxos.ClientGateway;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
-import io.paxos.model.NodeId;
-import io.paxos.transport.InProcessNetwork;
+import io.paxos.testing.TestCluster;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Uses real nodes in this JVM. The clients switch nodes, lose replies and send wrong numbers. */
 @Timeout(120)
 class OnceSessionsTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(1);
     private static final byte[] KEY = bytes("n");
     private static final byte[] FULL = bytes("-OOM\r\n");
 
-    @TempDir
-    Path home;
-
-    private final InProcessNetwork network = new InProcessNetwork();
-    private final PaxosNode[] nodes = new PaxosNode[3];
+    private final TestCluster<KvStateMachine> cluster =
+            TestCluster.builder(KvStateMachine::new).build();
     private final OnceSessions[] sessions = new OnceSessions[3];
     private volatile boolean isFull;
 
     @BeforeEach
     void start() {
-        for (int i = 0; i < nodes.length; i++) {
-            start(i);
+        cluster.startAll();
+        for (int i = 0; i < sessions.length; i++) {
+            sessions[i] = sessions(cluster.node(i + 1), Duration.ofHours(1));
         }
-        for (PaxosNode node : nodes) {
-            node.awaitReady(PATIENCE);
-        }
-    }
-
-    private void start(int i) {
-        PaxosNode node = PaxosNode.builder()
-                .cluster("once")
-                .node(new NodeId(i + 1))
-                .voters("n1", "n2", "n3")
-                .directory(home.resolve("n" + (i + 1)))
-                .formatIfEmpty(true)
-                .transport(network.transport(new NodeId(i + 1)))
-                .stateMachine(new KvStateMachine())
-                .start();
-        nodes[i] = node;
-        sessions[i] = sessions(node, Duration.ofHours(1));
     }
 
     private OnceSessions sessions(PaxosNode node, Duration timeout) {
@@ -71,15 +50,13 @@ class OnceSessionsTest {
                 () -> node.read(ReadLevel.LINEARIZABLE, () -> ""),
                 command -> isFull ? FULL : null,
                 timeout,
-                PATIENCE);
+                TIMEOUT);
     }
 
     @AfterEach
     void stop() {
-        for (int i = 0; i < nodes.length; i++) {
-            sessions[i].close();
-            nodes[i].close();
-        }
+        Stream.of(sessions).forEach(OnceSessions::close);
+        cluster.close();
     }
 
     private static byte[] bytes(String text) {
@@ -91,7 +68,7 @@ class OnceSessionsTest {
     }
 
     private static String reply(CompletableFuture<byte[]> reply) throws Exception {
-        return new String(reply.get(PATIENCE.toMillis() * 2, TimeUnit.MILLISECONDS), StandardCharsets.UTF_8).strip();
+        return new String(reply.get(TIMEOUT.toMillis() * 2, TimeUnit.MILLISECONDS), StandardCharsets.UTF_8).strip();
     }
 
     private String incremented(int node, String client, long sequence) throws Exception {
@@ -102,8 +79,9 @@ class OnceSessionsTest {
     void newNamesLeaveAQuarterOfTheSessionsToOtherClients() throws Exception {
         assertEquals(":1", incremented(0, "known", 1));
         KvCluster.await(
-                "sessions of three nodes and one name", () -> nodes[0].clients().sessionCount() == 4);
-        ClientGateway real = nodes[0].clients();
+                "sessions of three nodes and one name",
+                () -> cluster.node(1).clients().sessionCount() == 4);
+        ClientGateway real = cluster.node(1).clients();
         int others = 49_152 - 4 - 2;
         ClientGateway almostFull = (ClientGateway) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
@@ -114,10 +92,10 @@ class OnceSessionsTest {
         sessions[0].close();
         sessions[0] = new OnceSessions(
                 almostFull,
-                () -> nodes[0].read(ReadLevel.LINEARIZABLE, () -> ""),
+                () -> cluster.node(1).read(ReadLevel.LINEARIZABLE, () -> ""),
                 any -> null,
                 Duration.ofHours(1),
-                PATIENCE);
+                TIMEOUT);
         assertEquals(":2", incremented(0, "second", 1));
         assertEquals(":3", incremented(0, "third", 1));
         String refusal = incremented(0, "fourth", 1);
@@ -140,11 +118,12 @@ class OnceSessionsTest {
     @Test
     void retryIsAnsweredWithTheFirstAnswerAfterARestartOfAll() throws Exception {
         assertEquals(":1", incremented(0, "c", 1));
-        for (int i = 0; i < nodes.length; i++) {
+        for (int i = 0; i < sessions.length; i++) {
             sessions[i].close();
-            nodes[i].close();
+            cluster.stop(cluster.node(i + 1));
         }
         start();
+        assertEquals(3, cluster.nodes().size());
         assertEquals(":1", incremented(1, "c", 1));
         assertEquals(":2", incremented(2, "c", 2));
     }
@@ -167,7 +146,7 @@ class OnceSessionsTest {
     void retryIsAnsweredWithTheFirstAnswerThoughTheStoreIsFullByNow() throws Exception {
         assertEquals(":1", incremented(0, "c", 1));
         isFull = true;
-        for (int node = 0; node < nodes.length; node++) {
+        for (int node = 0; node < sessions.length; node++) {
             assertEquals(":1", incremented(node, "c", 1));
             assertEquals("-OOM", incremented(node, "c", 2));
             assertEquals("-GAP sequence 3 of client 'c', not applied: 2 is next", incremented(node, "c", 3));
@@ -183,7 +162,7 @@ class OnceSessionsTest {
         String unknown = incremented(0, "c", 3);
         assertTrue(unknown.startsWith("-EXPIRED client 'c' is not known, sequence 3 is not applied"), unknown);
         assertEquals(":1", incremented(0, "c", 1));
-        for (int node = 0; node < nodes.length; node++) {
+        for (int node = 0; node < sessions.length; node++) {
             assertEquals("-GAP sequence 9 of client 'c', not applied: 2 is next", incremented(node, "c", 9));
         }
         assertEquals(":2", incremented(1, "c", 2));
@@ -203,12 +182,13 @@ class OnceSessionsTest {
      */
     @Test
     void clientThatWasSilentForTooLongIsForgottenAndMayBeginAgain() throws Exception {
-        try (OnceSessions brief = sessions(nodes[0], FORGOTTEN_AFTER)) {
+        try (OnceSessions brief = sessions(cluster.node(1), FORGOTTEN_AFTER)) {
             assertEquals(":1", reply(increment(brief, "c", 1)));
             long forgotten = System.nanoTime() + 3 * FORGOTTEN_AFTER.toNanos();
             while (System.nanoTime() < forgotten) {
-                nodes[1].submitAndWait(
-                        KvCommand.of(Operation.SET, bytes("k"), KEY).encode(), PATIENCE);
+                cluster.node(2)
+                        .submitAndWait(
+                                KvCommand.of(Operation.SET, bytes("k"), KEY).encode(), TIMEOUT);
             }
             String late = reply(increment(brief, "c", 2));
             assertTrue(late.startsWith("-EXPIRED client 'c' "), late);
@@ -218,8 +198,8 @@ class OnceSessionsTest {
 
     @Test
     void whoWaitsIsToldWhenTheServerStops() throws Exception {
-        nodes[1].close();
-        nodes[2].close();
+        cluster.stop(cluster.node(2));
+        cluster.stop(cluster.node(3));
         CompletableFuture<byte[]> stuck = increment(sessions[0], "c", 1);
         sessions[0].close();
         String told = reply(stuck);

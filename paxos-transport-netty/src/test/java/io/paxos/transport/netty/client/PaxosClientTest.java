@@ -17,12 +17,10 @@ import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.model.Entry;
-import io.paxos.model.NodeId;
 import io.paxos.session.client.CommandOutcome;
-import io.paxos.transport.InProcessNetwork;
+import io.paxos.testing.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +37,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The methods of a client, against one real node whose state machine rejects commands that begin with "bad". */
 @Timeout(120)
@@ -47,6 +44,7 @@ class PaxosClientTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final List<String> APPLIED = new CopyOnWriteArrayList<>();
 
+    private static TestCluster<Echo> cluster;
     private static PaxosNode node;
     private static NettyClientEndpoint endpoint;
 
@@ -72,17 +70,9 @@ class PaxosClientTest {
     }
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        node = PaxosNode.builder()
-                .cluster("echo")
-                .node("n1")
-                .voters("n1")
-                .directory(directory)
-                .formatIfEmpty(true)
-                .transport(new InProcessNetwork().transport(new NodeId(1)))
-                .stateMachine(new Echo())
-                .start();
-        node.awaitReady(LONG);
+    static void start() throws IOException {
+        cluster = TestCluster.of(1, Echo::new);
+        node = cluster.node(1);
         endpoint = NettyClientEndpoint.on("127.0.0.1", 0)
                 .gateway(node.clients())
                 .helloTimeout(LONG)
@@ -92,7 +82,7 @@ class PaxosClientTest {
     @AfterAll
     static void stop() {
         endpoint.close();
-        node.close();
+        cluster.close();
     }
 
     private static PaxosClientBuilder builder() {

@@ -12,10 +12,9 @@ import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
-import io.paxos.transport.InProcessNetwork;
+import io.paxos.testing.TestCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,19 +28,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Clients of real nodes, over real sockets; the nodes talk to each other in this process. */
 @Timeout(120)
 class RealNodesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final byte[] ONE = {1};
 
-    @TempDir
-    private Path directory;
-
-    private final InProcessNetwork network = new InProcessNetwork();
-    private final Map<Integer, PaxosNode> nodes = new TreeMap<>();
+    private final TestCluster<Sum> cluster = TestCluster.builder(Sum::new).build();
     private final Map<Integer, NettyClientEndpoint> endpoints = new TreeMap<>();
     private final List<Integer> ports = new ArrayList<>();
 
@@ -67,21 +61,11 @@ class RealNodesTest {
             ports.add(0);
             start(number);
         }
-        nodes.values().forEach(node -> node.awaitReady(PATIENCE));
+        cluster.startAll();
     }
 
     private void start(int number) throws IOException {
-        NodeId id = new NodeId(number);
-        PaxosNode node = PaxosNode.builder()
-                .cluster("real")
-                .node(id)
-                .voters(List.of(new NodeId(1), new NodeId(2), new NodeId(3)))
-                .directory(directory.resolve("n" + number))
-                .formatIfEmpty(true)
-                .transport(network.transport(id))
-                .stateMachine(new Sum())
-                .start();
-        nodes.put(number, node);
+        PaxosNode node = cluster.start(number);
         NettyClientEndpoint endpoint = NettyClientEndpoint.on("127.0.0.1", ports.get(number - 1))
                 .gateway(node.clients())
                 .start();
@@ -91,17 +75,17 @@ class RealNodesTest {
 
     private void stop(int number) {
         endpoints.remove(number).close();
-        nodes.remove(number).close();
+        cluster.stop(cluster.node(number));
     }
 
     @AfterEach
     void close() {
         endpoints.values().forEach(NettyClientEndpoint::close);
-        nodes.values().forEach(PaxosNode::close);
+        cluster.close();
     }
 
     private PaxosClient client() {
-        PaxosClientBuilder builder = PaxosClient.builder().cluster("real");
+        PaxosClientBuilder builder = PaxosClient.builder().cluster("test");
         ports.forEach(port -> builder.address("127.0.0.1", port));
         return builder.connect();
     }
@@ -116,7 +100,7 @@ class RealNodesTest {
         try (PaxosClient client = client()) {
             List<CompletableFuture<Outcome>> futures = new ArrayList<>();
             for (int i = 0; i < 3_000; i++) {
-                futures.add(client.execute(ONE, PATIENCE));
+                futures.add(client.execute(ONE, TIMEOUT));
             }
             for (int i = 0; i < futures.size(); i++) {
                 assertEquals(i + 1, sum(futures.get(i).get(60, TimeUnit.SECONDS)));
@@ -131,24 +115,24 @@ class RealNodesTest {
             List<CompletableFuture<Outcome>> futures = new ArrayList<>();
             for (int round = 0; round < 6; round++) {
                 for (int i = 0; i < 200; i++) {
-                    futures.add(client.execute(ONE, PATIENCE));
-                    futures.add(another.execute(ONE, PATIENCE));
+                    futures.add(client.execute(ONE, TIMEOUT));
+                    futures.add(another.execute(ONE, TIMEOUT));
                 }
                 assertTrue(sum(futures.get(round * 400 + 50).get(60, TimeUnit.SECONDS)) > 0);
                 int stopped = 1 + round % 3;
                 stop(stopped);
-                futures.add(client.execute(ONE, PATIENCE));
-                futures.add(another.execute(ONE, PATIENCE));
-                assertTrue(sum(client.executeAndWait(new byte[1], PATIENCE)) > 0);
+                futures.add(client.execute(ONE, TIMEOUT));
+                futures.add(another.execute(ONE, TIMEOUT));
+                assertTrue(sum(client.executeAndWait(new byte[1], TIMEOUT)) > 0);
                 start(stopped);
-                nodes.get(stopped).awaitReady(PATIENCE);
+                cluster.node(stopped).awaitReady(TIMEOUT);
             }
             long last = 0;
             for (CompletableFuture<Outcome> future : futures) {
                 last = Math.max(last, sum(future.get(60, TimeUnit.SECONDS)));
             }
             assertEquals(futures.size(), last);
-            assertEquals(futures.size(), sum(client.executeAndWait(new byte[1], PATIENCE)));
+            assertEquals(futures.size(), sum(client.executeAndWait(new byte[1], TIMEOUT)));
         }
     }
 
@@ -157,11 +141,11 @@ class RealNodesTest {
         try (PaxosClient writer = client();
                 PaxosClient reader = client()) {
             for (int i = 1; i <= 200; i++) {
-                Outcome.Done done = assertInstanceOf(Outcome.Done.class, writer.executeAndWait(ONE, PATIENCE));
+                Outcome.Done done = assertInstanceOf(Outcome.Done.class, writer.executeAndWait(ONE, TIMEOUT));
                 assertEquals(i, read(reader, ReadLevel.LINEARIZABLE));
                 assertEquals(i, read(reader, ReadLevel.LEASED));
                 assertEquals(i, read(reader, ReadLevel.atLeast(done.position())));
-                assertTrue(read(reader, ReadLevel.notOlderThan(PATIENCE)) <= i);
+                assertTrue(read(reader, ReadLevel.notOlderThan(TIMEOUT)) <= i);
                 assertTrue(read(reader, ReadLevel.LOCAL) <= i);
             }
         }
@@ -174,20 +158,17 @@ class RealNodesTest {
                 QueryWatch watch = client.watch(
                         ONE, result -> sums.add(ByteBuffer.wrap(result.value()).getLong()))) {
             assertEquals(0, sums.take());
-            assertEquals(sum(client.executeAndWait(ONE, PATIENCE)), sums.take());
+            assertEquals(sum(client.executeAndWait(ONE, TIMEOUT)), sums.take());
             NodeId leader = client.leader().orElse(new NodeId(1));
-            for (int number : nodes.keySet()) {
-                network.cut(leader, new NodeId(number));
-                network.cut(new NodeId(number), leader);
-            }
-            assertEquals(sum(client.executeAndWait(ONE, PATIENCE)), sums.take());
+            cluster.isolate(cluster.node(leader.number()));
+            assertEquals(sum(client.executeAndWait(ONE, TIMEOUT)), sums.take());
             assertFalse(watch.ended().isDone());
-            network.healAll();
+            cluster.heal();
         }
     }
 
     private static long read(PaxosClient client, ReadLevel level) throws InterruptedException {
-        return ByteBuffer.wrap(client.queryAndWait(level, new byte[0], PATIENCE).value())
+        return ByteBuffer.wrap(client.queryAndWait(level, new byte[0], TIMEOUT).value())
                 .getLong();
     }
 }

@@ -12,8 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.ClientGateway;
 import io.paxos.Outcome;
 import io.paxos.PaxosNode;
-import io.paxos.model.NodeId;
-import io.paxos.transport.InProcessNetwork;
+import io.paxos.testing.TestCluster;
 import io.paxos.transport.netty.tls.SampleCa;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,15 +101,8 @@ class TlsFilesTest {
     @Test
     void endpointReloadsItsFilesAndReportsToItsNode() throws Exception {
         ca.issue(-1, "127.0.0.1").write(certificate, key);
-        try (PaxosNode node = PaxosNode.builder()
-                .cluster("orders")
-                .node("n1")
-                .voters("n1")
-                .directory(directory.resolve("data"))
-                .formatIfEmpty(true)
-                .transport(new InProcessNetwork().transport(new NodeId(1)))
-                .stateMachine(entry -> new byte[0])
-                .start()) {
+        try (var real = TestCluster.of(1, () -> entry -> new byte[0])) {
+            PaxosNode node = real.node(1);
             try (NettyClientEndpoint endpoint = start(node.clients())) {
                 awaitReason(node, "TLS of the client port: peers may refuse this node: .*certificate expired at");
 
