@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.testing;
 
+import java.util.ArrayList;
 import io.paxos.MembershipChange;
 import io.paxos.MembershipOutcome;
 import io.paxos.MembershipStatus;
@@ -153,18 +154,23 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
 
     /** Starts the first voters and learners that do not run, and waits until all running nodes are ready. */
     public TestCluster<M> startAll() {
+        List<PaxosNode> all = new ArrayList<>(nodes());
         Stream.concat(voters.stream(), learners.stream())
                 .filter(id -> !runs(id))
-                .forEach(id -> start(id.number()));
-        await("all nodes are ready", () -> nodes().stream()
-                .allMatch(node -> node.health().isReady()));
+                .forEach(id -> all.add(start(id.number())));
+        awaitReady(all);
         leader();
         return this;
     }
 
     /** Starts a node on its directory, without waiting until it is ready. */
     public PaxosNode start(int number) {
-        return start(number, newMachine(new NodeId(number)), builder -> {});
+        return start(number, builder -> {});
+    }
+
+    /** Like {@link #start(int)}, with further settings for this start only. */
+    public PaxosNode start(int number, Consumer<NodeBuilder> more) {
+        return start(number, newMachine(new NodeId(number)), more);
     }
 
     /** Like {@link #start(int)}, with a state machine and further settings for this start only. */
@@ -255,12 +261,11 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
         directories.delete(id);
         boolean votes = leader().status().membership().voters().contains(id);
         boolean joins = !votes || !voters.contains(id);
-        PaxosNode replacement = start(
-                id.number(), newMachine(id), builder -> builder.join(joins).rejoin(votes));
+        PaxosNode replacement = start(id.number(), builder -> builder.join(joins).rejoin(votes));
         if (votes) {
             changeMembers(change -> change.replace(id));
         }
-        awaitReady(replacement);
+        awaitReady(List.of(replacement));
         return replacement;
     }
 
@@ -268,7 +273,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
     public PaxosNode add() {
         PaxosNode node = start(highestNumber + 1);
         changeMembers(change -> change.add(idOf(node)));
-        awaitReady(node);
+        awaitReady(List.of(node));
         return node;
     }
 
@@ -355,8 +360,13 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
         awaitPresent(description, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
     }
 
-    private void awaitReady(PaxosNode node) {
-        await(idOf(node) + " is ready", () -> node.health().isReady());
+    private void awaitReady(List<PaxosNode> nodes) {
+        await("the started nodes are ready", () -> {
+            if (!nodes.stream().allMatch(TestCluster::isRunning)) {
+                throw failure("a node has stopped before all were ready");
+            }
+            return nodes.stream().allMatch(node -> node.health().isReady());
+        });
     }
 
     private <T> T awaitPresent(String description, Supplier<Optional<T>> attempt) {

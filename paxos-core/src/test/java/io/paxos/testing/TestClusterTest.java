@@ -125,6 +125,17 @@ class TestClusterTest {
     }
 
     @Test
+    void aNodeThatStopsFailsTheStart() {
+        var builder = TestCluster.builder(Sums::machine).onStart(node -> {
+            if (node.status().node().number() == 3) {
+                node.close();
+            }
+        });
+
+        assertTrue(assertThrows(AssertionError.class, builder::start).getMessage().startsWith("a node has stopped"));
+    }
+
+    @Test
     void oneInstanceCannotServeTwoNodes() {
         var shared = Sums.machine();
 
