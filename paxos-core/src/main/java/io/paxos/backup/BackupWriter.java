@@ -12,6 +12,7 @@ import io.paxos.storage.StorageOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -78,7 +79,9 @@ public final class BackupWriter {
         return copyNewest(target.directory(), (content, header) -> {
             target.requireReplaceable(header, warning -> {}); // fails before a long copy
             Path temporary = Files.createTempFile(target.directory(), "backup-", ".new"); // has mode 0600
-            temporary.toFile().deleteOnExit(); // in case a signal ends the process
+            if (temporary.getFileSystem().equals(FileSystems.getDefault())) {
+                temporary.toFile().deleteOnExit(); // in case a signal ends the process
+            }
             try (OutputStream out =
                     new StorageOutputStream(new ChannelFile(FileChannel.open(temporary, StandardOpenOption.WRITE)))) {
                 SnapshotId id = content.writeTo(

@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link #renew} locks the file again, in case other code has opened and closed it. The lock consists of two
  *       regions that are renewed one after the other, so renewal never leaves the file unlocked.
  * </ul>
+ *
+ * <p>Windows has no guard and needs none. Its locks belong to one handle, so closing another handle releases nothing.
  */
 final class DirectoryLock implements Closeable {
 
@@ -55,16 +57,21 @@ final class DirectoryLock implements Closeable {
     private final Path directory;
     private final Path file;
     private final @Nullable FileStatus directoryStatus;
-    private final FileChannel directoryChannel;
+
+    /** Null on Windows, where a directory cannot be opened. */
+    private final @Nullable FileChannel directoryChannel;
+
     private final @Nullable FileLock[] regions = new @Nullable FileLock[2];
     private @Nullable FileChannel channel;
     private @Nullable FileStatus fileStatus;
+    private volatile boolean isClosed;
 
     private DirectoryLock(Path directory, String name) throws IOException {
         this.directory = directory;
         this.file = directory.resolve(name);
         this.directoryStatus = FileStatus.of(directory);
-        this.directoryChannel = FileChannel.open(directory, StandardOpenOption.READ);
+        this.directoryChannel =
+                WindowsFiles.isWindows(directory) ? null : FileChannel.open(directory, StandardOpenOption.READ);
     }
 
     /**
@@ -100,6 +107,9 @@ final class DirectoryLock implements Closeable {
 
     /** Takes the shared lock on the directory itself. The lock lasts until {@link #directoryChannel} is closed. */
     private void takeGuard() throws DirectoryLockedException {
+        if (directoryChannel == null) {
+            return;
+        }
         try {
             directoryChannel.tryLock(0, Long.MAX_VALUE, true);
         } catch (OverlappingFileLockException held) {
@@ -143,7 +153,11 @@ final class DirectoryLock implements Closeable {
                 throw new DirectoryLockedException(HELD_BY_OTHER_PROCESS);
             }
         } catch (OverlappingFileLockException held) {
-            KEPT_OPEN.put(file, opened);
+            if (WindowsFiles.isWindows(file)) {
+                opened.close(); // an open file would prevent renaming or deleting the directory
+            } else {
+                KEPT_OPEN.put(file, opened);
+            }
             throw new DirectoryLockedException(HELD_BY_THIS_PROCESS);
         } catch (IOException failed) {
             opened.close();
@@ -186,7 +200,7 @@ final class DirectoryLock implements Closeable {
             throw new IOException("it was moved, deleted or replaced");
         }
         FileChannel current = Objects.requireNonNull(channel);
-        if (FileStatus.isSameFile(fileStatus, FileStatus.of(file))) {
+        if (isLockedFile(FileStatus.of(file))) {
             lockRegions(current);
             return;
         }
@@ -195,17 +209,29 @@ final class DirectoryLock implements Closeable {
         lockFile();
     }
 
+    /** Without file keys, the modification time identifies the lock file, because no node writes to it. */
+    private boolean isLockedFile(@Nullable FileStatus current) {
+        return current != null && current.key() == null
+                ? current.equals(fileStatus)
+                : FileStatus.isSameFile(fileStatus, current);
+    }
+
     boolean isOpen() {
-        return directoryChannel.isOpen();
+        return directoryChannel == null ? !isClosed : directoryChannel.isOpen();
     }
 
     /** Makes the directory's entries durable, without opening a new file descriptor. */
     void forceDirectory() throws IOException {
-        new ChannelFile(directoryChannel).force(true);
+        if (directoryChannel == null) {
+            WindowsFiles.skipForce(directory);
+        } else {
+            new ChannelFile(directoryChannel).force(true);
+        }
     }
 
     @Override
     public synchronized void close() throws IOException {
+        isClosed = true;
         try (directoryChannel) {
             if (channel != null) {
                 channel.close();

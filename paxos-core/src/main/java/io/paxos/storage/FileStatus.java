@@ -2,6 +2,7 @@
 package io.paxos.storage;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -27,10 +28,17 @@ public record FileStatus(@Nullable Object key, @Nullable FileTime modified, long
             return new FileStatus(attributes.fileKey(), attributes.lastModifiedTime(), attributes.size());
         } catch (NoSuchFileException missing) {
             return null;
+        } catch (AccessDeniedException denied) {
+            // Windows denies access to a deleted file that is still open. It shows the attributes of all other files to
+            // a user who may list the directory.
+            if (WindowsFiles.isWindows(path)) {
+                return null;
+            }
+            throw denied;
         }
     }
 
-    /** Returns whether both files exist and have the same key. */
+    /** Returns whether both files exist and have the same key. Two unknown keys, as on Windows, count as equal. */
     public static boolean isSameFile(@Nullable FileStatus first, @Nullable FileStatus second) {
         return first != null && second != null && Objects.equals(first.key, second.key);
     }

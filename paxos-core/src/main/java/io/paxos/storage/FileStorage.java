@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A directory of a file system, accessed through {@link FileChannel}. It avoids memory mapping, which reports I/O
- * errors as signals.
+ * errors as signals. {@code WindowsFiles} describes the differences on Windows.
  */
 public class FileStorage implements Storage {
 
@@ -28,6 +28,7 @@ public class FileStorage implements Storage {
     private final Path configuredPath;
     private final Path directory;
     private final boolean directWrites;
+    private final boolean isWindows;
     private volatile @Nullable DirectoryLock lock;
     private volatile @Nullable FileStore fileStore;
 
@@ -46,6 +47,7 @@ public class FileStorage implements Storage {
         this.configuredPath = directory;
         this.directory = PathCheck.locate(directory);
         this.directWrites = directWrites;
+        this.isWindows = WindowsFiles.isWindows(directory);
     }
 
     @Override
@@ -55,7 +57,8 @@ public class FileStorage implements Storage {
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> String.valueOf(file.getFileName()))
+            return files.filter(file -> !WindowsFiles.isLeftover(file))
+                    .map(file -> String.valueOf(file.getFileName()))
                     .sorted()
                     .toList();
         }
@@ -134,12 +137,20 @@ public class FileStorage implements Storage {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+        if (isWindows) {
+            WindowsFiles.rename(directory.resolve(from), directory.resolve(to));
+        } else {
+            Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+        }
     }
 
     @Override
     public void delete(String name) throws IOException {
-        Files.delete(directory.resolve(name));
+        if (isWindows) {
+            WindowsFiles.delete(directory.resolve(name));
+        } else {
+            Files.delete(directory.resolve(name));
+        }
     }
 
     @Override
@@ -154,6 +165,10 @@ public class FileStorage implements Storage {
 
     /** Makes the directory's entries durable. Linux allows this through a read-only channel. */
     private static void force(Path directory) throws IOException {
+        if (WindowsFiles.isWindows(directory)) {
+            WindowsFiles.skipForce(directory);
+            return;
+        }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             new ChannelFile(channel).force(true);
         }
@@ -165,6 +180,9 @@ public class FileStorage implements Storage {
         makeDirectories(directory, FileModes.ofNewDirectory(directory));
         DirectoryLock acquired = DirectoryLock.acquire(directory, name);
         lock = acquired;
+        if (isWindows) {
+            WindowsFiles.deleteLeftovers(directory);
+        }
         return acquired;
     }
 

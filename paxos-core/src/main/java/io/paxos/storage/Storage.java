@@ -48,7 +48,7 @@ public interface Storage {
     /** Deletes an existing file. */
     void delete(String name) throws IOException;
 
-    /** Makes all earlier creates, renames and deletes durable. */
+    /** Makes all earlier creates, renames and deletes durable. Has no effect on Windows. */
     void force() throws IOException;
 
     /**
