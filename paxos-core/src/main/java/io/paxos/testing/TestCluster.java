@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.testing;
 
-import java.util.ArrayList;
 import io.paxos.MembershipChange;
 import io.paxos.MembershipOutcome;
 import io.paxos.MembershipStatus;
@@ -17,6 +16,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -261,7 +261,8 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
         directories.delete(id);
         boolean votes = leader().status().membership().voters().contains(id);
         boolean joins = !votes || !voters.contains(id);
-        PaxosNode replacement = start(id.number(), builder -> builder.join(joins).rejoin(votes));
+        PaxosNode replacement =
+                start(id.number(), builder -> builder.join(joins).rejoin(votes));
         if (votes) {
             changeMembers(change -> change.replace(id));
         }

@@ -132,7 +132,8 @@ class TestClusterTest {
             }
         });
 
-        assertTrue(assertThrows(AssertionError.class, builder::start).getMessage().startsWith("a node has stopped"));
+        assertTrue(
+                assertThrows(AssertionError.class, builder::start).getMessage().startsWith("a node has stopped"));
     }
 
     @Test
