@@ -211,7 +211,7 @@ final class DirectoryLock implements Closeable {
 
     /** Without file keys, the modification time identifies the lock file, because no node writes to it. */
     private boolean isLockedFile(@Nullable FileStatus current) {
-        return current != null && current.key() == null
+        return (current != null && current.key() == null)
                 ? current.equals(fileStatus)
                 : FileStatus.isSameFile(fileStatus, current);
     }
