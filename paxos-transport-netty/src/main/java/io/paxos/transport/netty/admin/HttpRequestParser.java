@@ -94,7 +94,8 @@ final class HttpRequestParser {
         if (!line.lookingAt()) {
             throw notHttp();
         }
-        Map<String, String> headers = headersOf(received.substring(line.end(), bodyStart));
+        int headersStart = line.end();
+        Map<String, String> headers = headersOf(received.substring(headersStart, end.end()));
         HttpRequest request = new HttpRequest(
                 line.group("method"),
                 line.group("path"),
