@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A watch of a remote client. See {@link PaxosClient#watch}. Thread-safe. */
-public final class QueryWatch implements Watch {
+public final class QueryWatch implements Watch, AutoCloseable {
 
     private final byte[] query;
     private final WatchDelivery<ReadResult<byte[]>> delivery;
