@@ -4,6 +4,7 @@ package io.paxos;
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.ClusterId;
@@ -173,6 +174,47 @@ class LeaderTaskTest {
             cluster.kill(cluster.node(3));
             cluster.await("n2 leads", cluster.node(2)::isLeader);
             cluster.await("n3 leads again", cluster.start(3)::isLeader);
+        }
+    }
+
+    @Test
+    void theTaskWaitsWhileTheLeaderStillAppliesEarlierCommands() throws Exception {
+        try (var cluster = start(1)) {
+            assertNext(cluster.node(1), "starts");
+            Sums.CODECS.on(cluster.leader()).submit(4L).join();
+            cluster.stop(cluster.node(1));
+            assertNext(cluster.node(1), "stops");
+            CompletableFuture<Boolean> released = new CompletableFuture<>();
+            StateMachine sums = Sums.machine();
+            StateMachine slow = entry -> {
+                released.join();
+                return sums.apply(entry);
+            };
+
+            PaxosNode node = cluster.start(1, slow, builder -> {});
+            try {
+                cluster.await("n1 leads", node::isLeader);
+                assertNull(events.poll(200, TimeUnit.MILLISECONDS));
+            } finally {
+                released.complete(true);
+            }
+
+            assertNext(node, "starts");
+        }
+    }
+
+    @Test
+    void aTaskThatClosesItsNodeDoesNotWaitForItself() throws Exception {
+        try (var cluster = TestCluster.of(1, Sums::machine)) {
+            PaxosNode node = cluster.leader();
+            node.whileLeading(leadership -> {
+                events.add("n1 starts");
+                node.close();
+                return () -> events.add("n1 stops");
+            });
+            assertNext(node, "starts");
+
+            assertEquals("n1 stops", events.poll(4, TimeUnit.SECONDS), "close waits five seconds for other tasks");
         }
     }
 }

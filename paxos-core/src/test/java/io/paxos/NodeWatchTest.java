@@ -122,4 +122,18 @@ class NodeWatchTest {
             cluster.await("a new watch is served", watch(node, "1")::isConnected);
         }
     }
+
+    @Test
+    void anAnsweredWatchIsNotConnectedWhileItsNodeKnowsNoLeader() {
+        try (var cluster = TestCluster.of(3, Sums::machine)) {
+            PaxosNode follower = cluster.followers().get(0);
+            Watch watch = watch(follower, "1");
+            cluster.await("the watch is connected", watch::isConnected);
+
+            cluster.isolate(follower);
+
+            cluster.await("the watch is disconnected", () -> !watch.isConnected());
+            assertFalse(watch.ended().isDone());
+        }
+    }
 }

@@ -2,6 +2,7 @@
 package io.paxos.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.driver.MemberStates.Report;
@@ -119,5 +120,15 @@ class LeaderPreferenceTest {
     @Test
     void aNodeMayAppearOnlyOnce() {
         assertThrows(IllegalArgumentException.class, () -> new PreferredLeaders(List.of(N1.node(), N1.node()), 1));
+    }
+
+    @Test
+    void noTransferStartsDuringAMembershipChange() {
+        Membership next = new Membership(2, List.of(N1, SELF), List.of(), new QuorumSystem.Majority(), 8);
+        MembershipHistory changing = new MembershipHistory(1, 5, next, 13, history.current());
+
+        for (; now < 2_000; now += 100) {
+            assertNull(preference.poll(node -> healthy(), changing, chosen, now));
+        }
     }
 }

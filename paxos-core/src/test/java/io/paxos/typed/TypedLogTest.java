@@ -137,4 +137,19 @@ class TypedLogTest {
                 .map(member -> member.release().orElse(-1))
                 .toList();
     }
+
+    @Test
+    void aMemberThatHasNotReportedRunsNoRelease() {
+        try (var cluster = TestCluster.builder(Sums::machine).learners(2).start()) {
+            cluster.await("all know the releases", () -> cluster.nodes().stream()
+                    .allMatch(node -> node.status().membership().allRunRelease(1)));
+            cluster.stop(cluster.node(5));
+
+            PaxosNode node = cluster.restart(cluster.node(1));
+
+            cluster.await(
+                    "n1 knows the running nodes", () -> releasesAt(node).equals(List.of(1, 1, 1, 1, -1)));
+            assertFalse(node.status().membership().allRunRelease(1));
+        }
+    }
 }

@@ -100,4 +100,14 @@ class AdminChangesTest {
             assertTrue(weak.isEmpty() || !refusal.getMessage().contains(weak));
         }
     }
+
+    @Test
+    void aRepeatedHeaderIsNeitherASecretNorALength() throws IOException {
+        assertEquals(
+                "401 NOPERM the secret is missing or wrong",
+                exchange("POST", "/leader", "Authorization: Bearer other\r\n" + AUTHORIZED, "n1"));
+        assertEquals(
+                "411 send the body with one Content-Length header",
+                exchange("POST", "/leader", AUTHORIZED + "Content-Length: 0\r\n", "n1"));
+    }
 }
