@@ -136,4 +136,19 @@ class NodeWatchTest {
             assertFalse(watch.ended().isDone());
         }
     }
+
+    @Test
+    void aWatchFreesItsPlaceBeforeItReportsItsEnd() {
+        try (var cluster = TestCluster.of(1, Sums::machine)) {
+            PaxosNode node = cluster.leader();
+            List<Watch> watches = Stream.generate(() -> watch(node, "1"))
+                    .limit(NodeWatch.WATCHES_MAX)
+                    .toList();
+            CompletableFuture<Watch> successor = watches.get(0).ended().thenApply(done -> watch(node, "1"));
+
+            watches.get(0).close();
+
+            assertFalse(successor.join().ended().isDone());
+        }
+    }
 }

@@ -2,6 +2,7 @@
 package io.paxos.testing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.model.NodeId;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Sums;
 import io.paxos.typed.Transition;
@@ -141,5 +143,20 @@ class TestClusterTest {
         var shared = Sums.machine();
 
         assertThrows(IllegalArgumentException.class, () -> TestCluster.of(2, () -> shared));
+    }
+
+    @Test
+    void killKeepsALinkThatTheTestHasCut() {
+        try (var cluster = TestCluster.of(3, Sums::machine)) {
+            NodeId first = new NodeId(1);
+            NodeId second = new NodeId(2);
+            cluster.network().cut(first, second);
+            cluster.network().cut(second, first);
+
+            cluster.kill(cluster.node(1));
+            PaxosNode restarted = cluster.start(1);
+
+            assertFalse(restarted.configuration().transport().isReachable(second));
+        }
     }
 }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -150,6 +151,29 @@ class TypedLogTest {
             cluster.await(
                     "n1 knows the running nodes", () -> releasesAt(node).equals(List.of(1, 1, 1, 1, -1)));
             assertFalse(node.status().membership().allRunRelease(1));
+        }
+    }
+
+    /** Decodes like a recursive parser, with one call for each opening bracket. */
+    private static long depthOf(byte[] text, int from) {
+        return from < text.length && text[from] == '[' ? 1 + depthOf(text, from + 1) : 0;
+    }
+
+    @Test
+    void aQueryThatOverflowsTheDecoderFailsOnlyThatRead() {
+        Codec<Long> nested = Codec.of(depth -> Codec.STRING.encode("[".repeat(depth.intValue())), t -> depthOf(t, 0));
+        var codecs = Codecs.of(nested, Codec.LONG).withQueries(nested, Codec.LONG);
+        Supplier<StateMachine> machines =
+                () -> ValueMachine.of(codecs, 0L, Codec.LONG, (state, depth) -> new Transition<>(depth, depth))
+                        .withQueries((state, depth) -> depth);
+        try (TestCluster<StateMachine> cluster = TestCluster.of(1, machines)) {
+            var log = codecs.on(cluster.leader());
+            assertThrows(CompletionException.class, log.submit(200_000L)::join);
+            assertEquals(1, log.submit(1L).join());
+
+            assertThrows(CompletionException.class, log.query(ReadLevel.LOCAL, 200_000L)::join);
+
+            assertEquals(2, log.submit(2L).join());
         }
     }
 }

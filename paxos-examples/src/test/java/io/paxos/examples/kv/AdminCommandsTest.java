@@ -151,4 +151,13 @@ class AdminCommandsTest {
                 .sorted()
                 .toList();
     }
+
+    @Test
+    void aMissingSecretIsReportedAlthoughOneServerIsDown() {
+        cluster.stop(cluster.node(3));
+        servers.get(3).close();
+
+        CommandRun.of("member", "remove", "n3", "--server", urls(), "--wait", "3")
+                .assertFailed(1, "use --secret-file");
+    }
 }

@@ -12,7 +12,9 @@ import io.paxos.testing.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -109,5 +111,17 @@ class AdminChangesTest {
         assertEquals(
                 "411 send the body with one Content-Length header",
                 exchange("POST", "/leader", AUTHORIZED + "Content-Length: 0\r\n", "n1"));
+    }
+
+    @Test
+    void aNullInsideAFieldOfTheApplicationSparesTheStatus() throws IOException {
+        try (var other = AdminServer.on("127.0.0.1", 0)
+                .node(cluster.node(1))
+                .fields(() -> Map.of("job", Collections.singletonMap("last_error", null)))
+                .start()) {
+            int port = other.localAddress().getPort();
+
+            assertEquals(200, HttpAnswer.get(port, "/status").code());
+        }
     }
 }
