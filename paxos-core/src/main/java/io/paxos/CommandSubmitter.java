@@ -23,7 +23,7 @@ final class CommandSubmitter {
         this.configuration = configuration;
         this.runtime = runtime;
         this.outcomeMapper = outcomeMapper;
-        this.validator = new CommandValidator(configuration.stateMachine());
+        this.validator = new CommandValidator(configuration.stateMachine(), runtime);
     }
 
     CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {

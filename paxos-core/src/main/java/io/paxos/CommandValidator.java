@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.driver.MembersView;
+import io.paxos.model.NodeId;
+import io.paxos.runtime.NodeRuntime;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Calls {@link StateMachine#validate} for the commands of local callers and remote clients. Thread-safe. */
@@ -13,9 +17,11 @@ final class CommandValidator {
     private static final int REASON_CHARS_MAX = 200;
 
     private final StateMachine machine;
+    private final NodeRuntime runtime;
 
-    CommandValidator(StateMachine machine) {
+    CommandValidator(StateMachine machine, NodeRuntime runtime) {
         this.machine = machine;
+        this.runtime = runtime;
     }
 
     /** Returns the refusal, or null if the state machine accepts the command. */
@@ -23,7 +29,7 @@ final class CommandValidator {
     InvalidCommandException check(byte[] command) {
         try {
             machine.validate(command);
-            return null;
+            return checkReleases(command);
         } catch (Throwable thrown) {
             // Catch Error too, because a malformed command can cause a StackOverflowError or an OutOfMemoryError.
             String reason = thrown.toString();
@@ -33,5 +39,18 @@ final class CommandValidator {
             return new InvalidCommandException(
                     "the state machine refused the command: " + reason.replaceAll("\\p{Cc}", " "), thrown);
         }
+    }
+
+    private @Nullable InvalidCommandException checkReleases(byte[] command) {
+        MembersView members = runtime.status().cluster().members();
+        if (members == null || !members.releases().hasOlderMember()) {
+            return null;
+        }
+        int required = machine.requiredRelease(command);
+        List<NodeId> older = members.releases().membersBelow(required);
+        return older.isEmpty()
+                ? null
+                : new InvalidCommandException(
+                        "the command needs release " + required + " of the state machine; first upgrade " + older);
     }
 }

@@ -2,7 +2,8 @@
 package io.paxos;
 
 /**
- * {@link StateMachine#validate} refused the command. For a local caller, {@link #getCause()} returns the exception that
+ * {@link StateMachine#validate} refused the command, or a member lacks its {@link StateMachine#requiredRelease}.
+ * For a local caller, {@link #getCause()} returns the exception that
  * {@code validate} threw.
  */
 public final class InvalidCommandException extends PaxosException {

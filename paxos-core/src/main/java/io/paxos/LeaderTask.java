@@ -7,11 +7,12 @@ public interface LeaderTask {
 
     /**
      * Starts the work, on a thread that only this task uses. The method may block, or loop while
-     * {@link Leadership#isActive()}. The node never interrupts it.
+     * {@link Leadership#isActive()}. The node never interrupts it; see {@link Leadership#ended()}. The task cannot
+     * start again before it has stopped. After five seconds, {@link PaxosNode#health()} reports that.
      *
      * @return the action that stops the work. The same thread runs it when the leadership ends, for whatever reason
      * @throws Exception if the work cannot start. The node logs it, and tries again after a pause that grows from one
-     *     second to one minute. An {@link Error} stops the node
+     *     second to one minute. It treats an {@link Error} in the same way
      */
     AutoCloseable start(Leadership leadership) throws Exception;
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.util.concurrent.CompletableFuture;
+
 /** One period in which a node leads. See {@link PaxosNode#whileLeading}. Thread-safe. */
 public interface Leadership {
 
@@ -15,4 +17,10 @@ public interface Leadership {
 
     /** Returns false once this node knows that the period has ended. The result then stays false. */
     boolean isActive();
+
+    /**
+     * Returns a future that completes with the end of the period. A task that blocks can use it to wake itself, for
+     * example with {@code ended().thenRun(Thread.currentThread()::interrupt)}.
+     */
+    CompletableFuture<Void> ended();
 }

@@ -78,7 +78,7 @@ final class MembershipViews {
         NodeAddress address = view.addresses().getOrDefault(node, NodeAddress.UNKNOWN);
         MemberProgress progress = progressOf(node, status, view);
         long highestChosen = status.replica().highestReported();
-        Integer release = view.releases().get(node);
+        Integer release = view.releases().byNode().get(node);
         Integer percent = view.snapshotPercent().get(node);
         return new MemberStatus(
                 node,

@@ -42,12 +42,16 @@ final class NodeClientGateway implements ClientGateway {
     }
 
     NodeClientGateway(
-            NodeConfiguration configuration, Supplier<FoundingId> founding, ClientSessions sessions, Reader reader) {
+            NodeConfiguration configuration,
+            Supplier<FoundingId> founding,
+            ClientSessions sessions,
+            CommandValidator validator,
+            Reader reader) {
         this.configuration = configuration;
         this.founding = founding;
         this.sessions = sessions;
         this.reader = reader;
-        this.validator = new CommandValidator(configuration.stateMachine());
+        this.validator = validator;
     }
 
     @Override

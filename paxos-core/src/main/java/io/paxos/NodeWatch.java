@@ -8,7 +8,9 @@ import io.paxos.protocol.ReplicaStatus;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.StatusObserver;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -31,6 +33,8 @@ final class NodeWatch implements Watch, StatusObserver {
     /** Whether the state may have changed since the last read began. */
     private volatile boolean stale = true;
 
+    private final Queue<Runnable> cleanups = new ConcurrentLinkedQueue<>();
+
     private volatile boolean answered;
     private volatile boolean knowsLeader;
 
@@ -46,7 +50,7 @@ final class NodeWatch implements Watch, StatusObserver {
         this.runtime = runtime;
         this.outcomeMapper = outcomeMapper;
         this.query = query;
-        this.delivery = new WatchDelivery<>(ReadResult::value, listener, () -> {});
+        this.delivery = new WatchDelivery<>(ReadResult::value, listener, this::unregister);
     }
 
     /** @param capacity the node's free places for watches */
@@ -56,16 +60,20 @@ final class NodeWatch implements Watch, StatusObserver {
             return this;
         }
         knowsLeader = !runtime.status().replica().leader().isNone();
-        Runnable ignoreSlots = runtime.clients().watchApplied(slot -> onApplied());
-        Runnable ignoreStatus = runtime.observeStatus(this);
-        var unused = delivery.ended().whenComplete((done, failure) -> {
-            delivery.end(null); // The application may have cancelled the future.
-            ignoreSlots.run();
-            ignoreStatus.run();
-            capacity.release();
-        });
+        cleanups.add(capacity::release);
+        cleanups.add(runtime.clients().watchApplied(slot -> onApplied()));
+        cleanups.add(runtime.observeStatus(this));
+        if (delivery.isClosed()) { // The node has stopped meanwhile.
+            unregister();
+        }
         readIfDue();
         return this;
+    }
+
+    private void unregister() {
+        for (Runnable cleanup = cleanups.poll(); cleanup != null; cleanup = cleanups.poll()) {
+            cleanup.run();
+        }
     }
 
     private void onApplied() {

@@ -69,6 +69,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
                 configuration,
                 () -> runtime.status().replica().founding(),
                 runtime.clients(),
+                new CommandValidator(machine, runtime),
                 (level, queries, timeoutMillis, receiver) -> runtime.read(
                         LocalRead.kindOf(level),
                         level.slot(),
@@ -334,7 +335,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
 
     /**
      * Runs a task whenever this node leads. The task starts after the node has applied the commands of all earlier
-     * leaders. It stops when the node loses or transfers its leadership, hangs, fails or is closed.
+     * leaders. It stops when the node loses or transfers its leadership, fails or is closed, or its core hangs.
      * <pre>{@code
      * node.whileLeading(leadership -> {
      *     var job = scheduler.scheduleAtFixedRate(() -> publish(leadership.fencingToken()), 0, 1, SECONDS);
@@ -349,7 +350,8 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
      */
     public Runnable whileLeading(LeaderTask task) {
         Objects.requireNonNull(task, "task");
-        return runtime.leaderTasks().add((token, isActive) -> task.start(new TaskLeadership(token, isActive)));
+        return runtime.leaderTasks()
+                .add((token, isActive, ended) -> task.start(new TaskLeadership(token, isActive, ended)));
     }
 
     // ---- lifecycle and administration -------------------------------------------------------------------------------
@@ -523,7 +525,9 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
     public NodeHealth health() {
         var stopOutcome = runtime.stopOutcome();
         return stopOutcome == null
-                ? NodeHealth.of(status(), configuration).withReasons(gateway.endpointProblems())
+                ? NodeHealth.of(status(), configuration)
+                        .withReasons(gateway.endpointProblems())
+                        .withReasons(runtime.leaderTasks().problems())
                 : NodeHealth.ended(OutcomeMapper.stopExceptionOf(stopOutcome));
     }
 

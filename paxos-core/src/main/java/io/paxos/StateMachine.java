@@ -76,6 +76,19 @@ public interface StateMachine {
     }
 
     /**
+     * Returns the lowest {@link #release} that can apply a valid command. The node refuses the command while it knows
+     * of a member with a lower release, which would stop or diverge at it. A member whose release is unknown does not
+     * count.
+     *
+     * <p>The rules of {@link #validate} hold for this method too. The node calls it only during an upgrade.
+     *
+     * @return 0, the default, if every release can apply the command
+     */
+    default int requiredRelease(byte[] command) {
+        return 0;
+    }
+
+    /**
      * Declares that {@link #apply} and {@link #digest} take at most a few tens of microseconds, for any command and
      * state. They must not wait for a lock, a disk or the network, or scan the whole state. The node asks once, at its
      * start.

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** The leadership that the runtime passes to one start of a {@link LeaderTask}. */
-record TaskLeadership(long fencingToken, BooleanSupplier activity) implements Leadership {
+record TaskLeadership(long fencingToken, BooleanSupplier activity, CompletableFuture<Void> ended)
+        implements Leadership {
 
     @Override
     public boolean isActive() {

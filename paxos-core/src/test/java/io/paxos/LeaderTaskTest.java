@@ -11,7 +11,6 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
 import io.paxos.typed.Sums;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -134,7 +133,7 @@ class LeaderTaskTest {
             assertNext(node, "starts");
             assertFalse(leaderships.get(0).isActive());
 
-            node.whileLeading(leadership -> {
+            var unused = node.read(ReadLevel.LOCAL, () -> {
                 throw new AssertionError("stops the node");
             });
 
@@ -150,7 +149,7 @@ class LeaderTaskTest {
             AtomicInteger attempts = new AtomicInteger();
             Runnable remove = node.whileLeading(leadership -> {
                 if (attempts.incrementAndGet() == 1) {
-                    throw new IOException("no database yet");
+                    throw new NoClassDefFoundError("a missing jar");
                 }
                 events.add("n1 loops");
                 eventually("the task is removed", () -> !leadership.isActive());

@@ -293,7 +293,7 @@ final class KnownMembers {
     }
 
     @Nullable
-    MembersView view(List<MemberProgress> progress, Map<NodeId, Integer> releases) {
+    MembersView view(List<MemberProgress> progress, MemberReleases releases) {
         return history == null || table == null
                 ? null
                 : new MembersView(

@@ -6,6 +6,7 @@ import io.paxos.message.Message.MemberState;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Timing;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,7 +36,7 @@ final class MemberStates {
     private final Map<NodeId, Report> reports = new TreeMap<>();
     private final NodeId self;
     private final int ownRelease;
-    private Map<NodeId, Integer> releases;
+    private MemberReleases releases;
     private long pollAtMillis = Long.MIN_VALUE;
 
     MemberStates(
@@ -51,7 +52,7 @@ final class MemberStates {
         this.ports = ports;
         this.outbox = outbox;
         this.intervalMillis = timing.electionTimeoutMinMillis();
-        this.releases = Map.of(self, ownRelease);
+        this.releases = new MemberReleases(Map.of(self, ownRelease), false);
     }
 
     /** @param others the other members. The reports of further nodes are answered, but not stored */
@@ -111,7 +112,7 @@ final class MemberStates {
         Map<NodeId, Integer> latest = new TreeMap<>();
         reports.forEach((node, report) -> latest.put(node, report.state.release()));
         latest.put(self, ownRelease);
-        releases = latest;
+        releases = new MemberReleases(latest, Collections.min(latest.values()) < ownRelease);
     }
 
     @Nullable
@@ -119,8 +120,7 @@ final class MemberStates {
         return reports.get(node);
     }
 
-    /** Returns the last known release of each member. The map is never modified. */
-    Map<NodeId, Integer> releases() {
+    MemberReleases releases() {
         return releases;
     }
 }

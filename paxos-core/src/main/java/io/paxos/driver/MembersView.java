@@ -24,4 +24,4 @@ public record MembersView(
         List<MemberProgress> progress,
         Map<NodeId, Integer> snapshotPercent,
         List<NodeId> wipedVoters,
-        Map<NodeId, Integer> releases) {}
+        MemberReleases releases) {}

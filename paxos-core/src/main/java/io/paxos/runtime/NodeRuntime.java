@@ -106,7 +106,7 @@ public final class NodeRuntime {
                 node, applyWorker, inbox, stop, settings.submittedBytesMax(), instruments.commands());
         CoreLoop loop = newCoreLoop(workers, tickMillis);
         this.publisher = loop.publisher();
-        this.leaderTasks = new LeaderTasks(node, stop);
+        this.leaderTasks = new LeaderTasks(node, stop, callbacks::run, instruments::uptimeNanos);
         publisher.observe(leaderTasks);
         this.coreLock = loop.lock();
         this.threads = new NodeThreads(node, stop);
@@ -122,7 +122,7 @@ public final class NodeRuntime {
                 () -> shutdown.run(loop::iterations, () -> {
                     instruments.stalls().check();
                     leaderReporter.setCoreStalled(instruments.isCoreStalled());
-                    leaderTasks.setCoreStalled(instruments.isCoreStalled());
+                    leaderTasks.check(instruments.isCoreStalled());
                     freeSpace.refresh(workers.reader());
                 }));
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OtherJvmCheck {
 
-    private static final String SKIPPED = "hash order was not compared between JVMs: ";
+    private static final String SKIPPED = "dates, locales and hash order were not compared between JVMs: ";
     private static final String OPT_OUT = "withoutOtherJvms() turns off this comparison, and that of locales and dates";
     private static final String CAUSES = "look for hash order (Set.of, Map.of, their copyOf, and hash tables whose keys"
             + " are enums or have no hashCode), clocks, dates, static fields with random values, and defaults of the"
@@ -46,7 +46,8 @@ final class OtherJvmCheck {
         if (recipes.isEmpty()) {
             warn(
                     SKIPPED + "another JVM cannot create " + machineClass.getName() + " as the supplier does",
-                    "use a lambda that captures only serializable values, in a package that is open to io.paxos; "
+                    "use a method reference, or a lambda that captures only serializable values, in a package that is"
+                            + " open to io.paxos; "
                             + OPT_OUT);
             return;
         }

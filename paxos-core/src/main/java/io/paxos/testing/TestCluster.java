@@ -132,7 +132,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
         return directories.of(new NodeId(number));
     }
 
-    /** Returns the network, for partitions that {@link #isolate} cannot express. */
+    /** Returns the network, for partitions that {@link #isolate} cannot express. {@link #heal} ends them too. */
     public InProcessNetwork network() {
         return network;
     }
@@ -215,16 +215,8 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
 
     /** Stops a node without notice to the others, as a crash does. They elect a new leader after their timeout. */
     public void kill(PaxosNode node) {
-        NodeId id = idOf(node);
-        List<NodeId> others = ids(1, highestNumber);
-        others.forEach(other -> cutBothWays(id, other));
+        startOf(idOf(node)).node.configuration().transport().close();
         stop(node);
-        for (NodeId other : others) {
-            if (!isolated.contains(id) && !isolated.contains(other)) {
-                network.heal(id, other);
-                network.heal(other, id);
-            }
-        }
     }
 
     /** Stops a node if it runs, and starts it on its directory. Does not wait until it is ready. */

@@ -16,7 +16,8 @@ import java.util.Objects;
  * }</pre>
  *
  * <p>A codec must be thread-safe. Equal results must have equal bytes in every JVM, because the nodes compare them. So
- * use sorted maps and sets, and not {@code Map.of}. Null is neither a value nor an encoding.
+ * use sorted maps and sets, and not {@code Map.of}. A decoder must limit the depth of nesting, as Jackson and
+ * Protobuf do. Null is neither a value nor an encoding.
  *
  * @param <T> the type of the values
  */
@@ -83,14 +84,14 @@ public final class Codec<T> {
     public T decode(byte[] bytes) {
         try {
             return Objects.requireNonNull(decoder.convert(bytes), "the decoder returned null");
-        } catch (Exception refused) {
+        } catch (Exception | StackOverflowError refused) { // Deeply nested input overflows a recursive decoder.
             throw new IllegalArgumentException(
                     "cannot decode " + bytes.length + " bytes: " + describe(refused), refused);
         }
     }
 
     /** Omits the exception's package, because a remote client receives only the start of the text. */
-    private static String describe(Exception refused) {
+    private static String describe(Throwable refused) {
         return Objects.requireNonNullElse(
                 refused.getMessage(), refused.getClass().getSimpleName());
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
-import io.paxos.MembershipStatus;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
 import java.util.Objects;
@@ -14,7 +13,7 @@ import java.util.Objects;
  * <p><b>Commands that cannot be decoded.</b> The node that receives a command decodes it, and refuses it on failure. So
  * every command in the log was decoded by some node. If this node cannot decode one, that node ran another release, and
  * has applied it. Skipping the command would lose an acknowledged write, so <em>this node stops</em> until it runs a
- * release that knows the command. {@link MembershipStatus#allRunRelease} shows when a new command is safe to submit.
+ * release that knows the command. {@link #releaseFor} keeps a new command out of the log until the upgrade is done.
  *
  * @param <C> commands
  * @param <R> results of commands
@@ -46,6 +45,11 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
      */
     protected void check(C command) {}
 
+    /** Returns the lowest release that knows a command. See {@link StateMachine#requiredRelease}. The default is 0. */
+    protected int releaseFor(C command) {
+        return 0;
+    }
+
     /**
      * Answers a query without changing the state.
      *
@@ -71,6 +75,11 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
     @Override
     public final void validate(byte[] command) {
         check(codecs.commands().decode(command));
+    }
+
+    @Override
+    public final int requiredRelease(byte[] command) {
+        return releaseFor(codecs.commands().decode(command));
     }
 
     @Override

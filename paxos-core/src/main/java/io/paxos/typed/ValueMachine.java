@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 
 /**
  * A state machine whose state is one immutable value. It needs no snapshot code.
@@ -52,22 +53,24 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     private record Definition<S, C, R, Q, A>(
             Codecs<C, R, Q, A> codecs, S initial, Codec<S> states, Step<S, C, R> step) {}
 
+    private record Releases<C>(int own, ToIntFunction<? super C> ofCommand) {}
+
     private final Definition<S, C, R, Q, A> definition;
     private final BiFunction<? super S, ? super Q, ? extends A> queries;
     private final Consumer<? super C> commandCheck;
-    private final int release;
+    private final Releases<C> releases;
     private volatile S state;
 
     private ValueMachine(
             Definition<S, C, R, Q, A> definition,
             BiFunction<? super S, ? super Q, ? extends A> queries,
             Consumer<? super C> commandCheck,
-            int release) {
+            Releases<C> releases) {
         super(definition.codecs);
         this.definition = definition;
         this.queries = Objects.requireNonNull(queries, "queries");
         this.commandCheck = Objects.requireNonNull(commandCheck, "check");
-        this.release = release;
+        this.releases = releases;
         this.state = definition.initial;
     }
 
@@ -96,25 +99,35 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
                     throw new UnsupportedOperationException("this machine answers no queries; call withQueries");
                 },
                 command -> {},
-                1);
+                new Releases<>(1, command -> 0));
     }
 
     /** Returns a machine that answers queries with this function. An exception fails only that read. */
     public ValueMachine<S, C, R, Q, A> withQueries(BiFunction<? super S, ? super Q, ? extends A> answers) {
-        return new ValueMachine<>(definition, answers, commandCheck, release);
+        return new ValueMachine<>(definition, answers, commandCheck, releases);
     }
 
     /** Returns a machine that keeps a command out of the log if the check throws. Any thread may run the check. */
     public ValueMachine<S, C, R, Q, A> withCheck(Consumer<? super C> check) {
-        return new ValueMachine<>(definition, queries, check, release);
+        return new ValueMachine<>(definition, queries, check, releases);
     }
 
-    /** Returns a machine with another {@linkplain StateMachine#release release}, from 1. */
-    public ValueMachine<S, C, R, Q, A> withRelease(int number) {
+    /**
+     * Returns a machine with another {@linkplain StateMachine#release release}.
+     *
+     * @param number 1 or more
+     * @param ofCommand returns the first release that knows a command. A node refuses the command while a member
+     *     reports an older release
+     */
+    public ValueMachine<S, C, R, Q, A> withRelease(int number, ToIntFunction<? super C> ofCommand) {
         if (number < 1) {
             throw new IllegalArgumentException("release: " + number + " is below 1");
         }
-        return new ValueMachine<>(definition, queries, commandCheck, number);
+        return new ValueMachine<>(
+                definition,
+                queries,
+                commandCheck,
+                new Releases<>(number, Objects.requireNonNull(ofCommand, "ofCommand")));
     }
 
     /** Returns this node's state, which may be stale. For a consistent one, call it inside {@link PaxosNode#read}. */
@@ -141,7 +154,12 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
 
     @Override
     public int release() {
-        return release;
+        return releases.own;
+    }
+
+    @Override
+    protected int releaseFor(C command) {
+        return releases.ofCommand.applyAsInt(command);
     }
 
     /** The snapshot fails if the codec cannot decode its own output. The node then keeps its log, and loses nothing. */

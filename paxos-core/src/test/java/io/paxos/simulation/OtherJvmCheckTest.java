@@ -80,7 +80,7 @@ class OtherJvmCheckTest {
                 .withClock(new VirtualRealTime())
                 .assertDeterministic();
 
-        assertWarns("hash order was not compared between JVMs");
+        assertWarns("hash order were not compared between JVMs");
     }
 
     @Test

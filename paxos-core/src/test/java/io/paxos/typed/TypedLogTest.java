@@ -18,6 +18,7 @@ import io.paxos.testing.TestCluster;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -113,7 +114,7 @@ class TypedLogTest {
                 0L,
                 Codec.LONG,
                 (sum, amount) -> new Transition<>(sum + amount, sum));
-        Supplier<StateMachine> next = () -> Sums.machine().withRelease(2);
+        Supplier<StateMachine> next = () -> Sums.machine().withRelease(2, amount -> 1);
         try (TestCluster<StateMachine> cluster = TestCluster.of(3, old)) {
             cluster.restart(cluster.node(1), next).awaitReady(TIMEOUT);
             cluster.restart(cluster.node(2), next).awaitReady(TIMEOUT);
@@ -133,6 +134,27 @@ class TypedLogTest {
         }
     }
 
+    @Test
+    void aDeclaredNewCommandIsRefusedUntilEveryMemberIsUpgraded() {
+        Supplier<StateMachine> next = () -> Sums.machine().withRelease(2, amount -> amount < 0 ? 2 : 1);
+        try (TestCluster<StateMachine> cluster = TestCluster.of(3, Sums::machine)) {
+            PaxosNode upgraded = cluster.restart(cluster.node(1), next);
+            var sums = Sums.CODECS.on(upgraded);
+            cluster.await("n1 knows the releases", () -> releasesAt(upgraded).equals(List.of(2, 1, 1)));
+
+            String refusal = "the command needs release 2 of the state machine; first upgrade [n2, n3]";
+            assertEquals(refusal, failureOf(sums.submit(-1L)).getMessage());
+            assertEquals(Optional.of(refusal), upgraded.clients().validate(Codec.LONG.encode(-1L)));
+            assertEquals(5, sums.submit(5L).join());
+
+            cluster.restart(cluster.node(2), next);
+            cluster.restart(cluster.node(3), next);
+            cluster.await(
+                    "all are upgraded", () -> upgraded.status().membership().allRunRelease(2));
+            assertEquals(4, sums.submit(-1L).join());
+        }
+    }
+
     private static List<Integer> releasesAt(PaxosNode node) {
         return node.status().membership().members().stream()
                 .map(member -> member.release().orElse(-1))
@@ -148,8 +170,7 @@ class TypedLogTest {
 
             PaxosNode node = cluster.restart(cluster.node(1));
 
-            cluster.await(
-                    "n1 knows the running nodes", () -> releasesAt(node).equals(List.of(1, 1, 1, 1, -1)));
+            cluster.await("n1 knows the running nodes", () -> releasesAt(node).equals(List.of(1, 1, 1, 1, -1)));
             assertFalse(node.status().membership().allRunRelease(1));
         }
     }

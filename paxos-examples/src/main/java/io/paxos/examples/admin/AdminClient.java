@@ -6,8 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.SocketException;
 import java.net.URI;
 
 /**
@@ -54,7 +56,14 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
     }
 
     private static AdminReply replyOf(HttpURLConnection connection) throws IOException {
-        boolean isSuccess = connection.getResponseCode() / 100 == 2;
+        boolean isSuccess;
+        try {
+            isSuccess = connection.getResponseCode() / 100 == 2;
+        } catch (ConnectException refused) {
+            throw refused;
+        } catch (SocketException closed) {
+            throw new IOException("the connection was closed; check that this is an admin port", closed);
+        }
         InputStream body = !"paxos-admin".equals(connection.getHeaderField("Server"))
                 ? null
                 : isSuccess ? connection.getInputStream() : connection.getErrorStream();

@@ -3,9 +3,9 @@ package io.paxos.examples.admin;
 
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.admin.report.InfoFields;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
 public final class TransferCommand implements Callable<Integer> {
 
     private static final int TIMEOUT_MILLIS = 30_000;
+    private static final int SEARCH_TIMEOUT_MILLIS = 3_000;
 
     @Parameters(paramLabel = "ID", arity = "0..1", description = "The new leader (default: the most suitable voter).")
     private @Nullable String successor;
@@ -63,25 +64,28 @@ public final class TransferCommand implements Callable<Integer> {
         }
     }
 
-    /** Stops at the first node that has tried, because the next one may be the new leader. */
+    /**
+     * Sends the request to one node only. After a lost reply, another node may be the new leader, and transfer again.
+     */
     private static String askLeader(List<ServerAddress> addresses, String body, String secret) throws IOException {
+        AdminClient.AdminReply reply =
+                new AdminClient(findLeader(addresses), TIMEOUT_MILLIS).post("/leader", body, secret);
+        if (!reply.isSuccess()) {
+            throw new IOException(reply.text().replaceFirst("^([A-Z]++ )++", ""));
+        }
+        return reply.text();
+    }
+
+    private static ServerAddress findLeader(List<ServerAddress> addresses) throws IOException {
         StringJoiner failures = new StringJoiner("; ");
         for (ServerAddress address : addresses) {
-            AdminClient.AdminReply reply;
-            try {
-                reply = new AdminClient(address, TIMEOUT_MILLIS).post("/leader", body, secret);
-            } catch (IOException failed) {
-                failures.add(address + ": "
-                        + (failed instanceof UnknownHostException ? "unknown host" : failed.getMessage()));
-                continue;
+            InfoAnswer answer = InfoAnswer.fetch(address, SEARCH_TIMEOUT_MILLIS);
+            InfoFields info = answer.info();
+            if (info.role().equals("leader")) {
+                return address;
             }
-            if (reply.isSuccess()) {
-                return reply.text();
-            }
-            if (reply.text().startsWith("ERR ")) {
-                throw new IOException(reply.text().replaceFirst("ERR (INVALID )?", ""));
-            }
-            failures.add(address + ": " + reply.text().replaceFirst("^[A-Z]+ ", ""));
+            String advice = info.has("leader") ? "ask " + info.text("leader") : "it knows no leader";
+            failures.add(answer.isAnswered() ? info.text("node") + " does not lead; " + advice : answer.failure());
         }
         throw new IOException(failures.toString());
     }

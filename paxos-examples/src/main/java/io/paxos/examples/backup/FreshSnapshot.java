@@ -114,6 +114,7 @@ final class FreshSnapshot {
 
     private IOException notReady(String field) {
         return new IOException(
-                name + " reports no " + field + "; it is still starting, or is no Redis port of paxos-kv");
+                name + " reports no " + field + "; it is still starting, or is no Redis port of paxos-kv."
+                        + " Write an admin port as http://HOST:PORT");
     }
 }

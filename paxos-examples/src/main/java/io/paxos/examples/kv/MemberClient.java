@@ -6,10 +6,12 @@ import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,6 +53,9 @@ final class MemberClient {
     /** Reasons for a blocked change that usually persist until an operator acts. */
     private static final Set<String> BLOCKING_REASONS =
             Set.of("NO_QUORUM", "UPGRADE_REQUIRED", "ALREADY_REMOVED", "STALE_VERSION");
+
+    /** Begins the reply if a request has certainly not reached its server. */
+    private static final String NOT_CONNECTED = "-cannot connect: ";
 
     private static final int BLOCKED_ATTEMPTS_MAX = 3;
     private static final Duration WAIT_DEFAULT = Duration.ofMinutes(10);
@@ -112,7 +117,8 @@ final class MemberClient {
         long deadline = System.nanoTime() + (wait == null ? WAIT_DEFAULT : wait).toNanos();
         String reportedObstacle = "";
         int blockedAttempts = 0;
-        int unusableServers = 0;
+        Set<ServerAddress> unusableServers = new HashSet<>();
+        String lastDecline = "";
         boolean mayBeSubmitted = false;
         while (true) {
             String reply = ask(servers.get(0), request + " WAIT " + ATTEMPT_MILLIS);
@@ -128,10 +134,19 @@ final class MemberClient {
             String obstacle = reason.isEmpty() ? describeFailure(servers.get(0), reply) : unknownOutcome.group(2);
             blockedAttempts = BLOCKING_REASONS.contains(reason) ? blockedAttempts + 1 : 0;
             boolean declined = reply.startsWith("-NOPERM") || reply.startsWith("-CLOSING");
-            mayBeSubmitted |= !declined;
-            unusableServers = declined || reason.equals("NODE_REMOVED") ? unusableServers + 1 : 0;
-            if (unusableServers == servers.size()) {
-                return new ChangeReport(mayBeSubmitted ? ChangeEnd.OPEN : ChangeEnd.NOT_SENT, obstacle);
+            boolean isDown = reply.startsWith(NOT_CONNECTED);
+            mayBeSubmitted |= !declined && !isDown;
+            if (declined || reason.equals("NODE_REMOVED")) {
+                lastDecline = obstacle;
+            }
+            if (declined || isDown || reason.equals("NODE_REMOVED")) {
+                unusableServers.add(servers.get(0));
+            } else {
+                unusableServers.clear();
+            }
+            // If all servers are down, one may be restarting.
+            if (unusableServers.size() == servers.size() && !lastDecline.isEmpty()) {
+                return new ChangeReport(mayBeSubmitted ? ChangeEnd.OPEN : ChangeEnd.NOT_SENT, lastDecline);
             }
             if (System.nanoTime() - deadline >= 0 || (wait == null && blockedAttempts == BLOCKED_ATTEMPTS_MAX)) {
                 return new ChangeReport(
@@ -178,7 +193,9 @@ final class MemberClient {
                     ? reply.replaceAll("[\\p{Cc}&&[^\r\n]]", "?").strip()
                     : "-no Redis reply";
         } catch (UnknownHostException e) {
-            return "-unknown host";
+            return NOT_CONNECTED + "unknown host";
+        } catch (ConnectException e) {
+            return NOT_CONNECTED + e.getMessage();
         } catch (IOException e) {
             return "-" + e.getMessage();
         }

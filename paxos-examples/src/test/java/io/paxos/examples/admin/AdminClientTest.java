@@ -25,7 +25,7 @@ class AdminClientTest {
 
     @Test
     void aTruncatedReplyIsAFailure() throws IOException {
-        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread server = new Thread(new FutureTask<>(() -> sendTruncatedReply(port)));
             server.setDaemon(true);
             server.start();

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the requests of the admin port. The event loop answers {@code /live} itself. One thread answers
- * {@code /ready}, which runs checks of the application. Another builds the larger replies, so they delay no probe.
+ * the other probes, which run checks of the application. Further threads build the larger replies, so they delay no
+ * probe.
  */
 final class AdminRoutes implements HttpConnection.Routes {
 
@@ -69,7 +70,7 @@ final class AdminRoutes implements HttpConnection.Routes {
             case "/live" ->
                 probe("live", ServerHealth.of(node), ServerHealth::live).now();
             case "/ready" -> probes.build(() -> probe("ready", settings.health(node), ServerHealth::ready));
-            case "/restartable" -> pages.build(() -> checkRestartable(fields(node)));
+            case "/restartable" -> probes.build(() -> checkRestartable(node));
             case "/metrics" -> render("text/plain; version=0.0.4", () -> PrometheusText.of(current, settings));
             case "/status" -> render("application/json", () -> info(node).json() + "\n");
             case "/info" -> render("text/plain", () -> info(node).text());
@@ -91,7 +92,9 @@ final class AdminRoutes implements HttpConnection.Routes {
     }
 
     /** Answers whether the cluster has its full fault tolerance, as far as this node can see. */
-    private static HttpReply checkRestartable(InfoFields fields) {
+    private HttpReply checkRestartable(@Nullable PaxosNode node) {
+        InfoFields fields =
+                InfoFields.parse(NodeFields.of(node, settings.health(node)).text());
         List<String> obstacles = new ArrayList<>();
         if (!fields.isYes("ready")) {
             obstacles.add("not ready: " + fields.reasons());

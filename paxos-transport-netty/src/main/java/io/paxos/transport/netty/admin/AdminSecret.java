@@ -7,17 +7,25 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The secret that a change needs. Keeps only a hash, and compares it in constant time. */
 final class AdminSecret {
 
     private static final Pattern VALID = Pattern.compile("[!-~]{16,1024}");
+
+    /** Spring and Kubernetes pass on a reference to a missing variable as text, which is no secret. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$[{(][\\w.:-]++[})]|^\\$[A-Z_]++$|^%[A-Z_]++%$");
+
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer ++(.*)");
 
     private final byte[] hash;
 
     /** Ignores the white space and the byte order mark that a file may have around the secret. */
-    AdminSecret(String text) {
+    AdminSecret(@Nullable String text) {
+        if (text == null || PLACEHOLDER.matcher(text).find()) {
+            throw new IllegalArgumentException("secret: it is null or an unresolved placeholder; set its variable");
+        }
         String secret = text.replace("\ufeff", "").strip();
         if (!VALID.matcher(secret).matches()) {
             throw new IllegalArgumentException("secret: must be 16 to 1,024 printable ASCII characters without spaces,"

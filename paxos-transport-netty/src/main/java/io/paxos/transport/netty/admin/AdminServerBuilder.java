@@ -45,6 +45,7 @@ public final class AdminServerBuilder {
      * The port has no TLS, so send changes only over loopback or a trusted network.
      *
      * @param text 16 to 1,024 printable ASCII characters. White space at either end is ignored
+     * @throws IllegalArgumentException also for null, and for a placeholder such as <code>$&#123;SECRET&#125;</code>
      */
     public AdminServerBuilder secret(String text) {
         secret = new AdminSecret(text);

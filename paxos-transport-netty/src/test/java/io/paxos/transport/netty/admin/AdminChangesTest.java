@@ -12,6 +12,7 @@ import io.paxos.testing.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +92,16 @@ class AdminChangesTest {
         assertEquals("413 the body exceeds 16 KiB", exchange("POST", "/members", AUTHORIZED, "x".repeat(20_000)));
         assertTrue(exchange("POST", "/members", "Transfer-Encoding: chunked\r\n", "")
                 .startsWith("411 "));
+    }
+
+    @Test
+    void aMissingVariableIsNoSecret() {
+        for (String text :
+                Arrays.asList(null, "${PAXOS_ADMIN_SECRET}", "$(PAXOS_ADMIN_SECRET)", "$PAXOS_ADMIN_SECRET")) {
+            var refusal = assertThrows(IllegalArgumentException.class, () -> AdminServer.on("::1", 0)
+                    .secret(text));
+            assertTrue(refusal.getMessage().endsWith("set its variable"), refusal::toString);
+        }
     }
 
     @Test

@@ -156,6 +156,7 @@ class AdminServerTest {
         onInfo = released::join;
         Socket page = send("GET / HTTP/1.1\r\n\r\n");
         page.shutdownOutput();
+        await("/restartable", 503, "not ready");
         Socket slow = send("GET /live?verbose HTTP/1.1\r\n\r");
 
         assertEquals(200, HttpAnswer.get(port, "/live").code());

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the fields of {@code INFO} with their types, and writes them in the format of Redis or as JSON. */
 public final class InfoWriter {
@@ -94,7 +95,10 @@ public final class InfoWriter {
         return joined.toString();
     }
 
-    private static String format(Object value) {
+    private static String format(@Nullable Object value) {
+        if (value == null) {
+            return "none";
+        }
         if (value instanceof Boolean flag) {
             return flag ? "yes" : "no";
         }

@@ -5,16 +5,20 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Writes values as JSON. The output is one line of ASCII, so it does not depend on the encoding of a terminal. */
 public final class JsonText {
     private JsonText() {}
 
     /** Encodes maps, collections, numbers and booleans as such, an empty optional as null, and the rest as strings. */
-    public static String of(Object value) {
+    public static String of(@Nullable Object value) {
+        if (value == null) {
+            return "null";
+        }
         if (value instanceof Map<?, ?> map) {
             return map.entrySet().stream()
-                    .map(entry -> quote(entry.getKey().toString()) + ":" + of(entry.getValue()))
+                    .map(entry -> quote(String.valueOf(entry.getKey())) + ":" + of(entry.getValue()))
                     .collect(Collectors.joining(",", "{", "}"));
         }
         if (value instanceof Collection<?> items) {
