@@ -130,6 +130,11 @@ public interface ClientGateway {
         return Optional.empty();
     }
 
+    /** Returns the reader of this node's log, or empty if this gateway has none. */
+    default Optional<LogReader> logReader() {
+        return Optional.empty();
+    }
+
     /** Returns the address at which a member serves clients, if the log contains one. */
     default Optional<String> clientAddress(NodeId node) {
         return Optional.empty();

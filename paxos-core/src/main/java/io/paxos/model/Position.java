@@ -9,6 +9,9 @@ package io.paxos.model;
  */
 public record Position(long slot, int index) implements Comparable<Position> {
 
+    /** The start of a log that was never trimmed. */
+    public static final Position FIRST = new Position(1, 0);
+
     public Position {
         Slots.requireSlot(slot);
         if (index < 0) {

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.util.Objects;
+import io.paxos.model.Position;
+import java.util.concurrent.Flow;
+import io.paxos.model.Entry;
+
+/**
+ * Reads the applied commands in the order of the log. Thread-safe. It keeps no position, so any number of consumers can
+ * share one instance.
+ *
+ * <p>A reader gets exactly the entries that {@link StateMachine#apply} gets. It sees no duplicates of retried commands,
+ * and no internal commands. A position means the same entry on every member, also after restarts.
+ *
+ * <p>Nodes trim their logs. {@link NodeBuilder#logRetainedBytes}, {@link NodeBuilder#logRetainedAge} and {@link #hold}
+ * keep more. Callbacks of the futures may block.
+ */
+public interface LogReader {
+    /**
+     * Reads about 1 MiB of entries, from a position inclusive. Never blocks.
+     *
+     * @param from {@link Position#FIRST}, the position of an entry, or a result of {@link LogPage#next}, {@link #first}
+     *     or {@link #end}
+     * @param wait how long to wait if no entry is applied yet, from 0 to 1 day. The page is then empty
+     * @return the page, or a {@link PaxosException}: {@link LogTrimmedException} if the position is trimmed, and
+     *     {@link NoLeaderException} in place of an empty page that may be outdated. A position beyond the end of the
+     *     log fails with an {@link IllegalArgumentException}, because it comes from another cluster
+     */
+    CompletableFuture<LogPage> read(Position from, Duration wait);
+
+    /** Like {@link #read}, but waits for the page. */
+    LogPage readAndWait(Position from, Duration wait) throws InterruptedException;
+
+    /**
+     * Returns a publisher of all entries from a position inclusive. Each subscriber starts at that position, and holds
+     * at most one page. The next page is read only when the subscriber has demand.
+     *
+     * <p>The publisher retries transient failures, and never completes. Other failures reach {@code onError}, and so
+     * does the end of the node or client. Signals run like callbacks of a future, or inside {@code request}.
+     */
+    default Flow.Publisher<Entry> follow(Position from) {
+        Objects.requireNonNull(from, "from");
+        return subscriber -> new LogSubscription(this, from, subscriber).start();
+    }
+
+    /** Returns the first readable position. The next snapshot can trim it, unless a {@link #hold} covers it. */
+    CompletableFuture<Position> first();
+
+    /** Returns a position after all commands that were acknowledged before this call. It is linearizable. */
+    CompletableFuture<Position> end();
+
+    /**
+     * Retains the log from a position for a named reader, or moves the hold of that name. Move it after each page.
+     *
+     * <p>A hold belongs to one node, and survives its restarts. {@code PaxosClient} sets it on all nodes that it
+     * reaches. A node has at most 1,024 holds. It drops a hold that exceeds {@link NodeBuilder#logRetainedBytesMax}.
+     *
+     * @param name 1 to 64 ASCII letters, digits, dots, hyphens and underscores
+     * @return completes when the hold is durable, or fails with a {@link LogTrimmedException} that changes nothing
+     * @throws IllegalArgumentException if the name is invalid
+     */
+    CompletableFuture<Void> hold(String name, Position from);
+
+    /** Removes the hold of that name, if there is one. */
+    CompletableFuture<Void> release(String name);
+}

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.paxos.model.Position;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Flow;
+import io.paxos.model.Entry;
+import java.util.Iterator;
+import java.util.Collections;
+
+/**
+ * Delivers the log to one subscriber of {@link LogReader#follow}. Any thread may add demand or a page. One thread at a
+ * time then runs {@link #drain}, so signals never overlap, and {@code request} inside {@code onNext} does not recurse.
+ */
+final class LogSubscription implements Flow.Subscription {
+    private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
+
+    /** A cancelled subscription leaves its read open for at most this long. */
+    private static final Duration WAIT = Duration.ofSeconds(2);
+
+    private static final long RETRY_MILLIS = 100;
+
+    private final LogReader reader;
+    private final AtomicLong demand = new AtomicLong();
+
+    /** The number of events that {@link #drain} has not seen. The first event is {@code onSubscribe}. */
+    private final AtomicInteger events = new AtomicInteger(1);
+
+    /** Null once the subscription has ended. */
+    private volatile Flow.@Nullable Subscriber<? super Entry> subscriber;
+
+    private volatile @Nullable LogPage arrived;
+    private volatile @Nullable Throwable failure;
+
+    // Only the draining thread uses these fields.
+    private Iterator<Entry> entries = Collections.emptyIterator();
+    private Position next;
+    private boolean isReading;
+
+    LogSubscription(LogReader reader, Position from, Flow.Subscriber<? super Entry> subscriber) {
+        this.reader = reader;
+        this.next = from;
+        this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
+    }
+
+    void start() {
+        signal(target -> target.onSubscribe(this));
+        drain();
+    }
+
+    @Override
+    public void request(long count) {
+        if (count <= 0) {
+            failure = new IllegalArgumentException("request: " + count + " is not positive (Reactive Streams 3.9)");
+        } else {
+            demand.accumulateAndGet(count, (sum, more) -> sum + more < 0 ? Long.MAX_VALUE : sum + more);
+        }
+        onEvent();
+    }
+
+    @Override
+    public void cancel() {
+        subscriber = null;
+        onEvent();
+    }
+
+    private void onEvent() {
+        if (events.getAndIncrement() == 0) {
+            drain();
+        }
+    }
+
+    private void drain() {
+        for (int seen = 1; seen != 0; seen = events.addAndGet(-seen)) {
+            deliver();
+        }
+    }
+
+    private void deliver() {
+        LogPage page = arrived;
+        if (page != null) {
+            arrived = null;
+            isReading = false;
+            entries = page.entries().iterator();
+            next = page.next();
+        }
+        while (wantsEntries() && entries.hasNext()) {
+            demand.decrementAndGet();
+            Entry entry = entries.next();
+            signal(target -> target.onNext(entry));
+        }
+        Throwable thrown = failure;
+        if (thrown != null) {
+            signal(target -> target.onError(thrown));
+            subscriber = null;
+        }
+        if (subscriber == null) {
+            entries = Collections.emptyIterator();
+        } else if (wantsEntries() && !entries.hasNext() && !isReading) {
+            isReading = true;
+            read(next);
+        }
+    }
+
+    private boolean wantsEntries() {
+        return subscriber != null && failure == null && demand.get() > 0;
+    }
+
+    private void signal(Consumer<Flow.Subscriber<? super Entry>> call) {
+        Flow.Subscriber<? super Entry> target = subscriber;
+        try {
+            if (target != null) {
+                call.accept(target);
+            }
+        } catch (Throwable thrown) {
+            subscriber = null; // Reactive Streams 2.13
+            LOG.warn("a subscriber of the log threw an exception; its subscription is cancelled", thrown);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles every outcome.
+    private void read(Position from) {
+        if (subscriber == null) {
+            return;
+        }
+        try {
+            reader.read(from, WAIT).whenComplete((page, thrown) -> onRead(from, page, thrown));
+        } catch (RuntimeException thrown) {
+            onRead(from, null, thrown);
+        }
+    }
+
+    private void onRead(Position from, @Nullable LogPage page, @Nullable Throwable thrown) {
+        Throwable cause = thrown instanceof CompletionException wrapper ? wrapper.getCause() : thrown;
+        if (page != null) {
+            arrived = page;
+        } else if (isWorthRetrying(cause)) {
+            CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS).execute(() -> read(from));
+            return;
+        } else {
+            failure = cause == null ? thrown : cause;
+        }
+        onEvent();
+    }
+
+    /** A stopped node counts as transient, because another node could answer. This reader never will. */
+    private static boolean isWorthRetrying(@Nullable Throwable thrown) {
+        return thrown instanceof PaxosException failed
+                && failed.isTransient()
+                && !(failed instanceof NodeClosedException || failed instanceof NodeFailedException);
+    }
+}
