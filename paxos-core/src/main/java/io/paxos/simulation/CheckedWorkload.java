@@ -212,6 +212,11 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
         }
 
         @Override
+        public int requiredRelease(byte[] command) {
+            return machine.requiredRelease(command);
+        }
+
+        @Override
         public boolean appliesQuickly() {
             return machine.appliesQuickly();
         }
