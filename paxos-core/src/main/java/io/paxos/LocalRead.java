@@ -56,7 +56,7 @@ final class LocalRead<R extends @Nullable Object> implements ReadTask.Reader {
 
     @Override
     public void failed(ReadFailure failure) {
-        future.completeExceptionally(exceptionOf(failure));
+        future.completeExceptionally(outcomeMapper.exceptionOf(failure));
     }
 
     static ReadTask.Kind kindOf(ReadLevel level) {
@@ -75,17 +75,6 @@ final class LocalRead<R extends @Nullable Object> implements ReadTask.Reader {
             case OVERLOADED -> ReadRefusal.OVERLOADED;
             case CLOSED -> ReadRefusal.CLOSED;
             case FAILED -> ReadRefusal.FAILED;
-        };
-    }
-
-    private PaxosException exceptionOf(ReadFailure failure) {
-        String detail = outcomeMapper.detailOf(failure);
-        return switch (failure.kind()) {
-            case NO_LEADER -> new NoLeaderException(detail);
-            case TIMED_OUT -> new ReadTimedOutException(detail);
-            case OVERLOADED -> new OverloadedException(detail);
-            case CLOSED -> new NodeClosedException(detail);
-            case FAILED -> new NodeFailedException(detail, failure.cause(), false);
         };
     }
 }

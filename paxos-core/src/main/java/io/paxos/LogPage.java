@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.util.List;
-import io.paxos.model.Position;
 import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import java.util.List;
 
 /**
  * Consecutive entries of the log, from {@link LogReader#read}.

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.util.concurrent.CompletableFuture;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
 import java.time.Duration;
 import java.util.Objects;
-import io.paxos.model.Position;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
-import io.paxos.model.Entry;
 
 /**
  * Reads the applied commands in the order of the log. Thread-safe. It keeps no position, so any number of consumers can

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.paxos.model.Position;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Flow;
-import io.paxos.model.Entry;
-import java.util.Iterator;
-import java.util.Collections;
 
 /**
  * Delivers the log to one subscriber of {@link LogReader#follow}. Any thread may add demand or a page. One thread at a
@@ -145,7 +145,8 @@ final class LogSubscription implements Flow.Subscription {
         if (page != null) {
             arrived = page;
         } else if (isWorthRetrying(cause)) {
-            CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS).execute(() -> read(from));
+            CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
+                    .execute(() -> read(from));
             return;
         } else {
             failure = cause == null ? thrown : cause;

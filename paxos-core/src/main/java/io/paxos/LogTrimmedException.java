@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.util.List;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /** The log no longer contains the requested position. The reader has missed the entries before {@link #first()}. */

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,12 @@ public final class NodeBuilder {
     long snapshotRetainedBytesMax = SnapshotOptions.DEFAULT.retainedBytesMax();
     int snapshotWritePercentMax = 25;
     long snapshotFetchBytesPerSecond = SnapshotOptions.DEFAULT.bytesPerSecond();
+
+    long logRetainedBytes;
+    Duration logRetainedAge = Duration.ZERO;
+
+    @Nullable
+    Long logRetainedBytesMax;
 
     @Nullable
     Integer clockDriftPartsPerMillion;
@@ -444,6 +451,33 @@ public final class NodeBuilder {
     /** Limits the log bytes that the node retains for a member that fetches a snapshot. Default: 1 GiB. */
     public NodeBuilder snapshotRetainedBytesMax(long bytes) {
         this.snapshotRetainedBytesMax = bytes;
+        return this;
+    }
+
+    /**
+     * Keeps at least this many bytes of log for readers, although snapshots cover them. The node trims only at
+     * snapshots, so it keeps up to two more intervals of {@link #snapshotEveryBytes}. Default: 0.
+     */
+    public NodeBuilder logRetainedBytes(long bytes) {
+        this.logRetainedBytes = bytes;
+        return this;
+    }
+
+    /**
+     * Keeps entries for readers until they are this old, in agreed time, within {@link #logRetainedBytesMax}. This is
+     * no deadline for their deletion. Default: 0.
+     */
+    public NodeBuilder logRetainedAge(Duration age) {
+        this.logRetainedAge = Objects.requireNonNull(age, "logRetainedAge");
+        return this;
+    }
+
+    /**
+     * Limits the log that {@link #logRetainedAge} and {@link LogReader#hold} retain. The node drops a hold beyond it,
+     * and logs a warning. Default: 4 GiB, or {@link #logRetainedBytes} if that is more.
+     */
+    public NodeBuilder logRetainedBytesMax(long bytes) {
+        this.logRetainedBytesMax = bytes;
         return this;
     }
 

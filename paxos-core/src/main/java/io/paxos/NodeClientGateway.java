@@ -33,6 +33,7 @@ final class NodeClientGateway implements ClientGateway {
     private final ClientSessions sessions;
     private final Reader reader;
     private final CommandValidator validator;
+    private final LogReader logReader;
     private final List<EndpointStatus> endpoints = new CopyOnWriteArrayList<>();
 
     /** Executes the queries of one call. */
@@ -46,12 +47,14 @@ final class NodeClientGateway implements ClientGateway {
             Supplier<FoundingId> founding,
             ClientSessions sessions,
             CommandValidator validator,
+            LogReader logReader,
             Reader reader) {
         this.configuration = configuration;
         this.founding = founding;
         this.sessions = sessions;
         this.reader = reader;
         this.validator = validator;
+        this.logReader = logReader;
     }
 
     @Override
@@ -160,6 +163,11 @@ final class NodeClientGateway implements ClientGateway {
     @Override
     public Optional<Runnable> watchApplied(LongConsumer watcher) {
         return Optional.of(sessions.watchApplied(watcher));
+    }
+
+    @Override
+    public Optional<LogReader> logReader() {
+        return Optional.of(logReader);
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.paxos;
 import io.paxos.apply.NodeAddress;
 import io.paxos.driver.DiskTimeouts;
 import io.paxos.driver.DriverOptions;
+import io.paxos.driver.LogRetention;
 import io.paxos.driver.PreferredLeaders;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.model.Batch;
@@ -103,6 +104,7 @@ public final class NodeConfiguration {
                         timing, limits, applyBacklogBytesMax, journalBacklogBytesMax, diskTimeouts)
                 .with(snapshots(builder, limits))
                 .with(leases)
+                .with(retention(builder))
                 .with(new PreferredLeaders(
                         builder.preferredLeaders,
                         requireTimeout("preferredLeaderWait", builder.preferredLeaderWait)
@@ -133,6 +135,22 @@ public final class NodeConfiguration {
     }
 
     /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */
+    private static LogRetention retention(NodeBuilder builder) {
+        Duration age = builder.logRetainedAge;
+        Long bytesMax = builder.logRetainedBytesMax;
+        if (bytesMax != null) {
+            requireAtLeast("logRetainedBytesMax", bytesMax, "logRetainedBytes", builder.logRetainedBytes);
+        }
+        return new LogRetention(
+                builder.logRetainedBytes,
+                age.isZero()
+                        ? 0
+                        : requireInRange("logRetainedAge", age, Duration.ofDays(36_500))
+                                .toMillis(),
+                bytesMax != null ? bytesMax : Math.max(builder.logRetainedBytes, LogRetention.DEFAULT.bytesMax()),
+                builder.stateMachine == StateMachine.NONE);
+    }
+
     private static Timing timing(NodeBuilder builder) {
         long heartbeat =
                 requireInRange("heartbeat", builder.heartbeat, INTERVAL_MAX).toMillis();
@@ -375,6 +393,9 @@ public final class NodeConfiguration {
                 + ", snapshotEverySlots=" + snapshots.everySlots() + ", snapshotRetainedBytesMax="
                 + snapshots.retainedBytesMax() + ", snapshotFetchBytesPerSecond=" + snapshots.bytesPerSecond()
                 + ", snapshotWritePercentMax=" + settings.snapshotWritePercentMax()
+                + ", logRetainedBytes=" + options.retention().bytes() + ", logRetainedAge="
+                + Duration.ofMillis(options.retention().ageMillis()) + ", logRetainedBytesMax="
+                + options.retention().bytesMax()
                 + ", preferredLeaders=" + options.preferredLeaders().order() + ", preferredLeaderWait="
                 + Duration.ofMillis(options.preferredLeaders().waitMillis());
     }

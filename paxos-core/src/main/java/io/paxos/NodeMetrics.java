@@ -8,7 +8,9 @@ import static io.paxos.Metric.gauge;
 import static io.paxos.Metric.seconds;
 
 import io.paxos.driver.DropReason;
+import io.paxos.driver.LogStatus;
 import io.paxos.figures.FigureValues;
+import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.runtime.WallClock;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.LongToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
@@ -34,11 +37,12 @@ public final class NodeMetrics {
         node.runtime().instruments().commands().setListener(recent);
     }
 
-    /** Returns all gauges and counters. The list changes when a member joins or leaves. */
+    /** Returns all gauges and counters. The list changes with the members and with the holds. */
     public List<Metric> all() {
         return Stream.of(
                         healthMetrics(),
                         logMetrics(),
+                        readerMetrics(),
                         commandMetrics(),
                         storageMetrics(),
                         memberMetrics(),
@@ -119,6 +123,34 @@ public final class NodeMetrics {
                 gauge("paxos.slots.applied", "The last applied slot", () -> status().applied()),
                 gauge("paxos.slots.lag", "Chosen slots that are missing on this node", () -> status().lagSlots()),
                 gauge("paxos.unknown.slots", "Slots that this node has lost to damage", this::unknownSlotCount));
+    }
+
+    private List<Metric> readerMetrics() {
+        List<Metric> metrics = new ArrayList<>();
+        metrics.add(gauge("paxos.log.first", "The first readable slot", () -> log().firstSlot()));
+        metrics.add(counter("paxos.log.holds.dropped", "Holds that exceeded the bound", () -> log().droppedHolds()));
+        for (HoldName name : log().holds().keySet()) {
+            metrics.add(gauge(
+                            "paxos.log.hold.lag",
+                            "Applied slots that the reader lacks",
+                            () -> ofHold(name, slot -> Math.max(0, status().applied() + 1 - slot)))
+                    .withTag("reader", name));
+            metrics.add(bytes(
+                            "paxos.log.hold.bytes",
+                            "Log that the reader retains, up to the last snapshot",
+                            () -> ofHold(name, log()::bytesFrom))
+                    .withTag("reader", name));
+        }
+        return metrics;
+    }
+
+    private double ofHold(HoldName name, LongToDoubleFunction ofSlot) {
+        Long slot = log().holds().get(name);
+        return slot == null ? Double.NaN : ofSlot.applyAsDouble(slot);
+    }
+
+    private LogStatus log() {
+        return node.runtime().status().log();
     }
 
     private List<Metric> commandMetrics() {

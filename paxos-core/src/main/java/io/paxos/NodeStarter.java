@@ -14,7 +14,6 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.runtime.NodeComponents;
 import io.paxos.runtime.NodeRuntime;
-import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -87,7 +86,7 @@ final class NodeStarter {
         return new NodeRuntime(new NodeComponents(
                 configuration.settings(),
                 journal,
-                SnapshotStore.open(new FileStorage(configuration.directory())),
+                new FileStorage(configuration.directory()),
                 configuration.transport(),
                 new StateMachineAdapter(configuration.stateMachine()),
                 configuration.completionExecutor(),

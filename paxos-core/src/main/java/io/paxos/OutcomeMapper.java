@@ -119,4 +119,15 @@ final class OutcomeMapper {
     private static NodeFailedException failureOf(CommandOutcome.Failed failed, boolean accepted) {
         return new NodeFailedException("the node stopped permanently: " + failed.reason(), failed.cause(), accepted);
     }
+
+    PaxosException exceptionOf(ReadFailure failure) {
+        String detail = detailOf(failure);
+        return switch (failure.kind()) {
+            case NO_LEADER -> new NoLeaderException(detail);
+            case TIMED_OUT -> new ReadTimedOutException(detail);
+            case OVERLOADED -> new OverloadedException(detail);
+            case CLOSED -> new NodeClosedException(detail);
+            case FAILED -> new NodeFailedException(detail, failure.cause(), false);
+        };
+    }
 }

@@ -52,6 +52,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
     private final NodeRuntime runtime;
     private final OutcomeMapper outcomeMapper;
     private final CommandSubmitter submitter;
+    private final LogReader logReader;
     private final NodeClientGateway gateway;
     private final StatusSource statusSource;
     private final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);
@@ -64,12 +65,14 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
         this.statusSource = new StatusSource(runtime, configuration.transport());
         this.outcomeMapper = new OutcomeMapper(this::health);
         this.submitter = new CommandSubmitter(configuration, runtime, outcomeMapper);
+        this.logReader = new NodeLogReader(this, runtime, outcomeMapper);
         StateMachine machine = configuration.stateMachine();
         this.gateway = new NodeClientGateway(
                 configuration,
                 () -> runtime.status().replica().founding(),
                 runtime.clients(),
                 new CommandValidator(machine, runtime),
+                logReader,
                 (level, queries, timeoutMillis, receiver) -> runtime.read(
                         LocalRead.kindOf(level),
                         level.slot(),
@@ -241,7 +244,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
         return await(execute(command, timeout));
     }
 
-    private void prepareToBlock() {
+    void prepareToBlock() {
         if (runtime.isCoreHeldByCurrentThread()) {
             throw new IllegalStateException("this thread runs the node and cannot wait for it; chain the next step to"
                     + " the future, or do not use completeInline()");
@@ -249,7 +252,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
         CallbackDispatcher.beforeBlocking();
     }
 
-    private static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+    static <T> T await(CompletableFuture<T> future) throws InterruptedException {
         try {
             return future.get();
         } catch (ExecutionException failed) {
@@ -324,6 +327,11 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
         Supplier<byte[]> reader = () -> QueryBatch.runQuery(configuration.stateMachine(), copy.clone());
         return new NodeWatch(runtime, outcomeMapper, reader, Objects.requireNonNull(listener, "listener"))
                 .start(watchCapacity);
+    }
+
+    /** Returns the reader of this node's log. It allows 256 open reads. */
+    public LogReader reader() {
+        return logReader;
     }
 
     // ---- leadership -------------------------------------------------------------------------------------------------

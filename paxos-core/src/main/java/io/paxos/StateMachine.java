@@ -37,6 +37,35 @@ import java.util.OptionalLong;
  */
 @FunctionalInterface
 public interface StateMachine {
+    /**
+     * Makes the cluster a plain durable log, which {@link LogReader} reads. Results are empty, and {@link Outcome.Done}
+     * holds the position. Set it on every member, with {@link NodeBuilder#logRetainedBytes} or
+     * {@link NodeBuilder#logRetainedAge}. A new member fetches the retained log. A backup does not contain it.
+     */
+    StateMachine NONE = new StateMachine() {
+        @Override
+        public byte[] apply(Entry entry) {
+            return new byte[0];
+        }
+
+        @Override
+        public boolean appliesQuickly() {
+            return true;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(DataInput in) {}
+
+        @Override
+        public byte[] query(byte[] query) {
+            throw new UnsupportedOperationException("StateMachine.NONE answers no queries; read the log instead");
+        }
+    };
 
     /**
      * Applies one command. Must not throw, even for a malformed command.

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.apply.LogIndex;
 import io.paxos.driver.ClusterView;
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.DriverStatus;
+import io.paxos.driver.LogStatus;
 import io.paxos.driver.SnapshotStatus;
 import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
@@ -20,6 +22,7 @@ import io.paxos.runtime.StallReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class NodeHealthTest {
@@ -70,7 +73,8 @@ class NodeHealthTest {
                 ClusterView.EMPTY,
                 false,
                 0,
-                0);
+                0,
+                new LogStatus(floor + 1, LogIndex.startingAfter(0, 0), new TreeMap<>(), 0));
         return new NodeStatus(driver, true, List.of(), List.of(), StallReport.NONE, 0, Set.of());
     }
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param digests the state digests computed since the last report, in slot order
  * @param members the member table at the slot; null until the cluster's first membership change is requested
  * @param hasOwnSession whether the state contains this node's session, of any boot
+ * @param logIndex describes the log up to the slot
  */
 public record AppliedReport(
         long slot,
@@ -33,7 +34,8 @@ public record AppliedReport(
         long nothingExpiresBeforeMillis,
         List<StateDigest> digests,
         @Nullable MemberTable members,
-        boolean hasOwnSession) {
+        boolean hasOwnSession,
+        LogIndex logIndex) {
 
     /** Whether the report concerns the node's session, so the driver must process it at once. */
     public boolean concernsOwnSession() {

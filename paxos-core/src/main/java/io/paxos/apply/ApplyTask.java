@@ -24,8 +24,9 @@ public sealed interface ApplyTask {
      * Captures the state for a snapshot.
      *
      * @param founding the id and initial membership of the cluster
+     * @param floor the last slot that is trimmed from the journal
      */
-    record Take(Founding founding) implements ApplyTask {}
+    record Take(Founding founding, long floor) implements ApplyTask {}
 
     /**
      * Replaces the state with a snapshot.

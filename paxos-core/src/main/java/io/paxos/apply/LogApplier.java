@@ -73,6 +73,8 @@ public final class LogApplier {
     private boolean superseded;
     private List<StateDigest> digests = new ArrayList<>();
 
+    private LogIndexBuilder logIndex = new LogIndexBuilder(LogIndex.startingAfter(0, 0));
+
     /** Reports a digest every {@link StateDigest#EVERY_SLOTS} slots. */
     public LogApplier(Application application, SessionId ownSession, long ownBoot) {
         this(application, ownSession, ownBoot, StateDigest.EVERY_SLOTS);
@@ -126,7 +128,8 @@ public final class LogApplier {
                 sessions.nothingExpiresBeforeMillis(),
                 takeDigests(),
                 members,
-                hasOwnSession());
+                hasOwnSession(),
+                logIndex.build());
         attached.notifyReceivers();
         return report;
     }
@@ -162,10 +165,15 @@ public final class LogApplier {
         sessions.timeIs(agreedTimeMillis);
         List<Command> commands = batch.commands();
         boolean nodeReturned = false;
+        long appliedBefore = appliedCommands;
         for (int index = 0; index < commands.size(); index++) {
             applyCommand(new Position(slot, index), commands.get(index));
             nodeReturned |= isOpeningAfterRestart(commands.get(index));
         }
+        logIndex.endSlot(
+                proposal,
+                agreedTimeMillis,
+                appliedCommands > appliedBefore && batch.agreedTimeMillis() < agreedTimeMillis);
         chain.endSlot(slot, proposal.value().checksum());
         applied = slot;
         boolean intervalEnds = slot % digestEverySlots == 0;
@@ -216,6 +224,9 @@ public final class LogApplier {
     private void applySessionCommand(Position position, Command command) {
         SessionTable.Verdict verdict = sessions.judge(command, agreedTimeMillis);
         chain.addVerdict(verdict);
+        if (verdict != SessionTable.Verdict.APPLY && command.kind() == Command.Kind.COMMAND) {
+            logIndex.onSkipped(position, agreedTimeMillis);
+        }
         if (command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() != 0) {
             processes.onOpening(command);
         }
@@ -340,13 +351,31 @@ public final class LogApplier {
         } catch (IOException impossible) {
             throw new IllegalStateException("a table in memory could not be written", impossible);
         }
+        CapturedState state = application.capture();
+        logIndex.sample(applied, agreedTimeMillis);
         return new SnapshotContent(
                 applied,
                 agreedTimeMillis,
                 chain.value(),
                 table.toByteArray(),
-                application.capture(),
-                members == null ? null : members.history());
+                state,
+                members == null ? null : members.history(),
+                logIndex.build());
+    }
+
+    /** Returns the index of the applied slots. */
+    public LogIndex logIndex() {
+        return logIndex.build();
+    }
+
+    /** Continues with the stored index. Call it after the restore at startup, before the first slot. */
+    public void restoreLogIndex(LogIndex stored) {
+        logIndex = new LogIndexBuilder(stored.cutAt(applied, agreedTimeMillis));
+    }
+
+    /** Removes the slots up to the journal's floor from the index. */
+    public void trimLogIndex(long floor) {
+        logIndex.trim(floor);
     }
 
     /**
@@ -369,7 +398,7 @@ public final class LogApplier {
             application.restore(state);
             applied = id.slot();
             agreedTimeMillis = slotTimeMillis;
-            chain = new StateHashChain(snapshotChain, applied % digestEverySlots == 0);
+            continueAfterSnapshot(snapshotChain);
             broken = false;
             attached.forEachReceiver(this::reportSessionState);
         }
@@ -398,10 +427,15 @@ public final class LogApplier {
             throw new IOException("the log of the old cluster cannot be applied: " + failed.getMessage(), failed);
         }
         applied = reader.id().slot();
-        chain = new StateHashChain(reader.meta().chain(), applied % digestEverySlots == 0);
+        continueAfterSnapshot(reader.meta().chain());
         broken = false;
         attached.forEachReceiver(this::reportSessionState);
         return installResult(reader.id(), false);
+    }
+
+    private void continueAfterSnapshot(long snapshotChain) {
+        chain = new StateHashChain(snapshotChain, applied % digestEverySlots == 0);
+        logIndex = new LogIndexBuilder(LogIndex.startingAfter(applied, agreedTimeMillis));
     }
 
     private void applyOldSlot(Proposal old) {

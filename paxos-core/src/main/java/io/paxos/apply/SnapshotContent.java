@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param sessions the encoded session table and member table
  * @param state the application's state
  * @param history the memberships at that slot; null until the cluster enables membership changes
+ * @param logIndex describes the log up to the slot; it is stored in a file of its own
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record SnapshotContent(
@@ -21,4 +22,5 @@ public record SnapshotContent(
         long chain,
         byte[] sessions,
         CapturedState state,
-        @Nullable MembershipHistory history) {}
+        @Nullable MembershipHistory history,
+        LogIndex logIndex) {}

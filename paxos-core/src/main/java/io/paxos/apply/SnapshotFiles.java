@@ -87,12 +87,20 @@ public final class SnapshotFiles {
     /** Reads a piece. Returns {@link Piece#NONE} if the snapshot does not exist. */
     public Piece read(SnapshotReadRequest read) throws IOException {
         List<SnapshotId> kept = store.kept();
-        SnapshotId wanted = read.wanted().isNone() ? newest() : read.wanted();
+        SnapshotId wanted = read.wanted().isNone() ? select(read.offset()) : read.wanted();
         if (!kept.contains(wanted)) {
             return Piece.NONE;
         }
         int length = (int) Math.min(read.length(), Math.max(0, wanted.bytes() - read.offset()));
         return new Piece(wanted, Value.of(length == 0 ? new byte[0] : store.bytes(wanted, read.offset(), length)));
+    }
+
+    /** Returns the oldest snapshot that covers the slot. Returns the newest for slot 0, or if none covers it. */
+    private SnapshotId select(long slot) {
+        return store.kept().stream()
+                .filter(id -> slot > 0 && id.slot() >= slot)
+                .findFirst()
+                .orElseGet(this::newest);
     }
 
     /** Protects the snapshot from deletion, if it exists, and releases the previously protected one. */

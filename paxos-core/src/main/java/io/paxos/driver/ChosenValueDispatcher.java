@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Delivers chosen values to the state machine and to members that catch up. The state machine gets them from the core,
- * or from the journal if its backlog was full. Other members always get them from the journal.
+ * Delivers chosen values to the state machine, to readers of the log, and to members that catch up. The state machine
+ * gets them from the core, or from the journal if its backlog was full. Other members always get them from the journal.
  *
  * <p>Used only by the driver's thread.
  */
@@ -19,6 +19,7 @@ final class ChosenValueDispatcher {
 
     private final ApplyFeed feed;
     private final SnapshotCoordinator snapshots;
+    private final LogReads logReads;
     private final FrameSender outbox;
     private final WorkerPorts ports;
     private final PauseAwareClock clock;
@@ -40,9 +41,11 @@ final class ChosenValueDispatcher {
             PauseAwareClock clock,
             ApplyFeed feed,
             SnapshotCoordinator snapshots,
+            LogReads logReads,
             FrameSender outbox) {
         this.feed = feed;
         this.snapshots = snapshots;
+        this.logReads = logReads;
         this.outbox = outbox;
         this.ports = ports;
         this.clock = clock;
@@ -58,6 +61,7 @@ final class ChosenValueDispatcher {
 
     private void apply(List<Proposal> chosen) {
         if (!chosen.isEmpty()) {
+            logReads.onFed(chosen);
             ports.apply(chosen);
         }
     }
@@ -67,6 +71,15 @@ final class ChosenValueDispatcher {
         JournalRead read = feed.nextRead(lastReadId + 1, clock.iterationMillis());
         if (read != null) {
             feedReadId = ++lastReadId;
+            ports.readChosen(read);
+        }
+    }
+
+    /** Reads the next page for a reader of the log, if one waits for the journal. */
+    void readForReaders() {
+        JournalRead read = logReads.nextRead(lastReadId + 1);
+        if (read != null) {
+            lastReadId++;
             ports.readChosen(read);
         }
     }
@@ -91,12 +104,13 @@ final class ChosenValueDispatcher {
         return true;
     }
 
-    /** Delivers the result of a journal read to the state machine or to the requesting member. */
+    /** Delivers the result of a journal read to the component or member that has requested it. */
     void onPageRead(JournalRead read, List<Proposal> chosen) {
         if (read.id() == feedReadId) {
             apply(feed.onPageRead(chosen, clock.iterationMillis() + retryMillis));
             return;
         }
+        logReads.onPageRead(read, chosen);
         Notice.CatchUpRead request = catchUpReads.remove(read.id());
         if (request != null) {
             long first = request.slots().first();

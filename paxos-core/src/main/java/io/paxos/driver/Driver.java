@@ -5,6 +5,7 @@ import io.paxos.apply.AppliedReport;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.CommandStatus;
 import io.paxos.apply.InstallResult;
+import io.paxos.apply.LogIndex;
 import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadBatchResult;
 import io.paxos.apply.ReadTask;
@@ -75,6 +76,9 @@ public final class Driver {
     private final LoadTracker load;
     private final OutcomeQueries outcomeQueries = new OutcomeQueries();
     private final DivergenceDetector divergenceDetector;
+    private final ForcedMark mark;
+    private final RetainedLog log;
+    private final LogReads logReads;
     private final SnapshotCoordinator snapshots;
     private final ChosenValueDispatcher chosenDispatcher;
     private final KnownMembers members;
@@ -130,7 +134,8 @@ public final class Driver {
         this.filter = new FrameFilter(self.node(), peer -> ports.frameVersion(peer) >= FrameCodec.MEMBERSHIP_VERSION);
         this.disk = new DiskMonitor(options, clock);
         this.outbox = new FrameSender(recovered, ports);
-        this.core = new EffectExecutor(replica, self, outbox, disk, ports, workers, new Host());
+        this.mark = new ForcedMark(recovered, clock);
+        this.core = new EffectExecutor(replica, self, outbox, disk, mark, ports, workers, new Host());
         this.leaderMonitor = new LeaderMonitor(self, clock, heartbeatMillis);
         this.feed = new ApplyFeed(
                 restored.slot(),
@@ -161,6 +166,9 @@ public final class Driver {
                 outbox::send,
                 new HashComparison(self, ports::onDiverged, reason -> divergedReason = reason));
         divergenceDetector.onRestored(restored.slot());
+        this.log = new RetainedLog(recovered, options.retention(), ports, workers, mark, feed, () -> replica.status()
+                .unknownSlot());
+        this.logReads = new LogReads(self.node(), log, feed, workers, clock, options.limits());
         this.snapshots = new SnapshotCoordinator(
                 recovered,
                 restored,
@@ -171,8 +179,10 @@ public final class Driver {
                 this::onSnapshotInstalled,
                 feed,
                 session,
+                log,
+                mark,
                 seed);
-        this.chosenDispatcher = new ChosenValueDispatcher(options, workers, clock, feed, snapshots, outbox);
+        this.chosenDispatcher = new ChosenValueDispatcher(options, workers, clock, feed, snapshots, logReads, outbox);
         var reports = new ProgressReports(self, clock, 2 * options.timing().electionTimeoutMaxMillis());
         var exchange = new AddressExchange(ports, outbox::send, options.timing());
         this.members = new KnownMembers(self, ports, filter, snapshots, divergenceDetector, reports, exchange);
@@ -347,6 +357,7 @@ public final class Driver {
         snapshots.onApplied(report);
         load.onStateChanged(report.hasOwnSession());
         feed.applied(report.slot(), report.bytes());
+        log.setIndex(report.logIndex());
         session.onApplied(report, clock.iterationMillis());
         if (report.agreedTimeMillis() > replica.agreedTimeMillis()) {
             core.step(new Event.TimeApplied(report.agreedTimeMillis()));
@@ -374,6 +385,7 @@ public final class Driver {
      * @param unknown the lost slots, which the core then fetches from another member
      */
     public void onChosenLost(JournalRead read, SlotRange unknown) {
+        logReads.onLost(read);
         chosenDispatcher.onPageRead(read, List.of());
         core.stepAndDrain(new Event.ValuesUnknown(unknown));
     }
@@ -381,6 +393,16 @@ public final class Driver {
     /** Returns the receiver of snapshot requests and {@link SnapshotPorts} results. Use it only within an iteration. */
     public SnapshotCoordinator snapshots() {
         return snapshots;
+    }
+
+    /** Returns the receiver of holds. Use it only within an iteration. */
+    public RetainedLog log() {
+        return log;
+    }
+
+    /** Schedules a read of the log. */
+    public void readLog(LogRead read) {
+        logReads.add(read);
     }
 
     /** Submits a command through this node's session. */
@@ -460,6 +482,9 @@ public final class Driver {
         }
         if (!core.isStopped()) {
             chosenDispatcher.readForApply();
+            logReads.endIteration(leaderMonitor.isKnown() && disk.mayVote() && !removed);
+            chosenDispatcher.readForReaders();
+            mark.endIteration(disk.mayVote());
         }
         if (!core.isStopped()) {
             startReads();
@@ -605,6 +630,8 @@ public final class Driver {
 
     private void onSnapshotInstalled(InstallResult report) {
         chosenDispatcher.onStateReplaced();
+        log.setIndex(LogIndex.startingAfter(
+                report.restored().slot(), report.restored().agreedTimeMillis()));
         load.onStateChanged(report.restored().hasOwnSession());
         members.onApplied(report.restored().members());
         divergenceDetector.onRestored(report.restored().slot());
@@ -690,7 +717,8 @@ public final class Driver {
                 clusterView(),
                 load.isLoading(),
                 divergenceDetector.divergences(),
-                fencingToken());
+                fencingToken(),
+                log.status());
     }
 
     private ClusterView clusterView() {

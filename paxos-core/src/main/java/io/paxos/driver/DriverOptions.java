@@ -20,6 +20,7 @@ import io.paxos.protocol.Timing;
  * @param snapshots the settings for taking and transferring snapshots
  * @param leases the core's lease durations
  * @param preferredLeaders the nodes that should lead
+ * @param retention the log to keep for readers
  */
 public record DriverOptions(
         Timing timing,
@@ -31,7 +32,8 @@ public record DriverOptions(
         DiskTimeouts disk,
         SnapshotOptions snapshots,
         LeaseTerms leases,
-        PreferredLeaders preferredLeaders) {
+        PreferredLeaders preferredLeaders,
+        LogRetention retention) {
 
     public DriverOptions {
         AllowedRange.require("retryMillis", retryMillis, 1, 3_600_000);
@@ -69,7 +71,8 @@ public record DriverOptions(
                 disk,
                 SnapshotOptions.DEFAULT,
                 LeaseTerms.OFF,
-                PreferredLeaders.NONE);
+                PreferredLeaders.NONE,
+                LogRetention.DEFAULT);
     }
 
     /** Returns a copy with other snapshot options. */
@@ -84,7 +87,8 @@ public record DriverOptions(
                 disk,
                 other,
                 leases,
-                preferredLeaders);
+                preferredLeaders,
+                retention);
     }
 
     /** Returns a copy with other lease durations. */
@@ -99,7 +103,8 @@ public record DriverOptions(
                 disk,
                 snapshots,
                 other,
-                preferredLeaders);
+                preferredLeaders,
+                retention);
     }
 
     /** Returns a copy with other preferred leaders. */
@@ -114,6 +119,23 @@ public record DriverOptions(
                 disk,
                 snapshots,
                 leases,
+                other,
+                retention);
+    }
+
+    /** Returns a copy with another retention. */
+    public DriverOptions with(LogRetention other) {
+        return new DriverOptions(
+                timing,
+                limits,
+                retryMillis,
+                retryMillisMax,
+                applyBacklogBytesMax,
+                journalBacklogBytesMax,
+                disk,
+                snapshots,
+                leases,
+                preferredLeaders,
                 other);
     }
 }

@@ -3,6 +3,7 @@ package io.paxos.driver;
 
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.protocol.Notice;
@@ -50,6 +51,9 @@ public interface DriverPorts {
 
     /** Reports that this leader transfers its leadership to a preferred node. */
     default void onPreferredLeaderReady(NodeId successor) {}
+
+    /** Reports that the log was trimmed beyond a hold at {@code heldSlot}, which no longer exists. */
+    default void onHoldDropped(HoldName name, long heldSlot, long firstSlot) {}
 
     /**
      * Reports that this member's state differs from another member's. The node keeps running. The call is not repeated

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param loading whether reads that ask no leader still wait; see {@link LoadTracker}
  * @param divergences comparisons since startup in which a majority of the voters had another hash
  * @param fencingToken see {@link Driver#fencingToken}
+ * @param log the readable log and its holds
  */
 public record DriverStatus(
         ReplicaStatus replica,
@@ -50,4 +51,5 @@ public record DriverStatus(
         ClusterView cluster,
         boolean loading,
         long divergences,
-        long fencingToken) {}
+        long fencingToken,
+        LogStatus log) {}

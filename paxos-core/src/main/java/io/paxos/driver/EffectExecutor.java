@@ -46,6 +46,7 @@ final class EffectExecutor {
     private final MemberId self;
     private final FrameSender outbox;
     private final DiskMonitor disk;
+    private final ForcedMark mark;
     private final DriverPorts ports;
     private final WorkerPorts workers;
     private final Host host;
@@ -60,6 +61,7 @@ final class EffectExecutor {
             MemberId self,
             FrameSender outbox,
             DiskMonitor disk,
+            ForcedMark mark,
             DriverPorts ports,
             WorkerPorts workers,
             Host host) {
@@ -67,6 +69,7 @@ final class EffectExecutor {
         this.self = self;
         this.outbox = outbox;
         this.disk = disk;
+        this.mark = mark;
         this.ports = ports;
         this.workers = workers;
         this.host = host;
@@ -157,6 +160,8 @@ final class EffectExecutor {
             if (records.get(i) instanceof DurableRecord.FoundingAdopted adopted) {
                 outbox.onFoundingWrite(adopted.founding(), sequence);
                 host.onAdopting(adopted.founding());
+            } else if (records.get(i) instanceof DurableRecord.KnownChosen known) {
+                mark.onWrite(sequence, known);
             }
         }
         disk.onWrite(sequence, records);
@@ -167,6 +172,7 @@ final class EffectExecutor {
     void onForced(long writeSequence) {
         releaseQueue.forced(writeSequence);
         disk.forced(writeSequence);
+        mark.onForced(writeSequence);
         outbox.onForced(writeSequence);
         releaseHeld();
         deliverToSelf();

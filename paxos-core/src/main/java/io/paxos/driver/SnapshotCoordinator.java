@@ -3,6 +3,7 @@ package io.paxos.driver;
 
 import io.paxos.apply.AppliedReport;
 import io.paxos.apply.InstallResult;
+import io.paxos.apply.LogIndex;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.message.Message.SnapshotPiece;
@@ -42,13 +43,13 @@ public final class SnapshotCoordinator {
 
     private final ApplyFeed feed;
     private final NodeSession session;
+    private final RetainedLog log;
+    private final ForcedMark mark;
+    private final TrimmedPeers trimmedPeers;
     private final SnapshotSchedule schedule;
     private final SnapshotServer server;
     private final SnapshotFetch fetch;
     private final long knownChosenAtStart;
-
-    /** The last slot that was trimmed from the journal and exists only in snapshots. */
-    private long floor;
 
     private SnapshotId heldSnapshot = SnapshotId.NONE;
     private @Nullable Founding founding;
@@ -69,6 +70,8 @@ public final class SnapshotCoordinator {
             Consumer<InstallResult> onInstalled,
             ApplyFeed feed,
             NodeSession session,
+            RetainedLog log,
+            ForcedMark mark,
             long seed) {
         this.self = recovered.self();
         this.restored = restored;
@@ -78,16 +81,21 @@ public final class SnapshotCoordinator {
         this.onInstalled = onInstalled;
         this.feed = feed;
         this.session = session;
-        this.floor = recovered.floor();
+        this.log = log;
+        this.mark = mark;
+        this.trimmedPeers = new TrimmedPeers(feed, outbox, options.timing().electionTimeoutMaxMillis());
         this.knownChosenAtStart = Math.max(recovered.floor(), recovered.knownChosen());
         this.schedule = new SnapshotSchedule(options.snapshots(), seed + 1);
         this.server = new SnapshotServer(options.snapshots().pieceBytes());
         this.fetch = new SnapshotFetch(
                 options.snapshots(), options.timing().electionTimeoutMaxMillis(), ports, outbox::send, seed + 2);
+        if (options.retention().isLogTheState()) {
+            fetch.preferOldest();
+        }
         if (restored.slot() > 0) {
             schedule.installed(restored.slot(), restored.bytes());
         }
-        if (restored.slot() < floor) {
+        if (restored.slot() < log.floor()) {
             feed.suspend(); // The log cannot be applied until a snapshot provides the earlier state.
         }
         Founding adopted = recovered.founding();
@@ -114,15 +122,21 @@ public final class SnapshotCoordinator {
         boolean knowsMore = restored.slot() > knownChosenAtStart;
         // If the log starts right after the snapshot, it may be empty. The core then needs the snapshot to learn the
         // latest timestamp.
-        boolean knowsTheTime = restored.slot() > 0 && restored.slot() == floor;
+        boolean knowsTheTime = restored.slot() > 0 && restored.slot() == log.floor();
         if (knowsMore || knowsTheTime) {
             reportInstalled(restored);
-        } else if (restored.slot() < floor) {
-            fetch.onSnapshotNeeded(NodeId.NONE, floor, restored.slot(), nowMillis);
+        } else if (restored.slot() < log.floor()) {
+            fetch.onSnapshotNeeded(NodeId.NONE, log.floor(), restored.slot(), nowMillis);
         }
     }
 
     void endIteration() {
+        if (!trimmedPeers.isEmpty()) {
+            Notice.SnapshotNeeded needed = trimmedPeers.poll(othersOf(members.stream()), nowMillis);
+            if (needed != null) {
+                fetchSnapshot(needed);
+            }
+        }
         fetch.onTime(nowMillis);
         if (schedule.begin()) {
             take();
@@ -145,10 +159,13 @@ public final class SnapshotCoordinator {
      * members that no longer exist.
      */
     private void updateSources() {
-        fetch.members(Stream.concat(members.stream(), Stream.of(trimmedBy, leader))
-                .filter(node -> !node.isNone() && !node.equals(self.node()))
+        fetch.members(othersOf(Stream.concat(members.stream(), Stream.of(trimmedBy, leader))));
+    }
+
+    private List<NodeId> othersOf(Stream<NodeId> nodes) {
+        return nodes.filter(node -> !node.isNone() && !node.equals(self.node()))
                 .distinct()
-                .toList());
+                .toList();
     }
 
     void leader(NodeId current) {
@@ -170,6 +187,14 @@ public final class SnapshotCoordinator {
     }
 
     void onSnapshotNeeded(Notice.SnapshotNeeded needed) {
+        if (log.isWanted() && feed.applied() >= log.floor()) {
+            trimmedPeers.add(needed, nowMillis);
+        } else {
+            fetchSnapshot(needed);
+        }
+    }
+
+    private void fetchSnapshot(Notice.SnapshotNeeded needed) {
         trimmedBy = needed.from();
         updateSources();
         fetch.onSnapshotNeeded(needed.from(), needed.floor(), feed.applied(), nowMillis);
@@ -194,21 +219,25 @@ public final class SnapshotCoordinator {
         if (current == null) {
             throw new IllegalStateException("slots were applied before there was a founding");
         }
-        ports.take(current);
+        ports.take(current, log.floor());
     }
 
     /**
      * Records a durable, verified snapshot and trims the log.
      *
      * @param allowedFloor the slot of the oldest retained snapshot, or 0 if the whole log is still needed
+     * @param index the index at the snapshot
      */
-    public void onTaken(SnapshotId id, long allowedFloor) {
+    public void onTaken(SnapshotId id, long allowedFloor, LogIndex index) {
         schedule.taken(id.slot(), id.bytes());
-        long newFloor = schedule.floorWithin(allowedFloor, nowMillis);
-        if (newFloor > floor) {
-            floor = newFloor;
-            core.stepAndDrain(new Event.SnapshotTaken(floor));
+        if (log.trim(schedule.floorWithin(allowedFloor, nowMillis), index)) {
+            core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
         }
+    }
+
+    /** Calls {@link SnapshotPorts#resumeWrite} when a restart with a snapshot of the slot would keep the log. */
+    public void awaitMark(long slot) {
+        mark.await(slot, ports::resumeWrite);
     }
 
     /** Records an attempt that produced no snapshot. The log is kept until the next one is due. */
@@ -273,7 +302,7 @@ public final class SnapshotCoordinator {
 
     /** Records that the incoming snapshot could not be stored or failed verification. */
     public void onStoreFailed(SnapshotId id) {
-        if (fetch.isInstalling() && feed.applied() >= floor) {
+        if (fetch.isInstalling() && feed.applied() >= log.floor()) {
             feed.resume();
         }
         fetch.onStoreFailed(id, nowMillis);
@@ -294,13 +323,13 @@ public final class SnapshotCoordinator {
         feed.onSnapshotInstalled(report.restored().slot());
         schedule.installed(report.restored().slot(), report.restored().bytes());
         session.onSnapshotInstalled(report.ownNextSequence(), report.ownResults(), nowMillis);
-        if (report.restored().slot() >= floor) {
+        if (report.restored().slot() >= log.floor()) {
             reportInstalled(report.restored());
         }
     }
 
     private void reportInstalled(RestorePoint point) {
-        floor = Math.max(floor, point.slot());
+        log.trimAll(point.slot());
         MembershipHistory history =
                 point.members() == null ? null : point.members().history();
         core.stepAndDrain(new Event.SnapshotInstalled(point.slot(), point.agreedTimeMillis(), history));
@@ -309,7 +338,7 @@ public final class SnapshotCoordinator {
     // ---- status ---------------------------------------------------------------------------------------------
 
     long floor() {
-        return floor;
+        return log.floor();
     }
 
     /** Returns the size of the received pieces that are not stored yet. */

@@ -54,6 +54,10 @@ final class SnapshotFetch {
 
     private final SnapshotOptions options;
     private final long timeoutMillis;
+
+    /** Whether to fetch the oldest suitable snapshot, so that the log after it is fetched too. */
+    private boolean wantsOldest;
+
     private final SnapshotPorts ports;
     private final BiConsumer<NodeId, SnapshotRequest> send;
     private final SplittableRandom random;
@@ -137,6 +141,11 @@ final class SnapshotFetch {
     /** Records a partial snapshot found at startup, so that its transfer can resume. */
     void resumeFrom(SnapshotId snapshot) {
         partial = snapshot;
+    }
+
+    /** Asks for the oldest snapshot that covers the trimmed slots, instead of the newest. */
+    void preferOldest() {
+        wantsOldest = true;
     }
 
     /** Sets the members that can serve snapshots. */
@@ -228,7 +237,8 @@ final class SnapshotFetch {
         sourcesTried++;
         nonce = newNonce();
         sourceAskedAtMillis = nowMillis;
-        send.accept(target, new SnapshotRequest(nonce, id, stored, options.pieceBytes()));
+        long offset = id.isNone() && wantsOldest ? floor : stored;
+        send.accept(target, new SnapshotRequest(nonce, id, offset, options.pieceBytes()));
     }
 
     private long newNonce() {

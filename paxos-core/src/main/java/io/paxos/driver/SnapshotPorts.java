@@ -17,8 +17,12 @@ public interface SnapshotPorts {
      * {@link SnapshotCoordinator#onTaken} or {@link SnapshotCoordinator#onNotTaken}.
      *
      * @param founding the id and initial membership of the cluster
+     * @param floor the last slot that is trimmed from the journal
      */
-    void take(Founding founding);
+    void take(Founding founding, long floor);
+
+    /** Continues the write that has called {@link SnapshotCoordinator#awaitMark}. */
+    void resumeWrite();
 
     /** Reads a piece for another member, and then calls {@link SnapshotCoordinator#onPieceRead}. */
     void readPiece(SnapshotReadRequest read);

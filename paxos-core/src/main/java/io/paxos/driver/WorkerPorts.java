@@ -3,9 +3,11 @@ package io.paxos.driver;
 
 import io.paxos.apply.ApplyTask;
 import io.paxos.model.DurableRecord;
+import io.paxos.model.HoldName;
 import io.paxos.model.Membership;
 import io.paxos.model.Proposal;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
  * The operations that a driver needs from the journal, the state machine and the snapshot files. Called on the driver's
@@ -50,6 +52,12 @@ public interface WorkerPorts {
 
     /** Runs the lookup after all earlier tasks of the applying thread, and then calls {@link Driver#completeLookup}. */
     void lookUp(ApplyTask.StatusLookup lookup);
+
+    /** Stores the holds durably, and then calls {@link RetainedLog#onHoldsStored}. */
+    void storeHolds(SortedMap<HoldName, Long> holds);
+
+    /** While readers of the log are active, each {@link Driver#onApplied} must follow without delay. */
+    void setLogReadersActive(boolean isActive);
 
     /** Returns the operations on this member's snapshots. */
     SnapshotPorts snapshots();

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import io.paxos.storage.SmallFiles;
 import io.paxos.storage.Storage;
-import io.paxos.storage.StorageFile;
-import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -11,7 +10,6 @@ import java.nio.ByteBuffer;
 final class AddressFile {
 
     private static final String FILE = "addresses";
-    private static final String TEMPORARY_FILE = FILE + ".tmp";
 
     /** Exceeds the size of the addresses of the largest membership. */
     private static final int BYTES_MAX = 64 << 10;
@@ -20,14 +18,7 @@ final class AddressFile {
 
     /** Returns the content, or no bytes if there is no file. An oversized file is cut off. */
     static ByteBuffer read(Storage storage) throws IOException {
-        if (storage.status(FILE) == null) {
-            return ByteBuffer.allocate(0);
-        }
-        try (StorageFile file = storage.open(FILE)) {
-            ByteBuffer content = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
-            StorageIo.readFully(file, FILE, content, 0);
-            return content.flip();
-        }
+        return storage.status(FILE) == null ? ByteBuffer.allocate(0) : SmallFiles.read(storage, FILE, BYTES_MAX);
     }
 
     /**
@@ -35,13 +26,6 @@ final class AddressFile {
      * journal's next force.
      */
     static void write(Storage storage, ByteBuffer content) throws IOException {
-        if (storage.status(TEMPORARY_FILE) != null) {
-            storage.delete(TEMPORARY_FILE);
-        }
-        try (StorageFile file = storage.create(TEMPORARY_FILE)) {
-            StorageIo.writeFully(file, content, 0);
-            file.force();
-        }
-        storage.rename(TEMPORARY_FILE, FILE);
+        SmallFiles.replace(storage, FILE, content);
     }
 }

@@ -446,7 +446,8 @@ public sealed interface Message {
      *
      * @param nonce identifies the request
      * @param wanted the snapshot, or {@link SnapshotId#NONE} for the newest
-     * @param offset the byte offset of the piece
+     * @param offset the byte offset of the piece. Without a snapshot, a value above 0 is a slot, and asks for the
+     *     oldest snapshot that covers it
      * @param length maximum size of the piece in bytes
      */
     record SnapshotRequest(long nonce, SnapshotId wanted, long offset, int length) implements Message {

@@ -8,13 +8,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-import io.paxos.MemberStatus;
 import io.paxos.Metric;
 import io.paxos.NodeCounts;
 import io.paxos.NodeTimings;
 import io.paxos.PaxosNode;
 import io.paxos.TimerMetric;
-import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -26,7 +24,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The meters of one node in one registry. */
 final class RegistryBinding implements NodeTimings {
@@ -35,16 +32,12 @@ final class RegistryBinding implements NodeTimings {
     /** Holds the metric as well, because Micrometer refers to the source of a counter only weakly. */
     private record BoundMetric(Metric metric, Meter meter) {}
 
-    /** The inputs that determine which metrics exist. */
-    private record MetricSources(List<NodeId> members, Set<String> transportCounters) {}
-
     private final PaxosNode node;
     private final MeterRegistry registry;
     private final Tags nodeTags;
     private final Map<String, BoundMetric> metersByKey = new HashMap<>();
     private final Map<TimerMetric, Timer> timers = new EnumMap<>(TimerMetric.class);
     private final List<Runnable> unsubscribeActions = new ArrayList<>();
-    private @Nullable MetricSources boundSources;
     private long refreshedNanos;
     private boolean closed;
 
@@ -73,7 +66,8 @@ final class RegistryBinding implements NodeTimings {
         for (Meter meter : registry.getMeters()) {
             String name = meter.getId().getName();
             // Match per-member meters by the start of their name, because the new node may not know its members yet.
-            boolean hasKnownName = names.contains(name) || name.startsWith("paxos.member.");
+            boolean hasKnownName =
+                    names.contains(name) || name.startsWith("paxos.member.") || name.startsWith("paxos.log.hold.");
             if (hasKnownName && nodeTags.stream().allMatch(meter.getId().getTags()::contains)) {
                 registry.remove(meter);
             }
@@ -110,10 +104,6 @@ final class RegistryBinding implements NodeTimings {
         if (closed) {
             return;
         }
-        MetricSources sources = currentSources();
-        if (sources.equals(boundSources)) {
-            return;
-        }
         Set<String> obsolete = new HashSet<>(metersByKey.keySet());
         for (Metric metric : node.metrics().all()) {
             if (!obsolete.remove(metric.key())) {
@@ -122,16 +112,6 @@ final class RegistryBinding implements NodeTimings {
         }
         obsolete.forEach(key ->
                 registry.remove(Objects.requireNonNull(metersByKey.remove(key)).meter()));
-        // After a concurrent change, the next call must build the metrics again.
-        boundSources = sources.equals(currentSources()) ? sources : null;
-    }
-
-    private MetricSources currentSources() {
-        return new MetricSources(
-                node.status().membership().members().stream()
-                        .map(MemberStatus::node)
-                        .toList(),
-                Set.copyOf(node.transportCounters().keySet()));
     }
 
     private Meter register(Metric metric) {

@@ -8,12 +8,14 @@ import io.paxos.driver.SnapshotPorts;
 import io.paxos.driver.WorkerPorts;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
+import io.paxos.model.HoldName;
 import io.paxos.model.Membership;
 import io.paxos.model.Proposal;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /** Collects the driver's tasks for the workers during an iteration, so that each queue receives them in one batch. */
@@ -108,13 +110,28 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
     }
 
     @Override
+    public void storeHolds(SortedMap<HoldName, Long> holds) {
+        fileTasks.add(queues -> queues.queueHolds(holds));
+    }
+
+    @Override
+    public void setLogReadersActive(boolean isActive) {
+        workers.applier().setReportsAtOnce(isActive);
+    }
+
+    @Override
     public SnapshotPorts snapshots() {
         return this;
     }
 
     @Override
-    public void take(Founding founding) {
-        addAfterSlots(new ApplyTask.Take(founding));
+    public void take(Founding founding, long floor) {
+        addAfterSlots(new ApplyTask.Take(founding, floor));
+    }
+
+    @Override
+    public void resumeWrite() {
+        addSnapshotTask(new SnapshotTask.ResumeWrite());
     }
 
     @Override

@@ -54,6 +54,10 @@ public final class NodeCore {
                 output,
                 seeds.driver());
         driver.snapshots().resumeFrom(workers.partialSnapshot());
+        driver.log()
+                .restore(
+                        workers.applier().state().logIndex(),
+                        workers.snapshots().logFiles().holds());
     }
 
     public Driver driver() {

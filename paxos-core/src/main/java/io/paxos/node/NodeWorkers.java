@@ -4,10 +4,12 @@ package io.paxos.node;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.StartupState;
+import io.paxos.driver.LogRetention;
 import io.paxos.journal.Journal;
 import io.paxos.model.DurableState;
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.SnapshotStore;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -30,6 +32,7 @@ public record NodeWorkers(
     /**
      * Creates the workers, and restores the state machine from the newest intact snapshot.
      *
+     * @param directory holds the snapshots and the files for readers of the log
      * @param logApplier has applied nothing yet
      * @param clockMillis the monotonic clock that also times the driver's iterations
      * @param startupObserver sees the selected snapshot before it is restored
@@ -37,7 +40,8 @@ public record NodeWorkers(
      */
     public static NodeWorkers assemble(
             Journal journal,
-            SnapshotStore store,
+            Storage directory,
+            LogRetention retention,
             LogApplier logApplier,
             ReportInbox inbox,
             LongSupplier clockMillis,
@@ -45,10 +49,15 @@ public record NodeWorkers(
             Consumer<StartupState> startupObserver)
             throws IOException {
         DurableState recovered = journal.recovered();
-        SnapshotTasks snapshots = new SnapshotTasks(store, inbox, snapshotHost);
+        SnapshotStore store = SnapshotStore.open(directory);
+        if (retention.isLogTheState()) {
+            store.pin(slot -> slot >= recovered.floor());
+        }
+        SnapshotTasks snapshots = new SnapshotTasks(store, directory, retention, inbox, snapshotHost);
         StartupState startup = StartupState.find(store, recovered);
         startupObserver.accept(startup);
         RestorePoint restored = startup.restore(logApplier, snapshots.files(), recovered);
+        snapshots.logFiles().load(recovered, logApplier, snapshotHost::onLogFileUnusable);
         return new NodeWorkers(
                 new JournalTasks(journal, inbox, clockMillis),
                 new TaskApplier(logApplier, snapshots, inbox, clockMillis),

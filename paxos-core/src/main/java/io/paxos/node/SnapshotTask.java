@@ -12,6 +12,9 @@ public sealed interface SnapshotTask {
     /** Writes this node's own snapshot. Whichever code takes the task from its queue must release the capture. */
     record Write(Founding founding, SnapshotContent capture) implements SnapshotTask {}
 
+    /** Continues a write that has waited for the journal's mark. */
+    record ResumeWrite() implements SnapshotTask {}
+
     /** Retains the snapshot that another member is fetching, and releases the previously retained one. */
     record Hold(SnapshotId id) implements SnapshotTask {}
 

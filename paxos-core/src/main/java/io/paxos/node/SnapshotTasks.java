@@ -4,24 +4,34 @@ package io.paxos.node;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.CapturedState;
 import io.paxos.apply.LogApplier;
+import io.paxos.apply.LogIndex;
 import io.paxos.apply.SnapshotContent;
 import io.paxos.apply.SnapshotFiles;
 import io.paxos.apply.SnapshotReadRequest;
+import io.paxos.driver.LogRetention;
 import io.paxos.model.Founding;
+import io.paxos.model.HoldName;
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.WriteThrottle;
+import io.paxos.storage.IoFailures;
+import io.paxos.storage.Storage;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes this node's snapshots, stores received ones, and reads them for other members. If a snapshot fails, the node
  * keeps its log and tries again when the next one is due.
  *
- * <p>One thread at a time may call {@link #run} and {@link #close}. Any thread may call {@link #serve}.
+ * <p>One thread at a time may call {@link #run} and {@link #close}. Any thread may call {@link #serve} and {@link
+ * #storeHolds}.
  */
 public final class SnapshotTasks {
 
@@ -64,16 +74,32 @@ public final class SnapshotTasks {
         default void onReceiveFailed(SnapshotId id, IOException failure) {}
 
         default void onServeFailed(SnapshotReadRequest read, IOException failure) {}
+
+        /** The node starts without its stored log index, or without its holds. */
+        default void onLogFileUnusable(String name, IOException failure) {}
     }
 
     private final SnapshotFiles files;
     private final ReportInbox inbox;
     private final Host host;
 
-    public SnapshotTasks(SnapshotStore store, ReportInbox inbox, Host host) {
+    private final LogFiles logFiles;
+    private final boolean isLogTheState;
+
+    /** The capture that waits for {@link SnapshotTask.ResumeWrite}. */
+    private SnapshotTask.@Nullable Write postponed;
+
+    /** @param directory the directory of the store */
+    public SnapshotTasks(SnapshotStore store, Storage directory, LogRetention retention, ReportInbox inbox, Host host) {
         this.files = new SnapshotFiles(store);
+        this.logFiles = new LogFiles(directory, retention);
+        this.isLogTheState = retention.isLogTheState();
         this.inbox = inbox;
         this.host = host;
+    }
+
+    LogFiles logFiles() {
+        return logFiles;
     }
 
     SnapshotFiles files() {
@@ -87,6 +113,10 @@ public final class SnapshotTasks {
      */
     public void run(SnapshotTask task, Consumer<ApplyTask> applyQueue) {
         if (task instanceof SnapshotTask.Write write) {
+            beginWrite(write);
+        } else if (task instanceof SnapshotTask.ResumeWrite) {
+            SnapshotTask.Write write = Objects.requireNonNull(postponed);
+            postponed = null;
             write(write.founding(), write.capture());
         } else if (task instanceof SnapshotTask.Hold hold) {
             files.hold(hold.id());
@@ -103,8 +133,12 @@ public final class SnapshotTasks {
         }
     }
 
-    /** Closes the file of an incoming snapshot. */
+    /** Closes the file of an incoming snapshot, and releases a capture that waits. */
     public void close() {
+        if (postponed != null) {
+            postponed.capture().state().release();
+            postponed = null;
+        }
         files.stopReceiving();
     }
 
@@ -128,6 +162,28 @@ public final class SnapshotTasks {
         }
     }
 
+    /** Stores the index first. If readers need the log, the snapshot then waits for the journal's mark. */
+    private void beginWrite(SnapshotTask.Write write) {
+        SnapshotContent capture = write.capture();
+        try {
+            if (capture.slot() > files.newest().slot()
+                    && logFiles.beforeSnapshot(write.founding().id(), capture.logIndex())) {
+                postponed = write;
+                inbox.put(driver -> driver.snapshots().awaitMark(capture.slot()));
+                return;
+            }
+        } catch (IOException failure) {
+            try {
+                discard(capture.state());
+            } catch (Throwable thrown) {
+                failure.addSuppressed(thrown);
+            }
+            onFailure(capture.slot(), failure);
+            return;
+        }
+        write(write.founding(), capture);
+    }
+
     private void write(Founding founding, SnapshotContent capture) {
         try {
             long newestSlot = files.newest().slot();
@@ -136,11 +192,15 @@ public final class SnapshotTasks {
                 reportExisting(newestSlot);
                 return;
             }
+            if (isLogTheState) {
+                pinSampledSnapshots(capture.logIndex());
+            }
             SnapshotId id = files.write(founding, capture, host.beforeWrite());
+            LogIndex index = isLogTheState ? withSamplesAtSnapshots(capture.logIndex()) : capture.logIndex();
             long floor = files.store().floor();
             host.afterWrite(id);
             inbox.put(driver -> {
-                driver.snapshots().onTaken(id, floor);
+                driver.snapshots().onTaken(id, floor, index);
                 host.onTaken(id.slot());
             });
         } catch (Throwable thrown) {
@@ -148,8 +208,29 @@ public final class SnapshotTasks {
         }
     }
 
+    /** Keeps a snapshot at each slot that can become the floor, so that a new member can fetch all log after it. */
+    private void pinSampledSnapshots(LogIndex index) {
+        files.store().pin(slot -> index.sampleUpTo(slot).slot() == slot);
+    }
+
+    /** Leaves out the samples whose snapshots have failed. */
+    private LogIndex withSamplesAtSnapshots(LogIndex index) {
+        Set<Long> slots = files.store().kept().stream().map(SnapshotId::slot).collect(Collectors.toSet());
+        return index.withSamplesAt(slots::contains);
+    }
+
+    /** Stores the holds, and reports the outcome to the driver. */
+    public void storeHolds(SortedMap<HoldName, Long> holds) {
+        try {
+            logFiles.storeHolds(holds);
+            inbox.put(driver -> driver.log().onHoldsStored(null));
+        } catch (IOException failure) {
+            inbox.put(driver -> driver.log().onHoldsStored(IoFailures.describe(failure)));
+        }
+    }
+
     /**
-     * Discards a capture that a received snapshot has made obsolete. Still writes it, because a state machine without
+     * Discards a capture that is obsolete or cannot be stored. Still writes it, because a state machine without
      * {@code releaseCapture} can free its resources only at the end of {@code writeTo}.
      */
     private static void discard(CapturedState state) throws IOException {

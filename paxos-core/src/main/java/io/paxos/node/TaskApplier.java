@@ -66,6 +66,8 @@ public final class TaskApplier {
     private final ReportInbox inbox;
     private final LongSupplier clockMillis;
 
+    private volatile boolean reportsAtOnce;
+
     /** @param clockMillis the clock that also times the driver's iterations */
     public TaskApplier(LogApplier logApplier, SnapshotTasks snapshots, ReportInbox inbox, LongSupplier clockMillis) {
         this.logApplier = logApplier;
@@ -77,6 +79,11 @@ public final class TaskApplier {
     /** Returns the applied state. Only the applying thread may use it, unless a method allows others. */
     public LogApplier state() {
         return logApplier;
+    }
+
+    /** Sets whether each report wakes the core, because readers of the log wait. Any thread may call this. */
+    void setReportsAtOnce(boolean atOnce) {
+        reportsAtOnce = atOnce;
     }
 
     /**
@@ -116,7 +123,7 @@ public final class TaskApplier {
             AppliedReport report = logApplier.apply(chunk);
             host.afterSlots(report);
             // The core completes the futures, so it must run at once if a caller waits for these results.
-            if (report.concernsOwnSession() && !host.runsCoreNext()) {
+            if ((report.concernsOwnSession() || reportsAtOnce) && !host.runsCoreNext()) {
                 inbox.putAndRun(driver -> driver.onApplied(report));
             } else {
                 inbox.putWithoutWakeup(driver -> driver.onApplied(report));
@@ -136,6 +143,7 @@ public final class TaskApplier {
     private void runTask(ApplyTask task, Host host) throws IOException {
         if (task instanceof ApplyTask.Take take) {
             host.beforeCall("snapshot()");
+            logApplier.trimLogIndex(take.floor());
             snapshots.capture(take.founding(), logApplier);
             host.afterCall();
         } else if (task instanceof ApplyTask.Install install) {

@@ -4,7 +4,9 @@ package io.paxos.node;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.driver.JournalRead;
+import io.paxos.model.HoldName;
 import java.util.List;
+import java.util.SortedMap;
 
 /** Receives the output of an iteration. No method may block. The receiver owns each list that it is given. */
 public interface WorkQueues {
@@ -23,6 +25,9 @@ public interface WorkQueues {
 
     /** Queues a read for {@link JournalTasks#read}. */
     void queueLogRead(JournalRead read);
+
+    /** Queues a write for {@link SnapshotTasks#storeHolds}. It should not wait for a snapshot. */
+    void queueHolds(SortedMap<HoldName, Long> holds);
 
     /** Queues a read for {@link SnapshotTasks#serve}. */
     void queueSnapshotRead(SnapshotReadRequest read);

@@ -7,12 +7,14 @@ import io.paxos.driver.Driver;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.JournalRead;
+import io.paxos.model.HoldName;
 import io.paxos.node.DriverInput;
 import io.paxos.node.JournalWrite;
 import io.paxos.node.NodeCore;
 import io.paxos.node.SnapshotTask;
 import io.paxos.node.WorkQueues;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -168,6 +170,11 @@ final class CoreLoop {
         @Override
         public void queueLogRead(JournalRead read) {
             workers.reader().read(read);
+        }
+
+        @Override
+        public void queueHolds(SortedMap<HoldName, Long> holds) {
+            workers.reader().enqueue(() -> workers.tasks().snapshots().storeHolds(holds));
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.SnapshotStatus;
 import io.paxos.model.Ballot;
+import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.PlanMismatch;
@@ -232,5 +233,15 @@ final class EventReporter {
                     refused.by().node(),
                     refused.founding());
         }
+    }
+
+    void onHoldDropped(HoldName name, long heldSlot, long firstSlot) {
+        LOG.warn(
+                "{}: dropped the hold {} at slot {}; the log now begins at slot {}. Its reader lags by more than"
+                        + " logRetainedBytesMax, or the log was damaged",
+                node,
+                name,
+                heldSlot,
+                firstSlot);
     }
 }

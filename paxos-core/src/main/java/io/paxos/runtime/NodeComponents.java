@@ -3,7 +3,7 @@ package io.paxos.runtime;
 
 import io.paxos.apply.Application;
 import io.paxos.journal.Journal;
-import io.paxos.snapshot.SnapshotStore;
+import io.paxos.storage.Storage;
 import io.paxos.transport.Transport;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The resources of a node's runtime, with its settings.
  *
  * @param journal an open journal, which the runtime closes
- * @param snapshots an open snapshot store
+ * @param directory the journal's directory, for snapshots and the files for readers of the log
  * @param transport a transport that the runtime starts and closes
  * @param application the state machine
  * @param completionExecutor completes the futures of commands; null selects a thread of the library
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeComponents(
         NodeSettings settings,
         Journal journal,
-        SnapshotStore snapshots,
+        Storage directory,
         Transport transport,
         Application application,
         @Nullable Executor completionExecutor,

@@ -4,7 +4,9 @@ package io.paxos.runtime;
 import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
+import io.paxos.driver.Driver;
 import io.paxos.driver.DriverStatus;
+import io.paxos.driver.LogAnswer;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
@@ -26,6 +28,9 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -253,6 +258,24 @@ public final class NodeRuntime {
             long timeoutMillis,
             boolean onExecutor,
             ReadTask.Reader reader) {
+        openRead(
+                reader,
+                onExecutor,
+                ticket -> driver -> driver.read(new ReadTask(kind, slot, ageMillisMax, timeoutMillis, ticket)));
+    }
+
+    /**
+     * Passes a request of a log reader to the driver. It counts as one read.
+     *
+     * @param request runs during an iteration, and gets the completion for the driver
+     * @param receiver gets one answer, on the completion executor unless the request is refused at once
+     */
+    public void requestLog(BiConsumer<Driver, Consumer<LogAnswer>> request, Consumer<LogAnswer> receiver) {
+        LogRequest reader = new LogRequest(receiver);
+        openRead(reader, true, ticket -> driver -> request.accept(driver, answer -> reader.complete(ticket, answer)));
+    }
+
+    private void openRead(ReadTask.Reader reader, boolean onExecutor, Function<OpenReads.Ticket, DriverInput> input) {
         StopSignal.Stop earlierStop = stop.reason();
         if (earlierStop != null) {
             reader.failed(earlierStop.readFailure());
@@ -265,7 +288,7 @@ public final class NodeRuntime {
             reader.failed(new ReadFailure(ReadFailure.Kind.OVERLOADED, detail, null));
             return;
         }
-        inbox.put(driver -> driver.read(new ReadTask(kind, slot, ageMillisMax, timeoutMillis, ticket)));
+        inbox.put(input.apply(ticket));
         StopSignal.Stop concurrentStop = stop.reason();
         if (concurrentStop != null) { // A shutdown that has already begun may have missed this ticket.
             ticket.failed(concurrentStop.readFailure());

@@ -8,6 +8,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.node.SnapshotTask;
 import io.paxos.node.SnapshotTasks;
 import io.paxos.snapshot.WriteThrottle;
+import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -195,5 +196,14 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     @Override
     public void onServeFailed(SnapshotReadRequest read, IOException failure) {
         LOG.warn("{}: snapshot {} cannot be read for another member: {}", node, read.wanted(), failure.toString());
+    }
+
+    @Override
+    public void onLogFileUnusable(String name, IOException failure) {
+        LOG.warn(
+                "{}: ignores the file {}, so readers may find less log here: {}",
+                node,
+                name,
+                IoFailures.describe(failure));
     }
 }

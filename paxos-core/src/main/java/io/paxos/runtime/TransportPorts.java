@@ -7,6 +7,7 @@ import io.paxos.driver.DriverStatus;
 import io.paxos.driver.PeerPorts;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.protocol.Notice;
@@ -116,6 +117,11 @@ final class TransportPorts implements DriverPorts {
     @Override
     public void onPreferredLeaderReady(NodeId successor) {
         reporter.onPreferredLeaderReady(successor);
+    }
+
+    @Override
+    public void onHoldDropped(HoldName name, long heldSlot, long firstSlot) {
+        reporter.onHoldDropped(name, heldSlot, firstSlot);
     }
 
     @Override

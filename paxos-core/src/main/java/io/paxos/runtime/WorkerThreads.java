@@ -32,7 +32,8 @@ record WorkerThreads(
         var startup = new StartupReporter(node, recovered.floor());
         NodeWorkers tasks = NodeWorkers.assemble(
                 components.journal(),
-                components.snapshots(),
+                components.directory(),
+                components.settings().options().retention(),
                 new LogApplier(components.application(), SessionId.ofNode(recovered.self()), recovered.boot()),
                 inbox,
                 instruments.clock()::nowMillis,

@@ -21,6 +21,7 @@ import io.paxos.message.Frame;
 import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
+import io.paxos.model.HoldName;
 import io.paxos.model.SessionId;
 import io.paxos.node.DriverInput;
 import io.paxos.node.JournalWrite;
@@ -36,13 +37,13 @@ import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.SimulatedRelease.UnmarkingReceiver;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -100,7 +101,8 @@ final class SimulatedProcess implements WorkQueues {
         this.snapshots = new SimulatedSnapshots(this, node, cluster);
         this.workers = NodeWorkers.assemble(
                 journal,
-                SnapshotStore.open(node.disk()),
+                node.disk(),
+                cluster.driverOptions().retention(),
                 new LogApplier(application, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS),
                 this::enqueue,
                 this::nowMillis,
@@ -425,6 +427,11 @@ final class SimulatedProcess implements WorkQueues {
     @Override
     public void queueLogRead(JournalRead read) {
         scheduleRead(() -> journalWriter.read(read));
+    }
+
+    @Override
+    public void queueHolds(SortedMap<HoldName, Long> holds) {
+        scheduleRead(() -> workers.snapshots().storeHolds(holds));
     }
 
     @Override

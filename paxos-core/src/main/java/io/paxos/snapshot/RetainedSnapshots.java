@@ -9,11 +9,12 @@ import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which snapshots to keep: the two newest, and at most one older one that is <i>held</i> because another member
- * is fetching it. Thread-safe, and does no I/O.
+ * is fetching it. A node without a state machine <i>pins</i> further ones. Thread-safe, and does no I/O.
  */
 final class RetainedSnapshots {
 
@@ -26,6 +27,12 @@ final class RetainedSnapshots {
     private final TreeSet<Long> verifiedSlots = new TreeSet<>();
 
     private final SortedMap<Long, Integer> holdCountsBySlot = new TreeMap<>();
+
+    private LongPredicate isPinned = slot -> false;
+
+    synchronized void pin(LongPredicate slots) {
+        isPinned = slots;
+    }
 
     /** Adds a snapshot that has not been verified yet. */
     synchronized void add(SnapshotId id) {
@@ -103,6 +110,7 @@ final class RetainedSnapshots {
         List<SnapshotId> older = new ArrayList<>(kept.values());
         older.subList(Math.max(0, older.size() - NEWEST_KEPT_COUNT), older.size())
                 .clear();
+        older.removeIf(each -> isPinned.test(each.slot()));
         SnapshotId held = oldestHeld(older);
         older.remove(held);
         for (SnapshotId each : older) {

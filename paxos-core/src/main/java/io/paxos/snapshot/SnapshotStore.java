@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -416,6 +417,11 @@ public final class SnapshotStore {
      */
     public boolean hold(SnapshotId id) {
         return kept.hold(id);
+    }
+
+    /** Protects the snapshots whose slots pass the test from deletion, in place of those of the previous call. */
+    public void pin(LongPredicate slots) {
+        kept.pin(slots);
     }
 
     /** Undoes one {@link #hold}, and deletes the file if it is obsolete. */

@@ -23,7 +23,6 @@ import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.NodeSettings;
 import io.paxos.runtime.RuntimeListener;
 import io.paxos.session.client.CommandOutcome;
-import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import io.paxos.transport.InProcessNetwork;
 import java.io.Closeable;
@@ -71,7 +70,7 @@ final class NodesUnderLoad implements Closeable {
                             1 << 28),
                     // No preallocation, so only commands cause writes and forces.
                     SegmentedJournal.open(storage, CLUSTER, voter, new JournalOptions(512 << 20)),
-                    SnapshotStore.open(storage),
+                    storage,
                     network.transport(voter),
                     entry -> new byte[Long.BYTES],
                     CallbackDispatcher.INLINE,

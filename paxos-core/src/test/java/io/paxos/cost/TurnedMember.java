@@ -6,6 +6,7 @@ import io.paxos.driver.Divergence;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverPorts;
+import io.paxos.driver.LogRetention;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.JournalOptions;
@@ -28,7 +29,6 @@ import io.paxos.protocol.Notice;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
-import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.Closeable;
 import java.io.IOException;
@@ -94,7 +94,8 @@ final class TurnedMember implements DriverPorts, Closeable {
         DriverOptions options = DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 28, 1 << 28, 30_000);
         workers = NodeWorkers.assemble(
                 journal,
-                SnapshotStore.open(storage),
+                storage,
+                LogRetention.DEFAULT,
                 new LogApplier(entry -> new byte[Long.BYTES], SessionId.ofNode(remembered.self()), remembered.boot()),
                 reports::add,
                 () -> nowMillis,

@@ -21,7 +21,12 @@ final class AskedOfSnapshots implements SnapshotPorts {
     }
 
     @Override
-    public void take(Founding founding) {
+    public void resumeWrite() {
+        throw new AssertionError("a fetch writes no snapshot of its own");
+    }
+
+    @Override
+    public void take(Founding founding, long floor) {
         asked.add("take");
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.apply.AppliedReport;
+import io.paxos.apply.LogIndex;
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Command;
 import io.paxos.model.Position;
@@ -384,7 +385,19 @@ class NodeSessionTest {
         for (int i = 0; i < results; i++) {
             reported.add(result(first + i));
         }
-        return new AppliedReport(1, 0, reported, missingSequence, false, 77, 0, Long.MAX_VALUE, List.of(), null, true);
+        return new AppliedReport(
+                1,
+                0,
+                reported,
+                missingSequence,
+                false,
+                77,
+                0,
+                Long.MAX_VALUE,
+                List.of(),
+                null,
+                true,
+                LogIndex.startingAfter(0, 0));
     }
 
     private static SessionResult result(long sequence) {

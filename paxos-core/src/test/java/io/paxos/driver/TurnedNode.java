@@ -25,7 +25,6 @@ import io.paxos.node.NodeSeeds;
 import io.paxos.node.NodeWorkers;
 import io.paxos.protocol.Notice;
 import io.paxos.session.client.CommandOutcome;
-import io.paxos.snapshot.SnapshotStore;
 import io.paxos.transport.Peer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -122,7 +121,8 @@ final class TurnedNode implements DriverPorts {
         try {
             NodeWorkers real = NodeWorkers.assemble(
                     journal,
-                    SnapshotStore.open(new MemoryStorage()),
+                    new MemoryStorage(),
+                    LogRetention.DEFAULT,
                     apply,
                     report -> report.applyTo(driver),
                     () -> nowMillis,

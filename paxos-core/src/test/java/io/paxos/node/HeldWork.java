@@ -4,8 +4,10 @@ package io.paxos.node;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.driver.JournalRead;
+import io.paxos.model.HoldName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 
 /** Holds the output of a {@link NodeCore} until a test runs the workers. */
 public final class HeldWork implements WorkQueues {
@@ -49,6 +51,11 @@ public final class HeldWork implements WorkQueues {
     @Override
     public void queueLogRead(JournalRead read) {
         logReads.add(read);
+    }
+
+    @Override
+    public void queueHolds(SortedMap<HoldName, Long> holds) {
+        throw new AssertionError("no test of this fixture sets a hold");
     }
 
     @Override

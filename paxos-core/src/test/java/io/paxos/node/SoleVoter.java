@@ -10,6 +10,7 @@ import io.paxos.apply.LogApplier;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverPorts;
+import io.paxos.driver.LogRetention;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.MemoryStorage;
@@ -30,7 +31,6 @@ import io.paxos.protocol.Notice;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import io.paxos.session.client.CommandOutcome;
-import io.paxos.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -57,7 +57,8 @@ public final class SoleVoter implements DriverPorts, Application {
         try {
             workers = NodeWorkers.assemble(
                     journal,
-                    SnapshotStore.open(new MemoryStorage()),
+                    new MemoryStorage(),
+                    LogRetention.DEFAULT,
                     new LogApplier(this, SESSION, BOOT),
                     reports::add,
                     () -> nowMillis,

@@ -14,6 +14,7 @@ import io.paxos.apply.ApplyTask;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
+import io.paxos.driver.LogRetention;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
@@ -87,7 +88,8 @@ class ApplyWorkerTest {
     }
 
     private void start() throws IOException {
-        var snapshots = new SnapshotTasks(SnapshotStore.open(new MemoryStorage()), inbox, write -> {});
+        var snapshots = new SnapshotTasks(
+                SnapshotStore.open(new MemoryStorage()), new MemoryStorage(), LogRetention.DEFAULT, inbox, write -> {});
         var clock = new NodeClock();
         var applier = new TaskApplier(new LogApplier(machine, OWN, BOOT), snapshots, inbox, clock::nowMillis);
         applyWorker =

@@ -5,7 +5,10 @@ import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.apply.CapturedState;
+import io.paxos.apply.LogIndex;
 import io.paxos.apply.SnapshotContent;
+import io.paxos.driver.LogRetention;
+import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -67,12 +70,15 @@ class CaptureReleaseTest {
                 calls.add("release " + slot);
             }
         };
-        worker.queueWrite(new SnapshotTask.Write(FOUNDING, new SnapshotContent(slot, 0, 0, new byte[0], state, null)));
+        worker.queueWrite(new SnapshotTask.Write(
+                FOUNDING, new SnapshotContent(slot, 0, 0, new byte[0], state, null, LogIndex.startingAfter(slot, 0))));
     }
 
     private void runUntil(String lastCall) throws Exception {
         FutureTask<Boolean> running = new FutureTask<>(() -> {
-            worker.run(new SnapshotTasks(store, report -> {}, worker), install -> {});
+            worker.run(
+                    new SnapshotTasks(store, new MemoryStorage(), LogRetention.DEFAULT, report -> {}, worker),
+                    install -> {});
             return true;
         });
         new Thread(running).start();

@@ -26,7 +26,6 @@ import io.paxos.model.QuorumSystem;
 import io.paxos.model.SlotRange;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
-import io.paxos.snapshot.SnapshotStore;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.io.IOException;
@@ -110,7 +109,7 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
                         100,
                         1 << 24),
                 this,
-                SnapshotStore.open(new MemoryStorage()),
+                new MemoryStorage(),
                 this,
                 this,
                 completionExecutor,

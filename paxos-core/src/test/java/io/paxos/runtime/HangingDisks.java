@@ -26,7 +26,6 @@ import io.paxos.model.SlotRange;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
-import io.paxos.snapshot.SnapshotStore;
 import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -79,7 +78,7 @@ final class HangingDisks {
                             100,
                             1 << 24),
                     this,
-                    SnapshotStore.open(new MemoryStorage()),
+                    new MemoryStorage(),
                     network.transport(id),
                     entry -> {
                         commands.add(new String(entry.command(), StandardCharsets.UTF_8));

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
+import io.paxos.driver.LogRetention;
+import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Ballot;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
@@ -52,7 +54,9 @@ class SnapshotWorkerTest {
         AtomicReference<Throwable> thrown = new AtomicReference<>();
         Thread thread = new Thread(() -> {
             try {
-                snapshotWorker.run(new SnapshotTasks(store, inbox, snapshotWorker), install -> {});
+                snapshotWorker.run(
+                        new SnapshotTasks(store, new MemoryStorage(), LogRetention.DEFAULT, inbox, snapshotWorker),
+                        install -> {});
             } catch (Throwable died) {
                 thrown.set(died);
             }

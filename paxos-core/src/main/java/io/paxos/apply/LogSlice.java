@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.model.Proposal;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * Applied slots for a reader of the log. The reader's thread decodes them, so that the core does not.
+ *
+ * @param slots at least one; consecutive, and above the start of the index
+ */
+public record LogSlice(List<Proposal> slots, LogIndex index) {
+    /** Returns the position after the last slot. */
+    public Position next() {
+        return new Position(slots.get(slots.size() - 1).slot() + 1, 0);
+    }
+
+    /** Returns the entries that the state machine got, from the position inclusive. */
+    public List<Entry> entriesFrom(Position from) {
+        List<Entry> entries = new ArrayList<>();
+        BitSet skipped = new BitSet();
+        for (Proposal chosen : slots) {
+            Batch batch = Batch.decode(chosen.value());
+            long agreedTimeMillis = batch.agreedTimeMillis();
+            skipped.clear();
+            for (LogIndex.Note note : index.notesOf(chosen.slot(), chosen.slot())) {
+                agreedTimeMillis = note.agreedTimeMillis();
+                skipped.set(note.firstSkipped(), note.firstSkipped() + note.skippedCount());
+            }
+            List<Command> commands = batch.commands();
+            for (int i = chosen.slot() == from.slot() ? from.index() : 0; i < commands.size(); i++) {
+                Command command = commands.get(i);
+                if (command.kind() == Command.Kind.COMMAND && !skipped.get(i)) {
+                    Position position = new Position(chosen.slot(), i);
+                    entries.add(new Entry(position, agreedTimeMillis, command.session(), command.payload()));
+                }
+            }
+        }
+        return entries;
+    }
+}

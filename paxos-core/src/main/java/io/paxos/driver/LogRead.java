@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import java.util.function.Consumer;
+
+/**
+ * A request for one page of applied slots.
+ *
+ * @param slot the first slot
+ * @param waitMillis how long to wait for the slot to be applied
+ * @param timeoutMillis how much longer the journal may take
+ * @param completion called once during an iteration, unless the node stops; must return at once
+ */
+public record LogRead(long slot, long waitMillis, long timeoutMillis, Consumer<LogAnswer> completion) {}

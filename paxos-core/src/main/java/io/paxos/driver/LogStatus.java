@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.apply.LogIndex;
+import io.paxos.model.HoldName;
+import java.util.SortedMap;
+
+/**
+ * The readable log, for monitoring.
+ *
+ * @param firstSlot the first readable slot
+ * @param holds the first retained slot of each named reader
+ * @param droppedHolds the number of holds that exceeded the bound since the node started
+ */
+public record LogStatus(long firstSlot, LogIndex index, SortedMap<HoldName, Long> holds, long droppedHolds) {
+    /** Returns the size that counts against the bound for a hold at the slot. It changes at snapshots. */
+    public long bytesFrom(long slot) {
+        return index.newestSample().bytes()
+                - index.sampleUpTo(Math.max(slot, firstSlot) - 1).bytes();
+    }
+}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import io.paxos.apply.LogIndex;
+import io.paxos.model.Batch;
+import io.paxos.model.FoundingId;
+import io.paxos.model.HoldName;
+import io.paxos.model.range.AllowedRange;
+import io.paxos.storage.Crc32c;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Encodes the files {@code log-index} and {@code log-holds}. See {@code docs/log-format.md}. The decoders throw an
+ * {@link IOException} for any content that the encoders cannot produce.
+ */
+final class LogFileFormat {
+    private static final byte[] INDEX_MAGIC = "PAXOSIDX".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] HOLDS_MAGIC = "PAXOSHLD".getBytes(StandardCharsets.US_ASCII);
+    private static final short VERSION = 1;
+    private static final int HEADER_BYTES = 8 + 2;
+    private static final int NOTE_BYTES = 8 + 4 + 4 + 8;
+    private static final int SAMPLE_BYTES = 3 * 8;
+
+    private LogFileFormat() {}
+
+    static ByteBuffer encodeIndex(FoundingId founding, LogIndex index) {
+        List<LogIndex.Note> notes = index.notes();
+        int length =
+                16 + 8 + 4 + notes.size() * NOTE_BYTES + 4 + index.samples().size() * SAMPLE_BYTES;
+        ByteBuffer out = begin(INDEX_MAGIC, length);
+        out.putLong(founding.high())
+                .putLong(founding.low())
+                .putLong(index.start())
+                .putInt(notes.size());
+        for (LogIndex.Note note : notes) {
+            out.putLong(note.slot()).putInt(note.firstSkipped()).putInt(note.skippedCount());
+            out.putLong(note.agreedTimeMillis());
+        }
+        out.putInt(index.samples().size());
+        for (LogIndex.Sample sample : index.samples()) {
+            out.putLong(sample.slot()).putLong(sample.bytes()).putLong(sample.agreedTimeMillis());
+        }
+        return finish(out);
+    }
+
+    static LogIndex decodeIndex(ByteBuffer file, FoundingId founding) throws IOException {
+        ByteBuffer in = bodyOf(file, INDEX_MAGIC);
+        try {
+            require(new FoundingId(in.getLong(), in.getLong()).equals(founding), "it belongs to another cluster");
+            long start = in.getLong();
+            require(start >= 0, "its start is negative");
+            LogIndex index = LogIndex.of(start, readNotes(in, start), readSamples(in));
+            require(!in.hasRemaining(), "bytes are left over");
+            return index;
+        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+            throw new IOException("it is malformed", malformed);
+        }
+    }
+
+    private static List<LogIndex.Note> readNotes(ByteBuffer in, long start) throws IOException {
+        List<LogIndex.Note> notes = new ArrayList<>();
+        long previousSlot = start;
+        for (long left = Integer.toUnsignedLong(in.getInt()); left > 0; left--) {
+            var note = new LogIndex.Note(in.getLong(), in.getInt(), in.getInt(), in.getLong());
+            require(note.slot() > start && note.slot() >= previousSlot, "its notes are out of order");
+            AllowedRange.require("first skipped command", note.firstSkipped(), 0, Batch.COMMANDS_MAX);
+            AllowedRange.require("skipped commands", note.skippedCount(), 0, Batch.COMMANDS_MAX);
+            notes.add(note);
+            previousSlot = note.slot();
+        }
+        return notes;
+    }
+
+    private static List<LogIndex.Sample> readSamples(ByteBuffer in) throws IOException {
+        List<LogIndex.Sample> samples = new ArrayList<>();
+        long previousSlot = -1;
+        for (long left = Integer.toUnsignedLong(in.getInt()); left > 0; left--) {
+            var sample = new LogIndex.Sample(in.getLong(), in.getLong(), in.getLong());
+            require(sample.slot() > previousSlot, "its samples are out of order");
+            samples.add(sample);
+            previousSlot = sample.slot();
+        }
+        return samples;
+    }
+
+    static ByteBuffer encodeHolds(SortedMap<HoldName, Long> holds) {
+        int length = 2;
+        for (HoldName name : holds.keySet()) {
+            length += 1 + name.text().length() + 8;
+        }
+        ByteBuffer out = begin(HOLDS_MAGIC, length).putShort((short) holds.size());
+        holds.forEach((name, slot) -> out.put((byte) name.text().length())
+                .put(name.text().getBytes(StandardCharsets.US_ASCII))
+                .putLong(slot));
+        return finish(out);
+    }
+
+    static SortedMap<HoldName, Long> decodeHolds(ByteBuffer file) throws IOException {
+        ByteBuffer in = bodyOf(file, HOLDS_MAGIC);
+        TreeMap<HoldName, Long> holds = new TreeMap<>();
+        try {
+            for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
+                byte[] text = new byte[Byte.toUnsignedInt(in.get())];
+                in.get(text);
+                HoldName name = new HoldName(new String(text, StandardCharsets.US_ASCII));
+                require(holds.isEmpty() || holds.lastKey().compareTo(name) < 0, "its names are out of order");
+                holds.put(name, AllowedRange.require("slot", in.getLong(), 1, Long.MAX_VALUE));
+            }
+        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+            throw new IOException("it is malformed", malformed);
+        }
+        require(!in.hasRemaining(), "bytes are left over");
+        return holds;
+    }
+
+    private static ByteBuffer begin(byte[] magic, int bodyBytes) {
+        return ByteBuffer.allocate(HEADER_BYTES + bodyBytes + 4).put(magic).putShort(VERSION);
+    }
+
+    private static ByteBuffer finish(ByteBuffer out) {
+        return out.putInt(Crc32c.of(out, 0, out.position())).flip();
+    }
+
+    /** Checks the header and the checksum, and returns the bytes between them. */
+    private static ByteBuffer bodyOf(ByteBuffer file, byte[] magic) throws IOException {
+        int end = file.limit() - 4;
+        require(end >= HEADER_BYTES && file.getInt(end) == Crc32c.of(file, 0, end), "its checksum is wrong");
+        require(file.slice(0, magic.length).equals(ByteBuffer.wrap(magic)), "it is another kind of file");
+        require(file.getShort(magic.length) == VERSION, "its version is unknown to this release");
+        return file.slice(HEADER_BYTES, end - HEADER_BYTES);
+    }
+
+    private static void require(boolean condition, String otherwise) throws IOException {
+        if (!condition) {
+            throw new IOException(otherwise);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import io.paxos.apply.LogApplier;
+import io.paxos.apply.LogIndex;
+import io.paxos.driver.LogRetention;
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.HoldName;
+import io.paxos.storage.SmallFiles;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the {@link LogIndex} and the holds. Thread-safe.
+ *
+ * <p>While the node has a retention or a hold, the stored index reaches at least the newest snapshot. Otherwise the
+ * node writes no index, and reading starts after the snapshot that it restores.
+ */
+final class LogFiles {
+    static final String INDEX_FILE = "log-index";
+    static final String HOLDS_FILE = "log-holds";
+
+    /** Exceeds the size of the largest index. */
+    private static final int FILE_BYTES_MAX = 16 << 20;
+
+    private final Storage storage;
+    private final LogRetention retention;
+    private SortedMap<HoldName, Long> holds = Collections.emptySortedMap();
+
+    /** The encoder of the latest snapshot's index, if that is not stored. The first hold stores it. */
+    private @Nullable Supplier<ByteBuffer> unstoredIndex;
+
+    LogFiles(Storage storage, LogRetention retention) {
+        this.storage = storage;
+        this.retention = retention;
+    }
+
+    /** Loads both files at startup, after the restore. An unusable file counts as missing, and is reported. */
+    synchronized void load(DurableState recovered, LogApplier applier, BiConsumer<String, IOException> onUnusable) {
+        Founding founding = recovered.founding();
+        try {
+            if (founding != null && storage.status(INDEX_FILE) != null) {
+                applier.restoreLogIndex(LogFileFormat.decodeIndex(read(INDEX_FILE), founding.id()));
+            }
+        } catch (IOException unusable) {
+            onUnusable.accept(INDEX_FILE, unusable);
+        }
+        try {
+            if (storage.status(HOLDS_FILE) != null) {
+                holds = LogFileFormat.decodeHolds(read(HOLDS_FILE));
+            }
+        } catch (IOException unusable) {
+            onUnusable.accept(HOLDS_FILE, unusable);
+        }
+    }
+
+    synchronized SortedMap<HoldName, Long> holds() {
+        return holds;
+    }
+
+    /** Stores the index if readers need the log before the snapshot. Returns whether they do. */
+    synchronized boolean beforeSnapshot(FoundingId founding, LogIndex index) throws IOException {
+        unstoredIndex = () -> LogFileFormat.encodeIndex(founding, index);
+        boolean isWanted = retention.isEnabled() || !holds.isEmpty();
+        if (isWanted) {
+            storeIndex();
+        }
+        return isWanted;
+    }
+
+    synchronized void storeHolds(SortedMap<HoldName, Long> current) throws IOException {
+        holds = current;
+        storeIndex();
+        replace(HOLDS_FILE, LogFileFormat.encodeHolds(current));
+    }
+
+    private void storeIndex() throws IOException {
+        if (unstoredIndex != null) {
+            replace(INDEX_FILE, unstoredIndex.get());
+            unstoredIndex = null;
+        }
+    }
+
+    private ByteBuffer read(String name) throws IOException {
+        return SmallFiles.read(storage, name, FILE_BYTES_MAX);
+    }
+
+    private void replace(String name, ByteBuffer content) throws IOException {
+        SmallFiles.replace(storage, name, content);
+        storage.force();
+    }
+}
