@@ -72,6 +72,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     private final ClientSession session;
     private final RemoteReads reads;
     private final RemoteWatches watches;
+    private final RemoteLog log;
     private final LeaderDiscovery discovery;
     private final ClusterChoice cluster = new ClusterChoice();
     private final NodeSelector selector;
@@ -106,6 +107,9 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         this.router = new SessionRouter(settings, links, selector);
         this.session = router.session();
         this.watches = new RemoteWatches(links, selector, completer, settings.answerMillis());
+        this.log = new RemoteLog(
+                new LogLinks(links, settings.answerMillis()),
+                new LogCompleter(limiter, completer, router::describeAddresses));
         this.discovery = new LeaderDiscovery(settings, links, this::putLink);
     }
 
@@ -126,6 +130,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         unsentReads.add(new ArrayList<>());
         selector.addNode();
         reads.addNode();
+        log.addNode();
     }
 
     // ---- any thread -------------------------------------------------------------------------------------------------
@@ -136,8 +141,8 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     }
 
     /**
-     * Queues a {@link PendingCommand}, {@link OutcomeQuery}, {@link PendingRead} or {@link ReadyWaiter}. A {@link
-     * QueryWatch} is queued when it begins, and again when it ends.
+     * Queues a {@link PendingCommand}, {@link OutcomeQuery}, {@link PendingRead}, {@link LogCall} or
+     * {@link ReadyWaiter}. A {@link QueryWatch} is queued when it begins, and again when it ends.
      */
     void submit(Object request) {
         submittedRequests.add(request);
@@ -178,6 +183,8 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
                 query.completeAsUnknown();
             } else if (next instanceof PendingRead read) {
                 complete(read, CLOSED_ANSWER);
+            } else if (next instanceof LogCall call) {
+                log.refuse(call);
             } else if (next instanceof ReadyWaiter waiter) {
                 waiter.onClosed();
             } else if (next instanceof QueryWatch watch && !watch.isClosed()) {
@@ -238,6 +245,8 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
                 session.query(query);
             } else if (next instanceof PendingRead read) {
                 reads.offer(read);
+            } else if (next instanceof LogCall call) {
+                log.offer(call);
             } else if (next instanceof ReadyWaiter waiter) {
                 readyWaiters.add(waiter);
             } else if (next instanceof QueryWatch watch) {
@@ -280,6 +289,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         router.flush(now);
         reads.flush(now);
         watches.flush(now);
+        log.flush(now);
         if (!readyWaiters.isEmpty()) {
             completeReadyWaiters(now);
         }
@@ -297,6 +307,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         session.abandon();
         reads.abandon(CLOSED_ANSWER);
         watches.abandon();
+        log.abandon();
         readyWaiters.forEach(ReadyWaiter::onClosed);
         completer.close();
         ended = true; // from here on, other threads use the completer too
@@ -368,6 +379,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     public void onOpened(int link, ClientMessage.Welcome welcome) {
         selector.onOpened(link, welcome.node(), welcome.leader().node());
         reads.opened(link, welcome.readsMax(), FramePacker.queryBytesMax(welcome.frameBytesMax()));
+        log.onOpened(link);
         updateLeader();
         discovery.follow(welcome.leader());
     }
@@ -380,6 +392,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         unsentReads.get(link).clear();
         router.onClosed(link);
         watches.onClosed(link);
+        log.onClosed(link, settings.nowMillis());
         updateLeader();
     }
 
@@ -394,6 +407,8 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
                     reads.answered(answer, now);
                 }
             }
+        } else if (message instanceof ClientMessage.Page page) {
+            log.onAnswer(link, page, now);
         } else if (message instanceof ClientMessage.Leader report) {
             selector.onLeaderReported(link, report.leader().node());
             updateLeader();

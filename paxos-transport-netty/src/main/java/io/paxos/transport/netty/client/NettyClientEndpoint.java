@@ -80,13 +80,14 @@ public final class NettyClientEndpoint implements AutoCloseable {
             ClientGateway gateway,
             EndpointLimits limits,
             Map<NodeId, Address> addresses,
+            boolean logReads,
             @Nullable TlsFactory tls,
             Sockets sockets,
             @Nullable EventLoopGroup sharedGroup)
             throws IOException {
         String threadName = "paxos-" + gateway.node() + "-clients";
         context = new EndpointContext(
-                gateway, limits, new TreeMap<>(addresses), new RateLimitedLog(LOG, System::nanoTime));
+                gateway, limits, new TreeMap<>(addresses), new RateLimitedLog(LOG, System::nanoTime), logReads);
         handshakes = new HandshakeExecutor(threadName);
         EventLoopGroup group = sharedGroup != null
                 ? sharedGroup

@@ -45,6 +45,7 @@ public final class NettyClientEndpointBuilder {
     private long bufferBytesMax = EndpointLimits.DEFAULT.bufferBytesMax();
     private int helloTimeoutMillis = EndpointLimits.DEFAULT.helloTimeoutMillis();
     private int ioThreads = EndpointLimits.DEFAULT.ioThreads();
+    private boolean logReads;
     private @Nullable Sockets sockets;
     private @Nullable EventLoopGroup eventLoopGroup;
 
@@ -107,6 +108,15 @@ public final class NettyClientEndpointBuilder {
     public NettyClientEndpointBuilder tlsReloadInterval(Duration interval) {
         tlsReloadMillis =
                 SettingRange.requireMillis("tlsReloadInterval", interval, Duration.ofMillis(10), Duration.ofHours(1));
+        return this;
+    }
+
+    /**
+     * Sets whether clients may read and hold the log, through {@link PaxosClient#reader}. The log reveals the commands
+     * of all clients. Default: false.
+     */
+    public NettyClientEndpointBuilder logReads(boolean enabled) {
+        logReads = enabled;
         return this;
     }
 
@@ -243,6 +253,6 @@ public final class NettyClientEndpointBuilder {
                 : new EndpointTls(node.node(), addresses.getOrDefault(node.node(), bind), credentials, tlsReloadMillis);
         EventLoopGroup loops = sockets == null ? SharedLoops.unwrap(eventLoopGroup) : eventLoopGroup;
         Sockets selected = sockets != null ? sockets : NativeSockets.suits(loops) ? Sockets.preferred() : Sockets.NIO;
-        return new NettyClientEndpoint(bind, node, limits, addresses, tls, selected, loops);
+        return new NettyClientEndpoint(bind, node, limits, addresses, logReads, tls, selected, loops);
     }
 }

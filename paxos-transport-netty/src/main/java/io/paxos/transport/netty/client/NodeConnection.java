@@ -148,6 +148,15 @@ final class NodeConnection {
         return version >= ClientCodec.VERSION_WITH_WATCHES;
     }
 
+    boolean supportsLog() {
+        return version >= ClientCodec.VERSION_WITH_LOG;
+    }
+
+    /** Returns whether the first attempt to connect is still in progress. */
+    boolean isInFirstAttempt() {
+        return !isOpen() && !isClosed() && !outageLogged;
+    }
+
     /** Returns when the last open connection ended, or else when this object was created. */
     long lastOpenMillis() {
         return lastOpenMillis;
@@ -391,7 +400,7 @@ final class NodeConnection {
                 if (in.readableBytes() < ClientCodec.HEADER_BYTES) {
                     return;
                 }
-                frameLength = ClientCodec.lengthOf(
+                frameLength = ClientCodec.lengthOfAnswer(
                         in.internalNioBuffer(in.readerIndex(), ClientCodec.HEADER_BYTES), settings.frameBytesMax());
             }
             int length = frameLength;

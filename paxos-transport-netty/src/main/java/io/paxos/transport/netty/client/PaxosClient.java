@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.client;
 
 import io.paxos.CommandToken;
+import io.paxos.LogReader;
 import io.paxos.NoLeaderException;
 import io.paxos.NodeClosedException;
 import io.paxos.Outcome;
@@ -66,11 +67,13 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
     private final ClientSettings settings;
     private final Duration defaultTimeout;
     private final ClientLoop loop;
+    private final LogReader reader;
 
     PaxosClient(ClientSettings settings) {
         this.settings = settings;
         this.defaultTimeout = Duration.ofMillis(settings.timeoutMillis());
         this.loop = new ClientLoop(settings);
+        this.reader = new RemoteLogReader(loop, settings.timeoutMillis(), this::prepareToWait, this::tooManyReads);
         loop.start();
     }
 
@@ -336,6 +339,21 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
         QueryWatch watch = new QueryWatch(query.clone(), Objects.requireNonNull(listener, "listener"), loop::submit);
         loop.submit(watch);
         return watch;
+    }
+
+    /**
+     * Returns the reader of the log. The endpoints need {@link NettyClientEndpointBuilder#logReads}. If no node serves
+     * its log, calls fail with a {@link RemoteReadException} that is not transient.
+     *
+     * <p>The reader stays with one node, preferably not the leader. After a failure, it asks the next node, until the
+     * wait and the {@link PaxosClientBuilder#timeout} have passed. It reports a trimmed position only if no connected
+     * node has it. Holds and releases go to all nodes, and again after each reconnect.
+     *
+     * <p>Each call counts towards {@link PaxosClientBuilder#inFlightReadsMax}. At most 16 reads wait at each node.
+     * Further reads alternate with them, and can see an entry some seconds late.
+     */
+    public LogReader reader() {
+        return reader;
     }
 
     private RemoteReadException tooManyReads() {

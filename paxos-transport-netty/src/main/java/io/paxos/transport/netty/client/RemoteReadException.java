@@ -11,10 +11,24 @@ public final class RemoteReadException extends PaxosException {
     private static final long serialVersionUID = 1L;
 
     private final ReadRefusal reason;
+    private final boolean isTransient;
 
     RemoteReadException(@Nullable ReadRefusal reason, String detail) {
-        super(reason + ": " + detail);
-        this.reason = reason == null ? ReadRefusal.FAILED : reason;
+        this(
+                reason == null ? ReadRefusal.FAILED : reason,
+                reason + ": " + detail,
+                reason != ReadRefusal.TOO_LARGE && reason != ReadRefusal.THREW);
+    }
+
+    private RemoteReadException(ReadRefusal reason, String message, boolean isTransient) {
+        super(message);
+        this.reason = reason;
+        this.isTransient = isTransient;
+    }
+
+    /** Returns the failure of a request about the log, if no node serves its log. */
+    static RemoteReadException logNotServed(String message) {
+        return new RemoteReadException(ReadRefusal.FAILED, message, false);
     }
 
     /** Returns why the read failed. */
@@ -28,9 +42,9 @@ public final class RemoteReadException extends PaxosException {
         return false;
     }
 
-    /** Returns false if the query is too large, or the state machine has thrown. */
+    /** Returns false if the query is too large, the state machine has thrown, or no node serves its log. */
     @Override
     public boolean isTransient() {
-        return reason != ReadRefusal.TOO_LARGE && reason != ReadRefusal.THREW;
+        return isTransient;
     }
 }

@@ -203,6 +203,11 @@ public final class MemoryAccount {
         }
     }
 
+    /** Estimates how many bytes of output the operating system has accepted so far. */
+    public long sentBytes() {
+        return socket.sentBytes();
+    }
+
     // ---- the budget -------------------------------------------------------------------------------------------------
 
     /** Reports the connection's memory to the budget. Ends a used grant, and asks for one if needed. */
@@ -329,7 +334,8 @@ public final class MemoryAccount {
         }
     }
 
-    void evict() {
+    /** Closes the connection, because its client holds memory that others need. */
+    public void evict() {
         EventLoops.executeUnlessShutDown(channel.eventLoop(), () -> {
             if (channel.isOpen()) {
                 budget.onEvicted(channel, measure() + addedBytes());

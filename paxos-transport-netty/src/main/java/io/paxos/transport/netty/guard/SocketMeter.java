@@ -22,6 +22,7 @@ final class SocketMeter extends ChannelDuplexHandler {
     private final Channel channel;
     private final Runnable onSent;
     private long receivedAndWrittenBytes;
+    private long writtenBytes;
     private long bytesAtLastProgress;
     private boolean awaitsSending;
 
@@ -40,6 +41,7 @@ final class SocketMeter extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         count(message);
+        writtenBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
         ctx.write(message, promise);
     }
 
@@ -96,6 +98,15 @@ final class SocketMeter extends ChannelDuplexHandler {
         }
         bytesAtLastProgress = bytes;
         return true;
+    }
+
+    /** Estimates how many bytes the operating system has accepted so far. */
+    long sentBytes() {
+        if (unsentBytes() > 0) {
+            flushNow();
+        }
+        ChannelOutboundBuffer output = channel.unsafe().outboundBuffer();
+        return writtenBytes - unsentBytes() + (output == null ? 0 : output.currentProgress());
     }
 
     /** Linux reports a socket as writable only when a third of its buffer is free. That would hide a slow reader. */

@@ -269,6 +269,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         return version;
     }
 
+    int clientFrameBytesMax() {
+        return clientFrameBytesMax;
+    }
+
     boolean isServing() {
         return state == State.SERVING;
     }
@@ -283,6 +287,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private void finishDecoding(ChannelHandlerContext ctx) {
         requests.submitBatch();
         requests.resumeWatches();
+        requests.resumeFetches();
         frames.flush(ctx.channel());
     }
 
@@ -351,6 +356,21 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     void enqueue(Object update) {
         if (updates.add(update)) {
             runOnLoop(this::sendUpdates);
+        }
+    }
+
+    /** Writes a message. The callback runs once the socket has accepted it, or the connection has failed. */
+    void sendNow(ClientMessage message, Runnable onSent) {
+        try {
+            frames.add(message);
+            frames.flush(context.channel());
+        } catch (RuntimeException | OutOfMemoryError failed) {
+            exceptionCaught(context, failed);
+        }
+        if (frames.unsentBytes() == 0) {
+            onSent.run();
+        } else {
+            context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(done -> onSent.run());
         }
     }
 

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.ClientGateway;
+import io.paxos.LogReader;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
@@ -25,6 +26,7 @@ public final class EndpointContext {
     private final Map<NodeId, Address> addresses;
     private final RateLimitedLog warnings;
     private final MemoryBudget memory;
+    private final @Nullable ServedLog log;
     private final UnidentifiedConnections unidentified;
     private final Set<EndpointConnection> admittedConnections = ConcurrentHashMap.newKeySet();
     private final AtomicLong queuedResultBytes = new AtomicLong();
@@ -34,14 +36,23 @@ public final class EndpointContext {
      * Creates the state of an endpoint without connections.
      *
      * @param addresses where clients reach each node; used if the replicated log has no such address for the node
+     * @param logReads whether clients may read the log
      */
     public EndpointContext(
-            ClientGateway gateway, EndpointLimits limits, Map<NodeId, Address> addresses, RateLimitedLog warnings) {
+            ClientGateway gateway,
+            EndpointLimits limits,
+            Map<NodeId, Address> addresses,
+            RateLimitedLog warnings,
+            boolean logReads) {
         this.gateway = gateway;
         this.limits = limits;
         this.addresses = addresses;
         this.warnings = warnings;
         this.memory = new MemoryBudget(limits.bufferBytesMax());
+        LogReader reader = logReads ? gateway.logReader().orElse(null) : null;
+        this.log = reader == null
+                ? null
+                : new ServedLog(reader, new PageBudget(memory.bytesMax(), gateway.commandBytesMax()));
         this.unidentified = new UnidentifiedConnections(limits.unidentifiedMax());
     }
 
@@ -60,6 +71,12 @@ public final class EndpointContext {
     /** Returns the size of the results in the {@link UpdateQueue}s of all connections. */
     AtomicLong queuedResultBytes() {
         return queuedResultBytes;
+    }
+
+    /** Returns the log, or null if the endpoint does not serve it. */
+    @Nullable
+    ServedLog log() {
+        return log;
     }
 
     RateLimitedLog warnings() {

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.client.endpoint;
 
 import io.netty.channel.Channel;
+import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessageKind;
 import io.paxos.transport.netty.connect.FailureText;
@@ -11,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands, reads and watches of one connection. Passes them to the node, and converts the node's reports into
- * answers. Commands that arrive together go to the node as one batch. Runs on the event loop.
+ * The requests of one connection. Passes them to the node, and converts the node's reports into answers.
+ * Commands that arrive together go to the node as one batch. Runs on the event loop.
  */
 final class EndpointRequests {
     private final EndpointContext endpoint;
@@ -22,6 +23,7 @@ final class EndpointRequests {
     private final CommandIntake intake;
     private final EndpointSessions sessions;
     private final EndpointReads reads;
+    private final EndpointLog log;
     private @Nullable Future<?> retryTimer;
 
     /** Null unless the protocol version has watches. */
@@ -35,6 +37,7 @@ final class EndpointRequests {
         this.intake = new CommandIntake(endpoint.gateway());
         this.sessions = new EndpointSessions(endpoint, connection, intake);
         this.reads = new EndpointReads(endpoint.gateway(), memory, connection::enqueue);
+        this.log = new EndpointLog(endpoint, connection, channel, memory);
     }
 
     void allowWatches() {
@@ -49,6 +52,7 @@ final class EndpointRequests {
         sessions.detachAll();
         intake.clear();
         reads.clear();
+        log.clear();
         if (watches != null) {
             watches.clear();
         }
@@ -74,10 +78,20 @@ final class EndpointRequests {
             watches.add(subscribe.id(), subscribe.query());
         } else if (message instanceof ClientMessage.Unsubscribe unsubscribe && watches != null) {
             watches.remove(unsubscribe.id());
+        } else if (message instanceof ClientMessage.Fetch fetch && hasLogMessages()) {
+            log.fetch(fetch);
+        } else if (message instanceof ClientMessage.Locate locate && hasLogMessages()) {
+            log.locate(locate);
+        } else if (message instanceof ClientMessage.Hold hold && hasLogMessages()) {
+            log.hold(hold);
         } else {
             connection.onViolation("a message that clients of version " + connection.version() + " do not send: "
                     + ClientMessageKind.of(message));
         }
+    }
+
+    private boolean hasLogMessages() {
+        return connection.version() >= ClientCodec.VERSION_WITH_LOG;
     }
 
     private void refuseIfViolation(@Nullable String violation) {
@@ -109,12 +123,17 @@ final class EndpointRequests {
         }
     }
 
-    /** Continues the deferred reads and the watches, if the client can receive their answers. */
+    /** Continues the deferred reads, watches and fetches, if the client can receive their answers. */
     void resume() {
         if (connection.isServing() && channel.isWritable()) {
             reads.resume();
             resumeWatches();
         }
+        resumeFetches();
+    }
+
+    void resumeFetches() {
+        log.resume();
     }
 
     void resumeWatches() {
@@ -160,7 +179,7 @@ final class EndpointRequests {
 
     /** See {@link MemoryAccount.Connection#isBusy}. */
     boolean isBusy() {
-        return intake.isRefused() || reads.isBusy() || (watches != null && watches.isBusy());
+        return intake.isRefused() || reads.isBusy() || log.isBusy() || (watches != null && watches.isBusy());
     }
 
     /** See {@link MemoryAccount.Connection#heldBytes}. */

@@ -41,6 +41,9 @@ public final class ClientCodec {
     /** The first protocol version with {@link ClientMessage.Founded}. */
     public static final int VERSION_WITH_FOUNDING = 4;
 
+    /** The first protocol version with {@link ClientMessage.Fetch} and the other messages about the log. */
+    public static final int VERSION_WITH_LOG = 4;
+
     /** The newest protocol version. */
     public static final int VERSION_MAX = 4;
 
@@ -118,6 +121,12 @@ public final class ClientCodec {
                 in.getInt(start + HEADER_CHECKSUM_OFFSET),
                 checksum(in, start, start + HEADER_CHECKSUM_OFFSET));
         return length;
+    }
+
+    /** Like {@link #lengthOf}, but accepts a longer {@link ClientMessage.Page}, because one entry must always fit. */
+    public static int lengthOfAnswer(ByteBuffer in, int frameBytesMax) {
+        boolean isPage = in.getShort(in.position() + KIND_OFFSET) == ClientMessageKind.PAGE.code();
+        return lengthOf(in, isPage ? Math.max(frameBytesMax, ClientMessage.Page.FRAME_BYTES_MAX) : frameBytesMax);
     }
 
     /**

@@ -121,10 +121,13 @@ public final class ClientFields {
         if (message instanceof ClientMessage.Founded) {
             return 8 + 8;
         }
-        return 8; // Ping or Unsubscribe
+        if (message instanceof ClientMessage.Ping || message instanceof ClientMessage.Unsubscribe) {
+            return 8;
+        }
+        return LogFields.length(message);
     }
 
-    private static long textLength(String text) {
+    static long textLength(String text) {
         return 2L + Math.min(text.length(), TEXT_LENGTH_MAX);
     }
 
@@ -225,15 +228,15 @@ public final class ClientFields {
             out.putLong(rejected.sequence()).put((byte) (rejected.neverForwarded() ? 1 : 0));
             write(rejected.text(), out);
         } else {
-            throw new IllegalStateException("there is no encoding for " + message);
+            LogFields.write(message, out);
         }
     }
 
-    private static void write(SessionId session, ByteBuffer out) {
+    static void write(SessionId session, ByteBuffer out) {
         out.putLong(session.owner()).putLong(session.tag());
     }
 
-    private static void write(@Nullable Position position, ByteBuffer out) {
+    static void write(@Nullable Position position, ByteBuffer out) {
         out.putLong(position == null ? 0 : position.slot()).putInt(position == null ? 0 : position.index());
     }
 
@@ -244,7 +247,7 @@ public final class ClientFields {
     }
 
     /** Replaces everything except printable ASCII, because the receiver may log the text. */
-    private static void write(String text, ByteBuffer out) {
+    static void write(String text, ByteBuffer out) {
         int length = Math.min(text.length(), TEXT_LENGTH_MAX);
         out.putShort((short) length);
         for (int i = 0; i < length; i++) {
@@ -288,6 +291,10 @@ public final class ClientFields {
             case SUBSCRIBE -> new ClientMessage.Subscribe(in.getLong(), readBytes(in));
             case UNSUBSCRIBE -> new ClientMessage.Unsubscribe(in.getLong());
             case FOUNDED -> new ClientMessage.Founded(new FoundingId(in.getLong(), in.getLong()));
+            case FETCH -> LogFields.readFetch(in);
+            case LOCATE -> new ClientMessage.Locate(in.getLong(), readFlag(in));
+            case HOLD -> LogFields.readHold(in);
+            case PAGE -> LogFields.readPage(in);
             case PING -> new ClientMessage.Ping(in.getLong());
             case PONG -> new ClientMessage.Pong(in.getLong(), requireNotNegative("agreed time", in.getLong()));
         };
@@ -368,7 +375,7 @@ public final class ClientFields {
         return count;
     }
 
-    private static byte[] readBytes(ByteBuffer in) {
+    static byte[] readBytes(ByteBuffer in) {
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
             throw new BufferUnderflowException();
@@ -389,11 +396,11 @@ public final class ClientFields {
         return flag == 1;
     }
 
-    private static SessionId readSession(ByteBuffer in) {
+    static SessionId readSession(ByteBuffer in) {
         return new SessionId(in.getLong(), in.getLong());
     }
 
-    private static @Nullable Position readPosition(ByteBuffer in) {
+    static @Nullable Position readPosition(ByteBuffer in) {
         long slot = in.getLong();
         int index = in.getInt();
         if (slot == 0 && index == 0) {
@@ -412,7 +419,7 @@ public final class ClientFields {
         return new LeaderHint(node, host, port);
     }
 
-    private static String readText(ByteBuffer in) {
+    static String readText(ByteBuffer in) {
         int length = Short.toUnsignedInt(in.getShort());
         if (length > TEXT_LENGTH_MAX || length > in.remaining()) {
             throw new MalformedFrameException("text: " + length + " characters is outside the allowed range 0.."
@@ -447,7 +454,7 @@ public final class ClientFields {
     }
 
     /** An unknown code is an error, because a new code requires a new protocol version. */
-    private static <C extends Coded> C ofCode(C[] all, byte code) {
+    static <C extends Coded> C ofCode(C[] all, byte code) {
         for (C constant : all) {
             if (constant.code() == code) {
                 return constant;
@@ -468,7 +475,7 @@ public final class ClientFields {
         return (int) requirePositive(field, (long) value);
     }
 
-    private static long requireNotNegative(String field, long value) {
+    static long requireNotNegative(String field, long value) {
         if (value < 0) {
             throw new MalformedFrameException(field + ": " + value + " must not be negative");
         }

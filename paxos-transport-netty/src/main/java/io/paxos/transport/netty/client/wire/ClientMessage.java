@@ -4,8 +4,11 @@ package io.paxos.transport.netty.client.wire;
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.model.Command;
+import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
+import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
+import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
@@ -140,6 +143,57 @@ public sealed interface ClientMessage {
      */
     record Founded(FoundingId founding) implements ClientMessage {}
 
+    /**
+     * Requests a page of the log. Requires protocol version 4.
+     *
+     * @param id chosen by the client, and repeated in the {@link Page}
+     * @param waitMillis the maximum wait for an entry. The node may send an empty page earlier
+     */
+    record Fetch(long id, Position from, int waitMillis) implements ClientMessage {
+
+        /** Maximum number of open fetches on one connection. Locates and holds together have the same limit. */
+        public static final int OPEN_MAX = 16;
+    }
+
+    /** Requests the first readable position of the log, or its end. Requires protocol version 4. */
+    record Locate(long id, boolean isEnd) implements ClientMessage {}
+
+    /**
+     * Sets, moves or releases a hold on the log. Requires protocol version 4.
+     *
+     * @param from null to release the hold
+     */
+    record Hold(long id, HoldName name, @Nullable Position from) implements ClientMessage {}
+
+    /**
+     * Answers a {@link Fetch}, {@link Locate} or {@link Hold}.
+     *
+     * @param next the position of the next fetch, or the located one. With {@link LogStatus#TRIMMED}, it is the first
+     *     readable position. Otherwise it is {@link Position#FIRST}
+     * @param appliedSlot the node's last applied slot; 0 unless a fetch is answered
+     * @param text the explanation of a failure
+     */
+    record Page(long id, LogStatus status, Position next, long appliedSlot, String text, List<Entry> entries)
+            implements ClientMessage {
+
+        /** Maximum length of a frame with one entry. Such a frame may exceed the client's limit. */
+        public static final int FRAME_BYTES_MAX = 65 << 20;
+
+        /** Returns a successful answer without entries. */
+        public static Page at(long id, Position position) {
+            return new Page(id, LogStatus.ANSWERED, position, 0, "", List.of());
+        }
+
+        public static Page failed(long id, LogStatus status, String text) {
+            return new Page(id, status, Position.FIRST, 0, text, List.of());
+        }
+
+        public static Page disabled(long id, NodeId node) {
+            return failed(
+                    id, LogStatus.DISABLED, node + " does not serve its log; upgrade it, and call logReads(true)");
+        }
+    }
+
     /** Answers to reads and watches. */
     record Answers(List<ReadAnswer> answers) implements ClientMessage {}
 
@@ -205,6 +259,32 @@ public sealed interface ClientMessage {
         private final int code;
 
         Reason(int code) {
+            this.code = code;
+        }
+
+        @Override
+        public int code() {
+            return code;
+        }
+    }
+
+    /** The outcome of a request about the log. Codes 1 to 6 are those of {@link ReadStatus}. */
+    enum LogStatus implements Coded {
+        ANSWERED(1),
+        NO_LEADER(2),
+        TIMED_OUT(3),
+        OVERLOADED(4),
+        CLOSED(5),
+        FAILED(6),
+        TRIMMED(9),
+        /** The endpoint does not serve the log. */
+        DISABLED(10),
+        /** The position lies beyond the end of the log. */
+        BEYOND_END(11);
+
+        private final int code;
+
+        LogStatus(int code) {
             this.code = code;
         }
 

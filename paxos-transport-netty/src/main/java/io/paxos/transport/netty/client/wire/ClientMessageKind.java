@@ -24,7 +24,11 @@ public enum ClientMessageKind {
     REJECTED(17, ClientMessage.Rejected.class),
     SUBSCRIBE(18, ClientMessage.Subscribe.class),
     UNSUBSCRIBE(19, ClientMessage.Unsubscribe.class),
-    FOUNDED(20, ClientMessage.Founded.class);
+    FOUNDED(20, ClientMessage.Founded.class),
+    FETCH(21, ClientMessage.Fetch.class),
+    LOCATE(22, ClientMessage.Locate.class),
+    HOLD(23, ClientMessage.Hold.class),
+    PAGE(24, ClientMessage.Page.class);
 
     private static final ClientMessageKind[] ALL = values();
 

@@ -93,7 +93,7 @@ public class ClientCodecTest {
     void invalidFieldsAreRefusedDespiteValidChecksums() {
         ClientMessage gap = new ClientMessage.Gap(new SessionId(0, 1), 1);
         assertMalformed(gap, 16, 0L, "due: 0 must be above zero");
-        assertMalformed(new ClientMessage.Ping(1), -14, 21L << 48, "kind: 21 is outside the allowed range 1..20");
+        assertMalformed(new ClientMessage.Ping(1), -14, 25L << 48, "kind: 25 is outside the allowed range 1..24");
         ClientMessage submit = ClientSamples.goldens().get("submit");
         assertMalformed(submit, 0, (long) Integer.MAX_VALUE << 32, "count of commands: 2147483647");
         assertMalformed(submit, 0, 0L, "count of commands: 0");
@@ -102,6 +102,11 @@ public class ClientCodecTest {
         assertMalformed(ClientSamples.goldens().get("refusal"), 0, 0x0900_0141_0000_0000L, "Reason: code 9");
         assertMalformed(ClientSamples.goldens().get("refused"), 24, null, "refusal: code 0");
         assertMalformed(ClientSamples.goldens().get("reads"), 12, 0L, "read level: code 0");
+        assertMalformed(ClientSamples.goldens().get("fetch"), 16, 0xffff_ffffL, "wait: -1 must not be negative");
+        assertMalformed(ClientSamples.goldens().get("fetch"), 8, 0L, "slot");
+        assertMalformed(ClientSamples.goldens().get("hold"), 10, 0x2f2f_2f2f_2f2f_2f00L, "hold name: use 1 to 64");
+        assertMalformed(ClientSamples.goldens().get("page"), 8, null, "LogStatus: code 0");
+        assertMalformed(ClientSamples.goldens().get("page"), 31, 3L << 32, "count of entries: 3");
     }
 
     /** Puts a long (or a zero byte) into the body at that offset, and corrects the checksums. */

@@ -3,7 +3,9 @@ package io.paxos.transport.netty.client.wire;
 
 import io.paxos.ReadLevel;
 import io.paxos.model.Command;
+import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
+import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -11,6 +13,7 @@ import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.client.wire.ClientMessage.LogStatus;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
@@ -78,6 +81,13 @@ public final class ClientSamples {
         all.put("subscribe", new ClientMessage.Subscribe(-7, ascii("sum")));
         all.put("unsubscribe", new ClientMessage.Unsubscribe(-7));
         all.put("founded", new ClientMessage.Founded(new FoundingId(0x0102030405060708L, -2)));
+        all.put("fetch", new ClientMessage.Fetch(9, new Position(1_000, 2), 1_000));
+        all.put("locate", new ClientMessage.Locate(10, true));
+        all.put("hold", new ClientMessage.Hold(11, new HoldName("billing"), new Position(1_000, 2)));
+        List<Entry> entries = List.of(
+                new Entry(new Position(1_000, 2), 123_456, SESSION, ascii("add 5")),
+                new Entry(new Position(1_001, 0), 123_457, SESSION, new byte[0]));
+        all.put("page", new ClientMessage.Page(9, LogStatus.ANSWERED, new Position(1_002, 0), 1_005, "", entries));
         return all;
     }
 }

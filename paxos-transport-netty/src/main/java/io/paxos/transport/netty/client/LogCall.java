@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.LogPage;
+import io.paxos.model.HoldName;
+import io.paxos.model.Position;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A call of the client's {@link LogReader}, which the caller passes to the event loop. */
+sealed interface LogCall {
+
+    CompletableFuture<?> future();
+
+    /** Returns when the call fails, on the client's clock. */
+    long deadlineMillis();
+
+    /** @param waitUntilMillis from this time on, an empty page completes the call */
+    record Read(Position from, long waitUntilMillis, long deadlineMillis, CompletableFuture<LogPage> future)
+            implements LogCall {}
+
+    record Bound(boolean isEnd, long deadlineMillis, CompletableFuture<Position> future) implements LogCall {}
+
+    /** @param from null to release the hold */
+    record HoldChange(HoldName name, @Nullable Position from, long deadlineMillis, CompletableFuture<Void> future)
+            implements LogCall {}
+}

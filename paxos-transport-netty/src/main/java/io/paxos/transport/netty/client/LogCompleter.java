@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.LogTrimmedException;
+import io.paxos.Outcome;
+import io.paxos.PaxosException;
+import io.paxos.ReadRefusal;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.transport.netty.client.wire.ClientMessage.Page;
+import java.util.Collections;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Completes the futures of {@link LogCall}s, and converts the answers of nodes into exceptions. */
+final class LogCompleter {
+    private final InFlightLimiter limiter;
+    private final FutureCompleter completer;
+    private final Supplier<String> addresses;
+
+    /** @param addresses describes the state of each connection */
+    LogCompleter(InFlightLimiter limiter, FutureCompleter completer, Supplier<String> addresses) {
+        this.limiter = limiter;
+        this.completer = completer;
+        this.addresses = addresses;
+    }
+
+    <T> void complete(CompletableFuture<T> future, @Nullable T value) {
+        limiter.releaseRead();
+        completer.add(() -> future.complete(value));
+    }
+
+    void fail(LogCall call, RuntimeException failure) {
+        limiter.releaseRead();
+        completer.add(() -> call.future().completeExceptionally(failure));
+    }
+
+    /** Fails the call with a {@link io.paxos.NodeClosedException}, which also ends a subscription. */
+    void failAsClosed(LogCall call) {
+        fail(call, exceptionOf(Outcome.Reason.CLOSED, "the client is closed"));
+    }
+
+    /** Returns the exception for a node's refusal. Null means that no node has answered. */
+    RuntimeException failureOf(@Nullable Page refusal) {
+        if (refusal == null) {
+            return exceptionOf(Outcome.Reason.NO_LEADER, "no node answered in time: " + addresses.get());
+        }
+        return switch (refusal.status()) {
+            case NO_LEADER -> exceptionOf(Outcome.Reason.NO_LEADER, refusal.text());
+            case OVERLOADED -> exceptionOf(Outcome.Reason.OVERLOADED, refusal.text());
+            case TIMED_OUT -> new RemoteReadException(ReadRefusal.TIMED_OUT, refusal.text());
+            case CLOSED -> new RemoteReadException(ReadRefusal.CLOSED, refusal.text());
+            case DISABLED -> RemoteReadException.logNotServed(refusal.text());
+            case BEYOND_END -> new IllegalArgumentException(refusal.text());
+            case FAILED, ANSWERED, TRIMMED -> new RemoteReadException(ReadRefusal.FAILED, refusal.text());
+        };
+    }
+
+    /** @param firstByNode the first readable position of each node that has trimmed the position */
+    static LogTrimmedException trimmed(Position from, Map<NodeId, Position> firstByNode) {
+        return new LogTrimmedException(
+                from,
+                Collections.min(firstByNode.values()).slot(),
+                firstByNode.keySet().stream().sorted().toList());
+    }
+
+    /** The core creates its exceptions only from outcomes. */
+    private static PaxosException exceptionOf(Outcome.Reason reason, String detail) {
+        try {
+            new Outcome.Refused(reason, detail).resultOrThrow();
+        } catch (PaxosException failure) {
+            return failure;
+        }
+        throw new IllegalStateException("a refusal has returned a result");
+    }
+}

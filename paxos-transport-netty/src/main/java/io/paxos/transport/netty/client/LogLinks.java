@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.Fetch;
+import io.paxos.transport.netty.client.wire.ClientMessage.LogStatus;
+import io.paxos.transport.netty.client.wire.ClientMessage.Page;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client's connections, as the reader of the log sees them. Knows which nodes serve their log, matches answers with
+ * requests, and chooses the node to read from. Runs on the event loop.
+ */
+final class LogLinks {
+    static final int NONE = NodeSelector.NONE;
+
+    /** The time before a request goes again to a node that has refused it. */
+    static final int PAUSE_MILLIS = 100;
+
+    /** Receives the outcome of one request. */
+    interface Receiver {
+        /** @param answer null if the connection has closed, or the node does not serve its log */
+        void onAnswer(@Nullable Page answer, long nowMillis);
+    }
+
+    private record Request(boolean isFetch, long dueMillis, Receiver receiver) {}
+
+    private static final class LinkState {
+        private final Map<Long, Request> requests = new HashMap<>();
+        private int fetches;
+        private boolean isDisabled;
+
+        /** Whether the node served its log at its last answer. It stays set while the node is disconnected. */
+        private boolean hasServed;
+
+        private long avoidedUntilMillis = Long.MIN_VALUE;
+    }
+
+    private final List<NodeConnection> links;
+    private final List<LinkState> states = new ArrayList<>();
+    private final int answerMillis;
+    private int current = NONE;
+    private long lastId;
+
+    LogLinks(List<NodeConnection> links, int answerMillis) {
+        this.links = links;
+        this.answerMillis = answerMillis;
+    }
+
+    void addNode() {
+        states.add(new LinkState());
+    }
+
+    int size() {
+        return states.size();
+    }
+
+    NodeId node(int link) {
+        return links.get(link).node();
+    }
+
+    /** Returns whether the node is connected, and has not refused to serve its log. */
+    boolean serves(int link) {
+        return links.get(link).isOpen() && links.get(link).supportsLog() && !states.get(link).isDisabled;
+    }
+
+    /** Returns whether the condition holds for each node that {@link #serves}. */
+    boolean allServing(IntPredicate condition) {
+        return IntStream.range(0, size()).filter(this::serves).allMatch(condition);
+    }
+
+    /** Returns whether an answer of the node is overdue. */
+    boolean isSilent(int link, long nowMillis) {
+        return states.get(link).requests.values().stream().anyMatch(request -> nowMillis >= request.dueMillis);
+    }
+
+    /** Returns whether the first attempt to reach a node is still in progress. */
+    boolean isStarting() {
+        return links.stream().anyMatch(NodeConnection::isInFirstAttempt);
+    }
+
+    /** Returns whether a further node may connect in a moment, because its connection is new or was lost recently. */
+    boolean expectsConnection(long nowMillis) {
+        return isStarting()
+                || links.stream().anyMatch(link -> !link.isOpen() && nowMillis - link.lastOpenMillis() < answerMillis);
+    }
+
+    /** Returns the refusal if no node serves its log, or else null. A node that has served it may still return. */
+    @Nullable
+    Page refusalOfAll() {
+        int refusing = NONE;
+        for (int link = size() - 1; link >= 0; link--) {
+            boolean isOpen = links.get(link).isOpen();
+            if (isOpen ? serves(link) : states.get(link).hasServed) {
+                return null;
+            }
+            refusing = isOpen ? link : refusing;
+        }
+        return refusing == NONE || isStarting() ? null : Page.disabled(0, node(refusing));
+    }
+
+    boolean hasCapacity(int link, boolean isFetch) {
+        LinkState state = states.get(link);
+        return (isFetch ? state.fetches : state.requests.size() - state.fetches) < Fetch.OPEN_MAX;
+    }
+
+    /** Returns the best of the allowed nodes, or {@link #NONE}. Among equal nodes, the previous choice stays. */
+    int choose(IntPredicate isAllowed, boolean isFetch, long nowMillis) {
+        int start = current == NONE ? (int) ClientSettings.randomBelow(size()) : current;
+        int best = NONE;
+        for (int i = 0; i < size(); i++) {
+            int link = (start + i) % size();
+            if (serves(link)
+                    && hasCapacity(link, isFetch)
+                    && isAllowed.test(link)
+                    && (best == NONE || rank(link, nowMillis) < rank(best, nowMillis))) {
+                best = link;
+            }
+        }
+        if (best != NONE && (current == NONE || hasCapacity(current, isFetch))) {
+            current = best;
+        }
+        return best;
+    }
+
+    /** A lower rank is better. The leader has the most work, and a node without a leader may be cut off. */
+    private int rank(int link, long nowMillis) {
+        if (isSilent(link, nowMillis)) {
+            return 4;
+        }
+        if (nowMillis < states.get(link).avoidedUntilMillis) {
+            return 3;
+        }
+        NodeId leader = links.get(link).reportedLeader().node();
+        if (leader.isNone()) {
+            return 2;
+        }
+        return leader.equals(node(link)) ? 1 : 0;
+    }
+
+    /** Makes {@link #choose} prefer the other nodes for a while. */
+    void avoid(int link, long nowMillis) {
+        states.get(link).avoidedUntilMillis = nowMillis + answerMillis;
+    }
+
+    /**
+     * Sends a request, and returns when its answer is overdue.
+     *
+     * @param request creates the message from its id
+     */
+    long send(int link, LongFunction<ClientMessage> request, Receiver receiver, long nowMillis) {
+        ClientMessage message = request.apply(++lastId);
+        long dueMillis = nowMillis + answerMillis + (message instanceof Fetch fetch ? fetch.waitMillis() : 0);
+        LinkState state = states.get(link);
+        state.requests.put(lastId, new Request(message instanceof Fetch, dueMillis, receiver));
+        state.fetches += message instanceof Fetch ? 1 : 0;
+        links.get(link).send(message);
+        return dueMillis;
+    }
+
+    void onAnswer(int link, Page answer, long nowMillis) {
+        LinkState state = states.get(link);
+        Request request = state.requests.remove(answer.id());
+        if (request != null) {
+            state.fetches -= request.isFetch ? 1 : 0;
+            state.isDisabled = answer.status() == LogStatus.DISABLED;
+            state.hasServed = !state.isDisabled;
+            request.receiver.onAnswer(state.isDisabled ? null : answer, nowMillis);
+        }
+    }
+
+    void onClosed(int link, long nowMillis) {
+        LinkState state = states.get(link);
+        List<Request> lost = List.copyOf(state.requests.values());
+        state.hasServed |= state.fetches > 0;
+        state.requests.clear();
+        state.fetches = 0;
+        state.isDisabled = false;
+        lost.forEach(request -> request.receiver.onAnswer(null, nowMillis));
+    }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.LogPage;
+import io.paxos.LogReader;
+import io.paxos.model.HoldName;
+import io.paxos.model.Position;
+import io.paxos.transport.netty.connect.SettingRange;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link LogReader} of a client. It checks each call, and passes it to {@link RemoteLog}. Thread-safe. */
+final class RemoteLogReader implements LogReader {
+    private static final Duration WAIT_MAX = Duration.ofDays(1);
+
+    private final ClientLoop loop;
+    private final long timeoutMillis;
+    private final Runnable prepareToWait;
+    private final Supplier<RemoteReadException> tooManyReads;
+
+    RemoteLogReader(
+            ClientLoop loop, long timeoutMillis, Runnable prepareToWait, Supplier<RemoteReadException> tooManyReads) {
+        this.loop = loop;
+        this.timeoutMillis = timeoutMillis;
+        this.prepareToWait = prepareToWait;
+        this.tooManyReads = tooManyReads;
+    }
+
+    @Override
+    public CompletableFuture<LogPage> read(Position from, Duration wait) {
+        Objects.requireNonNull(from, "from");
+        long untilMillis = loop.nowMillis() + SettingRange.requireMillis("wait", wait, Duration.ZERO, WAIT_MAX);
+        LogCall.Read call = new LogCall.Read(from, untilMillis, untilMillis + timeoutMillis, new CompletableFuture<>());
+        submit(call);
+        return call.future();
+    }
+
+    @Override
+    public LogPage readAndWait(Position from, Duration wait) throws InterruptedException {
+        prepareToWait.run();
+        CompletableFuture<LogPage> page = read(from, wait);
+        try {
+            return page.get();
+        } catch (InterruptedException interrupted) {
+            page.cancel(false);
+            throw interrupted;
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof RuntimeException cause) {
+                throw cause;
+            }
+            throw new IllegalStateException("the future of a page failed unexpectedly", failed);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Position> first() {
+        return locate(false);
+    }
+
+    @Override
+    public CompletableFuture<Position> end() {
+        return locate(true);
+    }
+
+    private CompletableFuture<Position> locate(boolean isEnd) {
+        LogCall.Bound call = new LogCall.Bound(isEnd, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
+        submit(call);
+        return call.future();
+    }
+
+    @Override
+    public CompletableFuture<Void> hold(String name, Position from) {
+        return changeHold(name, Objects.requireNonNull(from, "from"));
+    }
+
+    @Override
+    public CompletableFuture<Void> release(String name) {
+        return changeHold(name, null);
+    }
+
+    private CompletableFuture<Void> changeHold(String name, @Nullable Position from) {
+        LogCall.HoldChange call = new LogCall.HoldChange(
+                new HoldName(name), from, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
+        submit(call);
+        return call.future();
+    }
+
+    private void submit(LogCall call) {
+        if (loop.isSaturated() || !loop.limiter().reserveRead()) {
+            call.future().completeExceptionally(tooManyReads.get());
+        } else {
+            loop.submit(call);
+        }
+    }
+}
