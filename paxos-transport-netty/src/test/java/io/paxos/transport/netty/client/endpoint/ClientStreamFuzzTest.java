@@ -14,6 +14,7 @@ import io.paxos.ReadReceiver;
 import io.paxos.build.Effort;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
+import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
@@ -46,11 +47,15 @@ class ClientStreamFuzzTest {
             (ClientMessage.Submit) ClientSamples.goldens().get("submit");
 
     private static final byte[] STREAM = concat(List.of(
-            ClientSamples.goldens().get("hello"),
+            new ClientMessage.Hello(1, ClientCodec.VERSION_MAX, 4 << 20, "orders", "till-7"),
             ClientSamples.goldens().get("attach"),
             SUBMIT,
             ClientSamples.goldens().get("reads"),
             ClientSamples.goldens().get("ping"),
+            new ClientMessage.Fetch(9, Position.FIRST, 1_000),
+            ClientSamples.goldens().get("fetch"),
+            ClientSamples.goldens().get("locate"),
+            ClientSamples.goldens().get("hold"),
             SUBMIT,
             ClientSamples.goldens().get("detach")));
 
@@ -111,6 +116,7 @@ class ClientStreamFuzzTest {
             channel.finishAndReleaseAll();
             assertEquals(0, served.unidentified().size());
             assertEquals(0, served.connections());
+            assertEquals(List.of(), recorder.watchers);
         } catch (Throwable thrown) { // an Error counts as well
             throw new AssertionError(replay, thrown);
         }
@@ -188,7 +194,7 @@ class ClientStreamFuzzTest {
     }
 
     /** Answers everything at once, and remembers the commands. */
-    private static final class Recorder extends SilentGateway {
+    private static final class Recorder extends ListGateway {
         private final List<Command> commands = new ArrayList<>();
         private SessionReceiver receiver;
         private boolean closed;
