@@ -330,6 +330,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
     }
 
     /** Returns the reader of this node's log. It allows 256 open reads. */
+    @Override
     public LogReader reader() {
         return logReader;
     }

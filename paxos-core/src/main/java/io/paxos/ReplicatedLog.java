@@ -83,6 +83,9 @@ public interface ReplicatedLog {
      */
     Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener);
 
+    /** Returns the reader of the applied commands. A client needs endpoints with {@code logReads(true)}. */
+    LogReader reader();
+
     /**
      * Waits until a command is likely to succeed.
      *

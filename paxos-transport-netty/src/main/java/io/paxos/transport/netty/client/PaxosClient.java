@@ -352,6 +352,7 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
      * <p>Each call counts towards {@link PaxosClientBuilder#inFlightReadsMax}. At most 16 reads wait at each node.
      * Further reads alternate with them, and can see an entry some seconds late.
      */
+    @Override
     public LogReader reader() {
         return reader;
     }

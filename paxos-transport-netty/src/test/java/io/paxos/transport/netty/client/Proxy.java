@@ -64,7 +64,13 @@ final class Proxy implements AutoCloseable {
         try {
             while (true) {
                 Socket client = server.accept();
-                Socket node = new Socket(InetAddress.getLoopbackAddress(), target);
+                Socket node;
+                try {
+                    node = new Socket(InetAddress.getLoopbackAddress(), target);
+                } catch (IOException endpointIsDown) {
+                    closeQuietly(client);
+                    continue;
+                }
                 client.setTcpNoDelay(true);
                 node.setTcpNoDelay(true);
                 sockets.add(client);

@@ -102,8 +102,14 @@ class EndpointLogTest {
         }
         assertEquals(
                 List.of(
-                        Page.failed(17, LogStatus.OVERLOADED, "n1 allows 16 open fetches per connection; wait for earlier answers"),
-                        Page.failed(117, LogStatus.OVERLOADED, "n1 has too many open requests about its log; wait for earlier answers")),
+                        Page.failed(
+                                17,
+                                LogStatus.OVERLOADED,
+                                "n1 allows 16 open fetches per connection; wait for earlier answers"),
+                        Page.failed(
+                                117,
+                                LogStatus.OVERLOADED,
+                                "n1 has too many open requests about its log; wait for earlier answers")),
                 client.received());
     }
 

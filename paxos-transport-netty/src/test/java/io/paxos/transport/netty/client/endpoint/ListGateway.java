@@ -60,7 +60,9 @@ class ListGateway extends SilentGateway implements LogReader {
             throw new IllegalArgumentException("position " + from + " is beyond the end");
         }
         return new LogPage(
-                entries.subList((int) from.slot() - 1, entries.size()), new Position(entries.size() + 1, 0), entries.size());
+                entries.subList((int) from.slot() - 1, entries.size()),
+                new Position(entries.size() + 1, 0),
+                entries.size());
     }
 
     @Override

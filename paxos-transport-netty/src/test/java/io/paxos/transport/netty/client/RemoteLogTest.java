@@ -1,0 +1,320 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.LogPage;
+import io.paxos.LogReader;
+import io.paxos.LogTrimmedException;
+import io.paxos.NodeClosedException;
+import io.paxos.Outcome;
+import io.paxos.PaxosNode;
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.model.Entry;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.testing.TestCluster;
+import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.Fetch;
+import java.io.DataInput;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Reads the log of real nodes, over real sockets. The client reaches each node through a proxy. */
+@Timeout(60)
+class RemoteLogTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final String NOT_SERVED = "n1 does not serve its log; upgrade it, and call logReads(true)";
+
+    private final TestCluster<StateMachine> cluster =
+            TestCluster.<StateMachine>builder(Stateless::new).build();
+    private final Map<Integer, NettyClientEndpoint> endpoints = new TreeMap<>();
+    private final Map<Integer, Integer> ports = new TreeMap<>();
+    private final Map<Integer, Proxy> proxies = new TreeMap<>();
+    private final List<PaxosClient> clients = new ArrayList<>();
+    private int written;
+
+    /** Has no state, but supports snapshots, so that nodes trim their logs. */
+    private static final class Stateless implements StateMachine {
+        @Override
+        public byte[] apply(Entry entry) {
+            return new byte[0];
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(DataInput in) {}
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        clients.forEach(client -> client.close(Duration.ofMillis(1)));
+        for (Proxy proxy : proxies.values()) {
+            proxy.close();
+        }
+        endpoints.values().forEach(NettyClientEndpoint::close);
+        cluster.close();
+    }
+
+    private void start(boolean... logReads) throws IOException {
+        cluster.startAll();
+        for (int number = 1; number <= 3; number++) {
+            serve(number, logReads[number - 1]);
+            proxies.put(number, new Proxy(ports.get(number)));
+        }
+    }
+
+    private void serve(int number, boolean logReads) throws IOException {
+        NettyClientEndpoint endpoint = NettyClientEndpoint.on("127.0.0.1", ports.getOrDefault(number, 0))
+                .gateway(cluster.node(number).clients())
+                .logReads(logReads)
+                .bufferBytesMax(16 << 20)
+                .start();
+        endpoints.put(number, endpoint);
+        ports.put(number, endpoint.localAddress().getPort());
+    }
+
+    private PaxosClient connect(Consumer<PaxosClientBuilder> settings) {
+        PaxosClientBuilder builder = PaxosClient.builder().timeout(TIMEOUT).answerTimeout(Duration.ofMillis(400));
+        proxies.values().forEach(proxy -> builder.address("127.0.0.1", proxy.port()));
+        settings.accept(builder);
+        clients.add(builder.connect());
+        return clients.get(clients.size() - 1);
+    }
+
+    private LogReader reader() {
+        return connect(builder -> {}).reader();
+    }
+
+    /** Appends numbered commands, and returns the end of the log. */
+    private Position write(int count, int commandBytes) {
+        List<byte[]> commands = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            commands.add(ByteBuffer.allocate(commandBytes).putInt(written++).array());
+        }
+        cluster.leader().submitAll(commands, TIMEOUT).forEach(CompletableFuture::join);
+        return cluster.leader().reader().end().join();
+    }
+
+    private static List<Integer> numbersOf(LogPage page) {
+        return page.entries().stream()
+                .map(entry -> ByteBuffer.wrap(entry.command()).getInt())
+                .toList();
+    }
+
+    private static <T extends Throwable> T failureOf(Class<T> type, CompletableFuture<?> future) {
+        return assertInstanceOf(
+                type, assertThrows(CompletionException.class, future::join).getCause());
+    }
+
+    /** Lets a node trim as far as its holds allow, and returns its first position. */
+    private Position trim(int number) {
+        PaxosNode node = cluster.node(number);
+        for (int i = 0; i < 3; i++) {
+            write(1, 4);
+            node.reader().end().join();
+            node.snapshot().join();
+        }
+        return node.reader().first().join();
+    }
+
+    @Test
+    void smallFramesCarryEveryEntryOnceAndInOrder() throws Exception {
+        start(true, true, true);
+        write(300, 100);
+        write(1, 50_000);
+        Position end = write(300, 100);
+        LogReader reader = connect(builder -> builder.frameBytesMax(4_096)).reader();
+        assertEquals(Position.FIRST, reader.first().join());
+        assertEquals(end, reader.end().join());
+
+        List<Integer> numbers = new ArrayList<>();
+        for (Position from = Position.FIRST; numbers.size() < written; ) {
+            LogPage page = reader.readAndWait(from, TIMEOUT);
+            numbers.addAll(numbersOf(page));
+            from = page.next();
+        }
+        assertEquals(IntStream.range(0, written).boxed().toList(), numbers);
+        assertEquals(List.of(), reader.readAndWait(end, Duration.ofMillis(20)).entries());
+        failureOf(IllegalArgumentException.class, reader.read(new Position(1_000_000, 0), TIMEOUT));
+    }
+
+    @Test
+    void waitingReadsMoveToTheNodeThatStillAnswers() throws Exception {
+        start(true, true, true);
+        LogReader reader = reader();
+        Position end = write(1, 4);
+        reader.first().join();
+        List<CompletableFuture<LogPage>> pages = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            pages.add(reader.read(end, TIMEOUT));
+        }
+        reader.first().join(); // the nodes now have the fetches
+        List<PaxosNode> followers = cluster.followers();
+        endpoints.get(followers.get(0).clients().node().number()).close();
+        proxies.get(followers.get(1).clients().node().number()).hold(true);
+
+        write(1, 4);
+        pages.forEach(page -> assertEquals(List.of(1), numbersOf(page.join())));
+        reader.hold("billing", end).join();
+    }
+
+    @Test
+    void positionIsTrimmedOnlyIfNoNodeHasIt() throws Exception {
+        start(true, true, true);
+        write(1, 4);
+        Position lowest = trim(1);
+        assertTrue(lowest.slot() > 1 && trim(2).compareTo(lowest) > 0);
+        LogReader reader = reader();
+        assertEquals(0, numbersOf(reader.readAndWait(Position.FIRST, TIMEOUT)).get(0));
+        assertEquals(Position.FIRST, reader.first().join());
+
+        trim(3);
+        List<NodeId> all = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
+        String expected = new LogTrimmedException(Position.FIRST, lowest.slot(), all).getMessage();
+        assertEquals(
+                expected,
+                failureOf(LogTrimmedException.class, reader.read(Position.FIRST, TIMEOUT))
+                        .getMessage());
+        assertEquals(
+                expected,
+                failureOf(LogTrimmedException.class, reader.hold("late", Position.FIRST))
+                        .getMessage());
+        assertEquals(lowest, reader.first().join());
+        assertTrue(trim(1).compareTo(lowest) > 0, "the failed hold retains nothing");
+    }
+
+    @Test
+    void holdAndReleaseReachANodeThatConnectsLater() throws Exception {
+        start(true, true, true);
+        Position from = write(1, 4);
+        Position firstOfTwo = trim(2);
+        endpoints.get(3).close();
+        LogReader reader = reader();
+        reader.hold("billing", from).join();
+        assertTrue(trim(1).compareTo(from) <= 0);
+        assertEquals(firstOfTwo, trim(2), "a node that has trimmed the position holds from its first one");
+
+        reconnectThree(reader);
+        assertTrue(trim(3).compareTo(from) <= 0);
+
+        endpoints.get(3).close();
+        reader.release("billing").join();
+        reconnectThree(reader);
+        for (int number = 1; number <= 3; number++) {
+            assertTrue(trim(number).compareTo(firstOfTwo) > 0);
+        }
+    }
+
+    /** Returns once the client has sent its holds to n3 again. */
+    private void reconnectThree(LogReader reader) throws IOException {
+        serve(3, true);
+        cluster.await("the client to connect", () -> endpoints.get(3).connections() > 0);
+        endpoints.get(1).close();
+        endpoints.get(2).close();
+        reader.end().join(); // only n3 can answer, and it gets the holds first
+        serve(1, true);
+        serve(2, true);
+    }
+
+    @Test
+    void nodesThatDoNotServeTheirLogAreSkipped() throws Exception {
+        start(false, true, true);
+        proxies.get(2).forcesVersionOne = true;
+        write(1, 4);
+        LogReader reader = reader();
+        assertEquals(List.of(0), numbersOf(reader.readAndWait(Position.FIRST, TIMEOUT)));
+        reader.hold("billing", Position.FIRST).join();
+    }
+
+    @Test
+    void callsFailAtOnceIfNoNodeServesItsLog() throws Exception {
+        start(false, false, false);
+        proxies.get(2).forcesVersionOne = true;
+        LogReader reader =
+                connect(builder -> builder.timeout(Duration.ofDays(1))).reader();
+        for (CompletableFuture<?> call : List.of(
+                reader.read(Position.FIRST, TIMEOUT), reader.first(), reader.end(), reader.release("billing"))) {
+            RemoteReadException failure = failureOf(RemoteReadException.class, call);
+            assertEquals(NOT_SERVED, failure.getMessage());
+            assertFalse(failure.isTransient());
+        }
+    }
+
+    @Test
+    void closedClientFailsWaitingAndLaterCalls() throws Exception {
+        start(true, true, true);
+        PaxosClient client = connect(builder -> {});
+        CompletableFuture<LogPage> waiting = client.reader().read(Position.FIRST, Duration.ofDays(1));
+        client.close();
+        failureOf(NodeClosedException.class, waiting);
+        failureOf(NodeClosedException.class, client.reader().hold("billing", Position.FIRST));
+    }
+
+    @Test
+    void readersThatNeverReadTheirSocketsBlockNeitherWritersNorReaders() throws Exception {
+        start(true, false, false);
+        write(4, 500_000);
+        NettyClientEndpoint endpoint = endpoints.get(1);
+        List<Socket> stalled = new ArrayList<>();
+        try {
+            for (int i = 0; i < 10; i++) {
+                stalled.add(fetchWithoutReading(endpoint.localAddress()));
+            }
+            cluster.await("a stalled reader to be closed", () -> {
+                assertTrue(endpoint.bufferBytes() < endpoint.bufferBytesMax());
+                return endpoint.clientsClosedForMemory() > 0;
+            });
+            PaxosClient client = PaxosClient.builder()
+                    .address("127.0.0.1", ports.get(1))
+                    .timeout(TIMEOUT)
+                    .connect();
+            clients.add(client);
+            assertInstanceOf(Outcome.Done.class, client.executeAndWait(new byte[500_000], TIMEOUT));
+            assertEquals(
+                    0,
+                    numbersOf(client.reader().readAndWait(Position.FIRST, TIMEOUT))
+                            .get(0));
+        } finally {
+            for (Socket socket : stalled) {
+                socket.close();
+            }
+        }
+        cluster.await("the pages to be released", () -> endpoint.bufferBytes() < 1 << 20);
+    }
+
+    private static Socket fetchWithoutReading(InetSocketAddress address) throws IOException {
+        Socket socket = new Socket();
+        socket.setReceiveBufferSize(4_096);
+        socket.connect(address);
+        socket.getOutputStream().write(ClientCodec.encode(new ClientMessage.Hello(4, 4, 4 << 20, "", "stalled")));
+        for (int id = 0; id < Fetch.OPEN_MAX; id++) {
+            socket.getOutputStream().write(ClientCodec.encode(new Fetch(id, Position.FIRST, 0)));
+        }
+        return socket;
+    }
+}
