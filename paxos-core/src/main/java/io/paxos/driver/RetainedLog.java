@@ -29,6 +29,9 @@ public final class RetainedLog {
     private final LogHolds holds;
     private LogIndex index = LogIndex.startingAfter(0, 0);
 
+    /** The index at the latest snapshot. {@link #index} gets its sample only with the next applied slot. */
+    private LogIndex sampledIndex = index;
+
     /** The last slot that was trimmed from the journal and exists only in snapshots. */
     private long floor;
 
@@ -57,6 +60,7 @@ public final class RetainedLog {
     /** Continues with the state from the directory. Call before the first iteration. */
     public void restore(LogIndex restoredIndex, SortedMap<HoldName, Long> restoredHolds) {
         index = restoredIndex;
+        sampledIndex = restoredIndex;
         holds.restore(restoredHolds);
     }
 
@@ -135,6 +139,7 @@ public final class RetainedLog {
      */
     boolean trim(long allowed, LogIndex sampled) {
         long newFloor = isWanted() ? Math.min(allowed, wantedFloor(allowed, sampled)) : allowed;
+        sampledIndex = sampled;
         boolean rises = newFloor > floor;
         if (newFloor >= firstSlot()) {
             holds.all().forEach((name, slot) -> {
@@ -171,6 +176,6 @@ public final class RetainedLog {
     }
 
     LogStatus status() {
-        return new LogStatus(firstSlot(), index, holds.all(), droppedHolds);
+        return new LogStatus(firstSlot(), sampledIndex, holds.all(), droppedHolds);
     }
 }

@@ -394,7 +394,8 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
     private M newMachine(NodeId id) {
         M machine = releases.getOrDefault(id, machines).get();
         if (started.values().stream().anyMatch(each -> each.machine == machine)
-                && !machine.getClass().isHidden()) {
+                && !machine.getClass().isHidden()
+                && machine != StateMachine.NONE) {
             throw new IllegalArgumentException("the supplier must create a new state machine at each call");
         }
         return machine;

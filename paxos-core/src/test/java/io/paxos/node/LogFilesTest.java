@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.paxos.apply.LogIndex;
+import io.paxos.build.GoldenFile;
+import io.paxos.driver.LogRetention;
+import io.paxos.journal.MemoryStorage;
+import io.paxos.model.FoundingId;
+import io.paxos.model.HoldName;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class LogFilesTest {
+
+    static final FoundingId FOUNDING = new FoundingId(0x0102, 0x0304);
+
+    private static final LogIndex INDEX = LogIndex.of(
+            10,
+            List.of(new LogIndex.Note(12, 3, 2, 500)),
+            List.of(new LogIndex.Sample(10, 0, 400), new LogIndex.Sample(20, 4_096, 900)));
+    private static final SortedMap<HoldName, Long> HOLDS =
+            new TreeMap<>(Map.of(new HoldName("audit"), 11L, new HoldName("b-2"), 17L));
+
+    private final MemoryStorage storage = new MemoryStorage();
+    private final LogFiles files = new LogFiles(storage, LogRetention.DEFAULT);
+
+    @Test
+    void versionOneIsWrittenAndRead() throws IOException {
+        ByteBuffer index = ByteBuffer.wrap(GoldenFile.read("readers", "log-index-v1.hex"));
+        ByteBuffer holds = ByteBuffer.wrap(GoldenFile.read("readers", "log-holds-v1.hex"));
+
+        assertEquals(index, LogFileFormat.encodeIndex(FOUNDING, INDEX));
+        assertEquals(holds, LogFileFormat.encodeHolds(HOLDS));
+        assertEquals(index, LogFileFormat.encodeIndex(FOUNDING, LogFileFormat.decodeIndex(index, FOUNDING)));
+        assertEquals(HOLDS, LogFileFormat.decodeHolds(holds));
+    }
+
+    @Test
+    void everyChangedByteAndAnotherClusterAreRefused() {
+        byte[] index = LogFileFormat.encodeIndex(FOUNDING, INDEX).array();
+        for (int at = 0; at < index.length; at++) {
+            ByteBuffer damaged = ByteBuffer.wrap(index.clone()).put(at, (byte) (index[at] ^ 1));
+            assertThrows(IOException.class, () -> LogFileFormat.decodeIndex(damaged, FOUNDING));
+        }
+        assertThrows(IOException.class, () -> LogFileFormat.decodeIndex(ByteBuffer.wrap(index), new FoundingId(1, 2)));
+    }
+
+    @Test
+    void nothingIsWrittenWithoutRetentionOrHolds() throws IOException {
+        assertFalse(files.beforeSnapshot(FOUNDING, INDEX));
+        assertEquals(List.of(), storage.list());
+    }
+
+    @Test
+    void aPowerLossAtAnyCallLeavesNoHoldWithoutTheIndex() throws IOException {
+        boolean isStored = false;
+        for (int call = 1; !isStored; call++) {
+            MemoryStorage failing = new MemoryStorage();
+            LogFiles attempt = new LogFiles(failing, LogRetention.DEFAULT);
+            attempt.beforeSnapshot(FOUNDING, INDEX);
+            failing.failCall(call);
+            try {
+                attempt.storeHolds(HOLDS);
+                isStored = true;
+            } catch (IOException expected) {
+                // The power fails here.
+            }
+            for (boolean keepsEntries : new boolean[] {false, true}) {
+                MemoryStorage found = failing.afterPowerLoss(keepsEntries, sector -> false);
+                if (isStored || found.list().contains(LogFiles.HOLDS_FILE)) {
+                    assertEquals(HOLDS, LogFileFormat.decodeHolds(ByteBuffer.wrap(found.bytes(LogFiles.HOLDS_FILE))));
+                    assertEquals(
+                            LogFileFormat.encodeIndex(FOUNDING, INDEX),
+                            ByteBuffer.wrap(found.bytes(LogFiles.INDEX_FILE)));
+                }
+            }
+        }
+    }
+}
