@@ -15,13 +15,14 @@ sealed interface LogCall {
     /** Returns when the call fails, on the client's clock. */
     long deadlineMillis();
 
-    /** @param waitUntilMillis from this time on, an empty page completes the call */
+    /** Reads a page. From {@code waitUntilMillis} on, an empty page completes the call. */
     record Read(Position from, long waitUntilMillis, long deadlineMillis, CompletableFuture<LogPage> future)
             implements LogCall {}
 
+    /** Locates the first position of the log, or its end. */
     record Bound(boolean isEnd, long deadlineMillis, CompletableFuture<Position> future) implements LogCall {}
 
-    /** @param from null to release the hold */
+    /** Sets a hold, or releases it if {@code from} is null. */
     record HoldChange(HoldName name, @Nullable Position from, long deadlineMillis, CompletableFuture<Void> future)
             implements LogCall {}
 }

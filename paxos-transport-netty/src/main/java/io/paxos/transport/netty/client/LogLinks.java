@@ -27,7 +27,7 @@ final class LogLinks {
 
     /** Receives the outcome of one request. */
     interface Receiver {
-        /** @param answer null if the connection has closed, or the node does not serve its log */
+        /** Gets the answer, or null if the connection has closed, or the node does not serve its log. */
         void onAnswer(@Nullable Page answer, long nowMillis);
     }
 

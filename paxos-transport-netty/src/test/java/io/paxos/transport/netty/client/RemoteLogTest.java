@@ -32,8 +32,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -181,6 +184,61 @@ class RemoteLogTest {
         write(1, 4);
         pages.forEach(page -> assertEquals(List.of(1), numbersOf(page.join())));
         reader.hold("billing", end).join();
+    }
+
+    @Test
+    void subscriberGetsEachEntryOnceWhileNodesRestart() throws Exception {
+        start(true, true, true);
+        PaxosClient client = connect(builder -> builder.frameBytesMax(4_096));
+        BlockingQueue<Object> signals = new LinkedBlockingQueue<>();
+        client.reader().follow(Position.FIRST).subscribe(new QueueSubscriber(signals));
+        for (int number = 1; number <= 3; number++) {
+            write(200, 1_000);
+            endpoints.get(number).close();
+            cluster.restart(cluster.node(number)).awaitReady(TIMEOUT);
+            serve(number, true);
+        }
+        for (int expected = 0; expected < written; expected++) {
+            assertEquals(expected, signals.take());
+        }
+        client.close();
+        assertInstanceOf(NodeClosedException.class, signals.take());
+    }
+
+    /** Queues the number of each command, and the failure. */
+    private record QueueSubscriber(BlockingQueue<Object> signals) implements Flow.Subscriber<Entry> {
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            subscription.request(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void onNext(Entry entry) {
+            signals.add(ByteBuffer.wrap(entry.command()).getInt());
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            signals.add(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            signals.add("complete");
+        }
+    }
+
+    @Test
+    void silentNodeDelaysOnlyOneHold() throws Exception {
+        start(true, true, true);
+        LogReader reader =
+                connect(builder -> builder.silenceTimeout(Duration.ofHours(1))).reader();
+        reader.hold("billing", Position.FIRST).join();
+        proxies.get(2).hold(true);
+        // With a delay of one answerTimeout each, these calls would exceed the test's timeout.
+        for (int i = 0; i < 200; i++) {
+            reader.hold("billing", Position.FIRST).join();
+        }
     }
 
     @Test

@@ -82,7 +82,10 @@ final class EndpointFetches {
     private final Channel channel;
     private final MemoryAccount memory;
     private final AppliedSlotWatch applied;
-    private final Runnable waiter = () -> runOnLoop(this::onReserved);
+
+    /** One instance, because the budget identifies its waiters by it. */
+    private final Runnable waiter = this::scheduleOnReserved;
+
     private final List<OpenFetch> fetches = new ArrayList<>();
     private State state = State.IDLE;
     private @Nullable Future<?> progressCheck;
@@ -154,6 +157,10 @@ final class EndpointFetches {
             }
         }
         return null;
+    }
+
+    private void scheduleOnReserved() {
+        runOnLoop(this::onReserved);
     }
 
     private void onReserved() {
