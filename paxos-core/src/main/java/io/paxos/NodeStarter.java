@@ -14,6 +14,7 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.runtime.NodeComponents;
 import io.paxos.runtime.NodeRuntime;
+import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -125,7 +126,11 @@ final class NodeStarter {
                 format(directory, configuration.cluster(), configuration.node());
             }
             Journal journal = SegmentedJournal.open(
-                    storage, configuration.cluster(), configuration.node(), JournalOptions.DEFAULT);
+                    storage,
+                    configuration.cluster(),
+                    configuration.node(),
+                    JournalOptions.DEFAULT,
+                    SnapshotStore.floorOf(storage));
             for (JournalDamage each : journal.damage()) {
                 LoggerFactory.getLogger(PaxosNode.class).warn("damage in {}: {}", directory, each);
             }

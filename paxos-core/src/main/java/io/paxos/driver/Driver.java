@@ -387,6 +387,11 @@ public final class Driver {
     public void onChosenLost(JournalRead read, SlotRange unknown) {
         logReads.onLost(read);
         chosenDispatcher.onPageRead(read, List.of());
+        onValuesLost(unknown);
+    }
+
+    /** Reports damaged slots in the journal. The core fetches their chosen values from another member. */
+    public void onValuesLost(SlotRange unknown) {
         core.stepAndDrain(new Event.ValuesUnknown(unknown));
     }
 

@@ -100,6 +100,11 @@ final class DurableStateBuilder {
         return skippedChanges.missingHistory(directory, reader, this);
     }
 
+    /** Returns whether {@link #missingHistory} will read the log. */
+    boolean mayLackHistory(Identity identity) {
+        return identity.history() == null && skippedChanges.hasCandidates();
+    }
+
     LogSummary summary() {
         return summary;
     }

@@ -116,6 +116,22 @@ public interface Journal extends AutoCloseable {
      */
     List<Proposal> readChosen(SlotRange slots, int bytesMax) throws IOException;
 
+    /**
+     * Returns whether all segments are verified. Until then, {@link #readChosen} returns no values of the oldest
+     * segments, and the journal deletes no segment. Any thread may call this.
+     */
+    default boolean isVerified() {
+        return true;
+    }
+
+    /**
+     * Verifies the next segment that the start has skipped. The last call adds all findings to {@link #damage} and
+     * {@link #unknown}. One thread at a time may call this, even during an append.
+     *
+     * @throws JournalException if a finding would have prevented the start
+     */
+    default void verifyNextSegment() throws IOException {}
+
     /** Releases the files and the directory lock, without a force. Idempotent. */
     @Override
     void close() throws IOException;

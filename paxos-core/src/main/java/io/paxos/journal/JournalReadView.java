@@ -21,6 +21,10 @@ final class JournalReadView {
     private final ChosenValueReader reader;
     private final UnknownSlots unknownSlots;
     private final CopyOnWriteArrayList<JournalDamage> damage;
+
+    /** The highest slot that may have a record in a segment which is not verified yet, or 0. */
+    private volatile long unverifiedUpTo;
+
     private volatile Bounds readable = new Bounds(0, 0);
 
     /** The readable slots: those above the last trimmed slot (the floor), up to the commit index (known chosen). */
@@ -42,6 +46,23 @@ final class JournalReadView {
         readable = new Bounds(summary.floor(), summary.knownChosen());
     }
 
+    /** Makes the slots of these segments unreadable until {@link #onVerified}. */
+    void defer(DeferredSegments segments) {
+        unverifiedUpTo = Math.max(1, segments.highestSlot());
+    }
+
+    boolean isVerified() {
+        return unverifiedUpTo == 0;
+    }
+
+    /** Takes over the findings in the deferred segments, and makes their slots readable. */
+    void onVerified(DeferredSegments segments) {
+        segments.unknownSlots().forEach(unknownSlots::onRecordsLost);
+        unknownSlots.onTrimmed(readable.floor());
+        damage.addAll(segments.damage());
+        unverifiedUpTo = 0;
+    }
+
     List<JournalDamage> damage() {
         return List.copyOf(damage);
     }
@@ -55,7 +76,7 @@ final class JournalReadView {
             // still hold votes for values that were not chosen.
             return List.of();
         }
-        return readKnown(slots.first(), last, bytesMax);
+        return slots.first() <= unverifiedUpTo ? List.of() : readKnown(slots.first(), last, bytesMax);
     }
 
     private List<Proposal> readKnown(long first, long last, int bytesMax) throws IOException {

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The part of the log that {@link Recovery} has read: its state, its index and its tail. The tail consists of the last
@@ -14,9 +15,10 @@ import java.util.TreeMap;
 final class RecoveredLog {
 
     private final DurableStateBuilder stateBuilder = new DurableStateBuilder();
-    private final SlotIndex index = new SlotIndex();
+    private final SlotIndex index;
     private final NavigableMap<Long, Long> segments = new TreeMap<>();
     private final Deque<RecordLocation> tail = new ArrayDeque<>();
+    private Consumer<RecordHeader> recordObserver = header -> {};
     private long segment;
     private long lastRecord;
     private long provenRecord;
@@ -25,8 +27,10 @@ final class RecoveredLog {
      * Creates an empty log.
      *
      * @param proof the last forced record according to the identity file
+     * @param index receives the locations of the records
      */
-    RecoveredLog(DurableWatermark proof) {
+    RecoveredLog(DurableWatermark proof, SlotIndex index) {
+        this.index = index;
         this.provenRecord = proof.record();
     }
 
@@ -53,8 +57,14 @@ final class RecoveredLog {
         segments.put(sequence, firstRecord);
     }
 
+    /** Passes the header of each further intact record to the observer. */
+    void observeRecords(Consumer<RecordHeader> observer) {
+        recordObserver = observer;
+    }
+
     /** Adds an intact record of the current segment. */
-    void addRecord(RecordLocation record) {
+    void addRecord(RecordHeader header, RecordLocation record) {
+        recordObserver.accept(header);
         lastRecord = record.sequence();
         tail.add(record);
     }

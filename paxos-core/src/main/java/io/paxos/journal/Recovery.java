@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and verifies the whole log at startup. Each finding becomes a {@link RecoveryCase}, and the
- * {@link RecoveryTable} decides what to do.
+ * Reads and verifies the log at startup, except for its {@link DeferredSegments}. Each finding becomes a {@link
+ * RecoveryCase}, and the {@link RecoveryTable} decides what to do.
  *
  * <p><b>The tail.</b> After a failed force (fsync), intact records may exist only in the page cache. Reading cannot
  * detect this. A record is <i>proven</i> if a later header or the identity file states that it was forced. The
@@ -34,7 +34,7 @@ final class Recovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
-    private static final int WINDOW_BYTES_MAX = 1 << 20;
+    static final int WINDOW_BYTES_MAX = 1 << 20;
     private static final long NO_LIMIT = Long.MAX_VALUE;
 
     private final JournalDirectory directory;
@@ -42,6 +42,14 @@ final class Recovery {
     private final RecoveryFindings findings;
     private final RecoveredLog log;
     private final List<Long> superseded = new ArrayList<>();
+
+    /** The headers of the leading segments, up to the first that is unreadable or foreign. */
+    private final List<SegmentHeader> headers = new ArrayList<>();
+
+    /** The slot up to which snapshots cover the log, or 0 to verify all segments. */
+    private long coveredSlot;
+
+    private @Nullable DeferredSegments deferred;
     private @Nullable ByteBuffer window;
     private long largestSegmentBytes;
     private long lastSegment;
@@ -56,7 +64,7 @@ final class Recovery {
         this.directory = directory;
         this.identity = identity;
         this.findings = new RecoveryFindings(observer);
-        this.log = new RecoveredLog(identity.forced());
+        this.log = new RecoveredLog(identity.forced(), new SlotIndex());
     }
 
     /**
@@ -72,6 +80,7 @@ final class Recovery {
      * @param tail the records to write again, including all unproven ones
      * @param superseded segments that are no longer needed
      * @param damage the tolerated damage
+     * @param deferred the segments that are not verified yet, or null
      */
     record Log(
             DurableStateBuilder stateBuilder,
@@ -83,7 +92,8 @@ final class Recovery {
             long tailSegment,
             List<RecoveredLog.RecordLocation> tail,
             List<Long> superseded,
-            List<JournalDamage> damage) {
+            List<JournalDamage> damage,
+            @Nullable DeferredSegments deferred) {
 
         /** Adds the tail to the index. Only for callers that read the log without writing the tail again. */
         void indexTail() {
@@ -103,12 +113,17 @@ final class Recovery {
     /**
      * Recovers the log of a directory.
      *
+     * @param coveredSlot the slot up to which snapshots cover the log, or 0 to verify all segments
      * @throws JournalException if the table refuses the start
      */
-    static Log run(JournalDirectory directory) throws IOException {
+    static Log run(JournalDirectory directory, long coveredSlot) throws IOException {
         Recovery recovery = new Recovery(directory, new TornTailLogger(directory.storage()));
+        recovery.coveredSlot = coveredSlot;
         recovery.read();
-        return recovery.log();
+        // In these rare cases, startup itself may read old slots.
+        boolean needsWholeLog = !recovery.findings.damage().isEmpty()
+                || recovery.log.stateBuilder().mayLackHistory(directory.identity());
+        return recovery.deferred != null && needsWholeLog ? run(directory, 0) : recovery.log();
     }
 
     /** Reads the log, and throws like {@link #run}. Call it only once. */
@@ -146,7 +161,8 @@ final class Recovery {
                 log.tailSegment(),
                 log.tail(),
                 superseded,
-                findings.damage());
+                findings.damage(),
+                deferred);
     }
 
     /** Logs a torn tail, which is an incomplete last write that startup discards. */
@@ -198,7 +214,7 @@ final class Recovery {
         }
         long[] limits = limits(segmentSequences);
         window = ByteBuffer.allocateDirect((int) Math.min(WINDOW_BYTES_MAX, largestSegmentBytes));
-        for (int i = 0; i < limits.length; i++) {
+        for (int i = deferOldSegments(limits); i < limits.length; i++) {
             if (log.lastRecord() + 1 >= limits[i] || limits[i] <= identity.keptFrom()) {
                 superseded.add(segmentSequences.get(i));
             } else {
@@ -215,6 +231,30 @@ final class Recovery {
                             + identity.boot() + ": the identity file was restored from a copy");
         }
         refuseUnknownSlotsOfSingleVoter();
+    }
+
+    /** Skips the leading segments that can be verified later, and returns their number. */
+    private int deferOldSegments(long[] limits) {
+        int count = DeferredSegments.countOf(headers, limits, coveredSlot);
+        if (count == 0 || headers.get(count).firstRecord() <= identity.keptFrom()) {
+            return 0;
+        }
+        SegmentHeader next = headers.get(count);
+        DeferredSegments old = new DeferredSegments(directory, identity, next, log.index());
+        for (int i = 0; i < count; i++) {
+            SegmentHeader header = headers.get(i);
+            if (header.firstRecord() >= limits[i] || limits[i] <= identity.keptFrom()) {
+                superseded.add(header.sequence());
+            } else {
+                log.addSegment(header.sequence(), header.firstRecord());
+                old.add(header.sequence(), limits[i]);
+            }
+        }
+        old.add(next.sequence(), next.firstRecord());
+        log.skipTo(next.firstRecord() - 1);
+        log.observeRecords(old::onLaterRecord);
+        deferred = old;
+        return count;
     }
 
     private void scan(long segment, long limit, Place place) throws IOException {
@@ -236,14 +276,21 @@ final class Recovery {
 
     /**
      * Returns the sequence of the segment's first record, or {@code NO_LIMIT} if both the segment header and the first
-     * record header are unreadable. Also updates {@link #largestSegmentBytes}.
+     * record header are unreadable. Also updates {@link #largestSegmentBytes}, and {@link #headers} from the last
+     * segment to the first.
      */
     private long firstRecordOf(long segment) throws IOException {
         try (SegmentReader reader = open(segment)) {
             largestSegmentBytes = Math.max(largestSegmentBytes, reader.size());
             try {
-                return reader.header().firstRecord();
+                SegmentHeader header = reader.header();
+                headers.add(0, header);
+                if (!header.belongsTo(identity) || header.sequence() != segment) {
+                    headers.clear();
+                }
+                return header.firstRecord();
             } catch (JournalException unreadable) {
+                headers.clear();
                 RecordHeader first = reader.headerAt(SegmentHeader.BYTES);
                 return first == null ? NO_LIMIT : first.sequence();
             }

@@ -207,7 +207,8 @@ final class SegmentScan {
         }
         findings.observer().onRecord(segment, offset, header);
         long valueSlot = header.type().holdsValue() ? header.slot() : 0;
-        log.addRecord(new RecoveredLog.RecordLocation(header.sequence(), offset, header.length(), valueSlot, before));
+        log.addRecord(
+                header, new RecoveredLog.RecordLocation(header.sequence(), offset, header.length(), valueSlot, before));
         offset += header.length();
         if (offset > COPIED_BYTES_MAX) {
             log.indexProven();

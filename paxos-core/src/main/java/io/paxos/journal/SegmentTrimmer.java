@@ -15,6 +15,7 @@ final class SegmentTrimmer {
     private final LogSummary summary;
     private final UnknownSlots unknownSlots;
     private final SlotIndex index;
+    private final JournalReadView readView;
 
     /** Maps the sequence of each segment to the sequence of its first record. */
     private final NavigableMap<Long, Long> segments;
@@ -22,7 +23,8 @@ final class SegmentTrimmer {
     private long lastSegment;
     private boolean isTrimDeferred;
 
-    SegmentTrimmer(JournalDirectory directory, SegmentAllocator allocator, Recovery.Log log) {
+    SegmentTrimmer(JournalDirectory directory, SegmentAllocator allocator, JournalReadView readView, Recovery.Log log) {
+        this.readView = readView;
         this.directory = directory;
         this.allocator = allocator;
         summary = log.stateBuilder().summary();
@@ -44,7 +46,7 @@ final class SegmentTrimmer {
         superseded.forEach(segments::remove);
     }
 
-    /** Returns whether the last {@link #trim} lacked the space to write the identity file. */
+    /** Returns whether the last {@link #trim} must be repeated, because it lacked space or a verified log. */
     boolean isDeferred() {
         return isTrimDeferred;
     }
@@ -55,7 +57,10 @@ final class SegmentTrimmer {
      * would assume that the node never voted in that slot.
      */
     void trim() throws IOException {
-        isTrimDeferred = false;
+        isTrimDeferred = !readView.isVerified(); // the index does not know the slots of unverified segments
+        if (isTrimDeferred) {
+            return;
+        }
         unknownSlots.onTrimmed(summary.floor());
         if (!unknownSlots.isEmpty()) {
             return;

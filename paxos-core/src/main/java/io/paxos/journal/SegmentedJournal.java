@@ -41,12 +41,13 @@ public final class SegmentedJournal implements Journal {
     private final SegmentTrimmer trimmer;
     private final SegmentAppender appender;
     private final DurableState recovered;
+    private @Nullable DeferredSegments deferred;
     private volatile @Nullable Throwable failure;
     private volatile boolean isClosed;
 
-    SegmentedJournal(JournalDirectory directory, JournalOptions options) throws IOException {
+    SegmentedJournal(JournalDirectory directory, JournalOptions options, long coveredSlot) throws IOException {
         this.directory = directory;
-        Recovery.Log log = Recovery.run(directory);
+        Recovery.Log log = Recovery.run(directory, coveredSlot);
         Identity identity = directory.identity();
         LogSummary summary = log.stateBuilder().summary();
         unknownSlots = log.stateBuilder().unknownSlots();
@@ -55,7 +56,11 @@ public final class SegmentedJournal implements Journal {
         ChosenValueReader reader =
                 new ChosenValueReader(directory.storage(), identity.self().incarnation(), log.index());
         readView = new JournalReadView(reader, unknownSlots, log.damage());
-        trimmer = new SegmentTrimmer(directory, allocator, log);
+        deferred = log.deferred();
+        if (deferred != null) {
+            readView.defer(deferred);
+        }
+        trimmer = new SegmentTrimmer(directory, allocator, readView, log);
         appender = new SegmentAppender(directory, options, allocator, trimmer, readView, log);
         boolean opened = false;
         try {
@@ -133,10 +138,22 @@ public final class SegmentedJournal implements Journal {
      */
     public static SegmentedJournal open(Storage storage, ClusterId cluster, NodeId node, JournalOptions options)
             throws IOException {
+        return open(storage, cluster, node, options, 0);
+    }
+
+    /**
+     * Like {@link #open(Storage, ClusterId, NodeId, JournalOptions)}, but may leave old segments to
+     * {@link #verifyNextSegment}.
+     *
+     * @param coveredSlot the slot up to which snapshots cover the log
+     */
+    public static SegmentedJournal open(
+            Storage storage, ClusterId cluster, NodeId node, JournalOptions options, long coveredSlot)
+            throws IOException {
         JournalDirectory directory = JournalDirectory.open(storage, cluster, node);
         boolean opened = false;
         try {
-            SegmentedJournal journal = new SegmentedJournal(directory, options);
+            SegmentedJournal journal = new SegmentedJournal(directory, options, coveredSlot);
             opened = true;
             return journal;
         } finally {
@@ -332,6 +349,21 @@ public final class SegmentedJournal implements Journal {
     public List<Proposal> readChosen(SlotRange slots, int bytesMax) throws IOException {
         requireUsable();
         return readView.read(slots, bytesMax);
+    }
+
+    @Override
+    public boolean isVerified() {
+        return readView.isVerified();
+    }
+
+    @Override
+    public void verifyNextSegment() throws IOException {
+        requireUsable();
+        DeferredSegments segments = deferred;
+        if (segments != null && segments.verifyNext()) {
+            readView.onVerified(segments);
+            deferred = null;
+        }
     }
 
     private void requireUsable() throws JournalException {

@@ -32,6 +32,10 @@ final class SkippedChanges {
         }
     }
 
+    boolean hasCandidates() {
+        return !candidates.isEmpty();
+    }
+
     private static @Nullable Command commandIn(Proposal proposal) {
         try {
             return MembershipCommands.find(proposal.value());

@@ -3,10 +3,12 @@ package io.paxos.node;
 
 import io.paxos.driver.JournalRead;
 import io.paxos.journal.Journal;
+import io.paxos.journal.JournalDamage;
 import io.paxos.journal.JournalSpace;
 import io.paxos.journal.UnknownSlotsException;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Proposal;
+import io.paxos.model.SlotRange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -194,6 +196,28 @@ public final class JournalTasks {
             lossObserver.accept(unknown);
             inbox.put(driver -> driver.onChosenLost(read, unknown.slots()));
         }
+    }
+
+    /**
+     * Verifies one of the old segments that the start has skipped. After the last one, the driver repairs the damaged
+     * slots. One thread at a time may call this, concurrently with the other methods.
+     *
+     * @return whether segments remain
+     */
+    public boolean verifyNextSegment(Consumer<JournalDamage> damageObserver) throws IOException {
+        if (journal.isVerified()) {
+            return false;
+        }
+        int knownDamage = journal.damage().size();
+        journal.verifyNextSegment();
+        if (!journal.isVerified()) {
+            return true;
+        }
+        journal.damage().stream().skip(knownDamage).forEach(damageObserver);
+        for (SlotRange lost : journal.unknown()) {
+            inbox.put(driver -> driver.onValuesLost(lost));
+        }
+        return false;
     }
 
     void markAsCopy() {

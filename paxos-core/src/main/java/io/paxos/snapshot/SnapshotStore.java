@@ -62,6 +62,15 @@ public final class SnapshotStore {
         return open(storage, FORCE_EVERY_BYTES);
     }
 
+    /** Returns the {@link #floor()} that the file names suggest. Changes nothing, and needs no lock. */
+    public static long floorOf(Storage storage) throws IOException {
+        long[] slots = storage.list().stream()
+                .mapToLong(SnapshotFileNames::slotOf)
+                .sorted()
+                .toArray();
+        return slots.length < 2 ? 0 : Math.max(0, slots[slots.length - 2]);
+    }
+
     /** Opens the store with a custom number of written bytes between two forces (fsyncs). */
     static SnapshotStore open(Storage storage, long forceEveryBytes) throws SnapshotException {
         SnapshotStore store = new SnapshotStore(storage, forceEveryBytes);
