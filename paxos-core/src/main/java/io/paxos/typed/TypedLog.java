@@ -102,6 +102,11 @@ public final class TypedLog<C, R, Q, A> {
         return log.watch(codecs.queries().encode(query), answer -> listener.accept(decodeAnswer(answer)));
     }
 
+    /** See {@link ReplicatedLog#reader}. */
+    public TypedLogReader<C> reader() {
+        return new TypedLogReader<>(codecs.commands(), log.reader());
+    }
+
     private byte[] encode(C command) {
         return codecs.commands().encode(command);
     }
@@ -137,7 +142,7 @@ public final class TypedLog<C, R, Q, A> {
     }
 
     /** Unlike {@code thenApply}, passes a failure to callbacks without a {@code CompletionException} around it. */
-    private static <F, T> CompletableFuture<T> convert(CompletableFuture<F> source, Function<F, T> conversion) {
+    static <F, T> CompletableFuture<T> convert(CompletableFuture<F> source, Function<F, T> conversion) {
         CompletableFuture<T> converted = new CompletableFuture<>();
         var unused = source.whenComplete((value, failure) -> {
             try {

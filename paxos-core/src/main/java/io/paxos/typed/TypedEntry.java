@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.typed;
+
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+
+/**
+ * An {@link io.paxos.model.Entry} with a decoded command.
+ *
+ * @param position the place in the log
+ * @param agreedTimeMillis the leader's timestamp in milliseconds. It is not a time of day
+ * @param session the session that submitted the command
+ * @param command the decoded command
+ * @param <C> commands
+ */
+public record TypedEntry<C>(Position position, long agreedTimeMillis, SessionId session, C command) {}

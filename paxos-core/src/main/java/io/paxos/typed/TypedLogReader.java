@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.typed;
+
+import io.paxos.LogPage;
+import io.paxos.LogReader;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+
+/**
+ * A {@link LogReader} that decodes the commands. Each method has the contract of its counterpart there. Get it from
+ * {@link TypedLog#reader}. Thread-safe.
+ *
+ * <p>The reader never skips an entry that it cannot decode. A page ends before such an entry. A read that starts at it
+ * fails with an {@link UndecodableEntryException}.
+ *
+ * @param <C> commands
+ */
+public final class TypedLogReader<C> {
+
+    private final Codec<C> commands;
+    private final LogReader reader;
+
+    TypedLogReader(Codec<C> commands, LogReader reader) {
+        this.commands = commands;
+        this.reader = reader;
+    }
+
+    /** See {@link LogReader#read}. */
+    public CompletableFuture<TypedLogPage<C>> read(Position from, Duration wait) {
+        return TypedLog.convert(reader.read(from, wait), this::decodePage);
+    }
+
+    /** See {@link LogReader#readAndWait}. */
+    public TypedLogPage<C> readAndWait(Position from, Duration wait) throws InterruptedException {
+        return decodePage(reader.readAndWait(from, wait));
+    }
+
+    /** See {@link LogReader#follow}. An entry that cannot be decoded ends the subscription with {@code onError}. */
+    public Flow.Publisher<TypedEntry<C>> follow(Position from) {
+        Flow.Publisher<Entry> entries = reader.follow(from);
+        return subscriber -> entries.subscribe(new DecodingSubscriber<C>(subscriber, this::decodeEntry));
+    }
+
+    /** See {@link LogReader#first}. */
+    public CompletableFuture<Position> first() {
+        return reader.first();
+    }
+
+    /** See {@link LogReader#end}. */
+    public CompletableFuture<Position> end() {
+        return reader.end();
+    }
+
+    /** See {@link LogReader#hold}. */
+    public CompletableFuture<Void> hold(String name, Position from) {
+        return reader.hold(name, from);
+    }
+
+    /** See {@link LogReader#release}. */
+    public CompletableFuture<Void> release(String name) {
+        return reader.release(name);
+    }
+
+    private TypedLogPage<C> decodePage(LogPage page) {
+        List<TypedEntry<C>> entries = new ArrayList<>(page.entries().size());
+        for (Entry entry : page.entries()) {
+            try {
+                entries.add(decodeEntry(entry));
+            } catch (UndecodableEntryException undecodable) {
+                if (entries.isEmpty()) {
+                    throw undecodable;
+                }
+                return new TypedLogPage<>(entries, entry.position(), page.appliedSlot());
+            }
+        }
+        return new TypedLogPage<>(entries, page.next(), page.appliedSlot());
+    }
+
+    private TypedEntry<C> decodeEntry(Entry entry) {
+        try {
+            return new TypedEntry<>(
+                    entry.position(), entry.agreedTimeMillis(), entry.session(), commands.decode(entry.command()));
+        } catch (IllegalArgumentException undecodable) {
+            throw new UndecodableEntryException(entry.position(), undecodable);
+        }
+    }
+}

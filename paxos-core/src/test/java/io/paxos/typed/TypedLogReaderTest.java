@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.typed;
+
+import static io.paxos.Eventually.TIMEOUT;
+import static io.paxos.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.paxos.Outcome;
+import io.paxos.RecordingSubscriber;
+import io.paxos.StateMachine;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.testing.TestCluster;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class TypedLogReaderTest {
+
+    private final TestCluster<StateMachine> cluster = TestCluster.of(1, () -> Entry::command);
+    private final TypedLogReader<Long> reader = Sums.CODECS.on(cluster.leader()).reader();
+    private final RecordingSubscriber<TypedEntry<Long>> subscriber = new RecordingSubscriber<>(TypedEntry::command);
+
+    @AfterEach
+    void stopCluster() {
+        cluster.close();
+    }
+
+    @Test
+    void aPageEqualsTheUntypedPageExceptForItsCommands() throws Exception {
+        Position position = append(7);
+        Position end = reader.end().join();
+        Entry raw = cluster.leader()
+                .reader()
+                .readAndWait(position, TIMEOUT)
+                .entries()
+                .get(0);
+
+        var expected = new TypedLogPage<>(
+                List.of(new TypedEntry<>(position, raw.agreedTimeMillis(), raw.session(), 7L)), end, end.slot() - 1);
+        assertEquals(expected, reader.readAndWait(reader.first().join(), TIMEOUT));
+        assertEquals(expected, reader.read(position, TIMEOUT).join());
+        assertEquals(List.of(), reader.readAndWait(end, Duration.ZERO).entries());
+    }
+
+    @Test
+    void aPageEndsBeforeAnUndecodableEntryAndTheNextReadFails() throws Exception {
+        append(1);
+        append(2);
+        Position undecodable = append(new byte[3]);
+        append(4);
+        reader.end().join();
+
+        TypedLogPage<Long> page = reader.readAndWait(Position.FIRST, TIMEOUT);
+        assertEquals(
+                List.of(1L, 2L),
+                page.entries().stream().map(TypedEntry::command).toList());
+        assertEquals(undecodable, page.next());
+
+        var failure = assertThrows(UndecodableEntryException.class, () -> reader.readAndWait(page.next(), TIMEOUT));
+        assertEquals(
+                "the entry at " + undecodable + " is unreadable: cannot decode 3 bytes: a long has 8 bytes. Upgrade"
+                        + " the codec, or read this entry with the untyped LogReader",
+                failure.getMessage());
+        assertEquals(undecodable, failure.position());
+        assertFalse(failure.isTransient());
+        assertInstanceOf(
+                UndecodableEntryException.class,
+                reader.read(undecodable, TIMEOUT)
+                        .handle((unused, thrown) -> thrown)
+                        .join());
+    }
+
+    @Test
+    void followDeliversOldAndNewCommandsOnDemand() {
+        append(1);
+        append(2);
+        reader.follow(Position.FIRST).subscribe(subscriber);
+        subscriber.subscription().request(1);
+        assertEquals(List.of(1L), awaitSignals(1));
+
+        subscriber.subscription().request(2);
+        append(3);
+        assertEquals(List.of(1L, 2L, 3L), awaitSignals(3));
+    }
+
+    @Test
+    void followEndsAtAnUndecodableEntry() {
+        append(1);
+        Position undecodable = append(new byte[3]);
+        append(3);
+        reader.follow(Position.FIRST).subscribe(subscriber);
+        subscriber.subscription().request(Long.MAX_VALUE);
+
+        List<Object> signals = awaitSignals(2);
+        assertEquals(
+                undecodable,
+                assertInstanceOf(UndecodableEntryException.class, signals.get(1))
+                        .position());
+        subscriber.subscription().request(1);
+        assertEquals(List.of(1L, signals.get(1)), subscriber.signals());
+    }
+
+    @Test
+    void followPassesFailuresOfThePublisherToTheSubscriber() {
+        reader.follow(Position.FIRST).subscribe(subscriber);
+        subscriber.subscription().request(0);
+        assertInstanceOf(IllegalArgumentException.class, awaitSignals(1).get(0));
+        assertThrows(
+                NullPointerException.class, () -> reader.follow(Position.FIRST).subscribe(null));
+    }
+
+    @Test
+    void holdsReachTheNode() {
+        reader.hold("billing", append(1)).join();
+        reader.release("billing").join();
+        assertThrows(IllegalArgumentException.class, () -> reader.hold("no spaces", Position.FIRST));
+    }
+
+    private List<Object> awaitSignals(int count) {
+        eventually(count + " signals", () -> subscriber.signals().size() >= count);
+        return subscriber.signals();
+    }
+
+    private Position append(long number) {
+        return append(Codec.LONG.encode(number));
+    }
+
+    private Position append(byte[] command) {
+        return assertInstanceOf(
+                        Outcome.Done.class,
+                        cluster.leader().execute(command, TIMEOUT).join())
+                .position();
+    }
+}
