@@ -8,10 +8,7 @@ import io.paxos.transport.netty.admin.member.MemberRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -21,8 +18,6 @@ import picocli.CommandLine.Option;
  */
 public final class ProtocolOptions {
 
-    private static final Pattern TIME = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
-    private static final Map<String, Long> UNIT_MILLIS = Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L);
     private static final long MILLIS_MAX = 3_600_000;
 
     @Option(
@@ -155,11 +150,7 @@ public final class ProtocolOptions {
     }
 
     private static long parseMillis(String option, String text) {
-        Matcher time = TIME.matcher(text);
-        if (!time.matches()) {
-            throw new IllegalArgumentException(option + ": '" + text + "' is not a time such as 500ms or 2s");
-        }
-        long millis = Long.parseLong(time.group(1)) * UNIT_MILLIS.getOrDefault(time.group(2), 0L);
+        long millis = OptionTime.parseMillis(option, text);
         if (millis < 1 || millis > MILLIS_MAX) {
             throw new IllegalArgumentException(option + ": " + text + " is outside the allowed range 1ms..1h");
         }

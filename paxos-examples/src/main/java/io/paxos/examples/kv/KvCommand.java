@@ -144,7 +144,12 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
             return code >= TICK.code;
         }
 
-        private boolean isTransaction() {
+        /** Returns the letter of an argument in the layout. */
+        char kindOf(int index) {
+            return layout.charAt(index % layout.length());
+        }
+
+        boolean isTransaction() {
             return this == TRANSACTION || this == READ_TRANSACTION;
         }
 
@@ -277,7 +282,7 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
             throw new CorruptCommandException(
                     "argument " + index + " of " + length + " bytes, of which " + in.remaining() + " are there");
         }
-        char kind = operation.layout.charAt(index % operation.layout.length());
+        char kind = operation.kindOf(index);
         if (kind == 'k' && length > KEY_BYTES_MAX) {
             throw new CorruptCommandException("key of " + length + " bytes, the limit is " + KEY_BYTES_MAX);
         }

@@ -75,6 +75,7 @@ final class KvServer implements AutoCloseable {
             StoreBound storeBound,
             long clientBufferBytes,
             SnapshotSettings snapshots,
+            LogOptions log,
             String version) {}
 
     /**
@@ -166,7 +167,7 @@ final class KvServer implements AutoCloseable {
 
     private PaxosNode startNode() {
         PaxosNode startedNode = settings.protocol()
-                .applyTo(PaxosNode.builder())
+                .applyTo(settings.log().applyTo(PaxosNode.builder()))
                 .cluster(settings.clusterName())
                 .node(settings.id())
                 .voters(settings.cluster().voters())
@@ -206,6 +207,7 @@ final class KvServer implements AutoCloseable {
         if (settings.clientPort() != 0) {
             NettyClientEndpoint newEndpoint = NettyClientEndpoint.on(settings.host(), settings.clientPort())
                     .gateway(startedNode.clients())
+                    .logReads(settings.log().allowsReads())
                     .connectionsMax(ServerLimits.ENDPOINT_CONNECTIONS_MAX)
                     .bufferBytesMax(settings.clientBufferBytes())
                     .eventLoopGroup(transport.eventLoopGroup())

@@ -45,6 +45,7 @@ public final class Main implements Runnable {
             TransferCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
+            LogCommand.class,
             SimulateCommand.class,
             JournalCommand.class,
             LockCli.class,

@@ -206,6 +206,9 @@ final class ServerCommand implements Callable<Integer> {
     private long snapshotRetained;
 
     @Mixin
+    private LogOptions log = new LogOptions();
+
+    @Mixin
     private ProtocolOptions protocol = new ProtocolOptions();
 
     @Mixin
@@ -270,6 +273,7 @@ final class ServerCommand implements Callable<Integer> {
                 store,
                 clientBufferBytes == null ? 0 : clientBufferBytes,
                 new KvServer.SnapshotSettings(snapshotEvery, snapshotRate, snapshotWritePercent, snapshotRetained),
+                log,
                 Main.Version.text());
         return KvServer.start(settings, tls, admin);
     }
@@ -288,6 +292,7 @@ final class ServerCommand implements Callable<Integer> {
 
     private void checkRanges() {
         tls.validate(spec.commandLine());
+        log.validate(spec.commandLine(), clientPort != 0);
         OptionRange.require(spec.commandLine(), "--port", port, 1, 65_535);
         OptionRange.require(spec.commandLine(), "--client-port", clientPort, 0, 65_535);
         OptionRange.require(

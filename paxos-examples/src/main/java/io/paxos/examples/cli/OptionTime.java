@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.cli;
+
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Parses the value of an option that is a time with a unit: {@code ms}, {@code s}, {@code m}, {@code h} or {@code d}.
+ */
+public final class OptionTime {
+
+    private static final Pattern TIME = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
+    private static final Map<String, Long> UNIT_MILLIS =
+            Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
+
+    private OptionTime() {}
+
+    /**
+     * Returns the time in milliseconds.
+     *
+     * @throws IllegalArgumentException if the text is no time. The message names the option
+     */
+    public static long parseMillis(String option, String text) {
+        Matcher time = TIME.matcher(text);
+        if (!time.matches()) {
+            throw new IllegalArgumentException(option + ": '" + text + "' is not a time such as 500ms or 2s");
+        }
+        return Long.parseLong(time.group(1)) * UNIT_MILLIS.getOrDefault(time.group(2), 0L);
+    }
+}

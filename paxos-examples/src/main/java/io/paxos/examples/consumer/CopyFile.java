@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.consumer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A text file that stores entries atomically with the position of the next read. Not thread-safe.
+ * <pre>
+ *   # paxos log copy 1
+ *   7:0 SET "tea" "green"
+ *   # next 8:0 crc32c 5d1c09aa
+ * </pre>
+ *
+ * <p>A <em>block</em> is the lines of one page, and a last line with the position and the block's checksum. Each block
+ * is forced before the next one begins. A crash can therefore tear only the last block, and {@link #open} cuts it.
+ */
+public final class CopyFile implements Closeable {
+
+    private static final String HEADER = "# paxos log copy 1\n";
+    private static final Pattern LAST_LINE = Pattern.compile("(# next (\\d+:\\d+) crc32c )(\\p{XDigit}{8})\n");
+
+    private final Path path;
+    private final FileChannel channel;
+    private final Function<Entry, String> format;
+    private @Nullable Position next;
+
+    private CopyFile(Path path, FileChannel channel, Function<Entry, String> format) {
+        this.path = path;
+        this.channel = channel;
+        this.format = format;
+    }
+
+    /**
+     * Opens or creates a copy, checks all blocks, and cuts a torn last block.
+     *
+     * @param format returns the line of an entry. It must not begin with {@code #} or contain a line break
+     * @throws IOException if the file is no copy, is damaged, or is open in another process. It then stays unchanged
+     */
+    public static CopyFile open(Path path, Function<Entry, String> format) throws IOException {
+        CopyFile file;
+        try {
+            file = new CopyFile(path, FileChannel.open(path, CREATE, READ, WRITE), format);
+        } catch (FileSystemException failure) { // Its message can be only the path.
+            throw new IOException("cannot open " + path + ": " + failure, failure);
+        }
+        try {
+            file.recover();
+            return file;
+        } catch (IOException | RuntimeException failure) {
+            file.close();
+            throw failure;
+        }
+    }
+
+    /** Returns the position of the next read. It is empty until the first {@link #append}. */
+    public Optional<Position> next() {
+        return Optional.ofNullable(next);
+    }
+
+    /** Stores the entries and the position, and forces them. After an exception, close the file and open it again. */
+    public void append(List<Entry> entries, Position newNext) throws IOException {
+        if (entries.isEmpty() && newNext.equals(next)) {
+            return;
+        }
+        StringBuilder block = new StringBuilder();
+        entries.forEach(entry -> block.append(format.apply(entry)).append('\n'));
+        byte[] checked =
+                block.append("# next " + newNext + " crc32c ").toString().getBytes(UTF_8);
+        CRC32C checksum = new CRC32C();
+        checksum.update(checked);
+        write(checked);
+        write((hexOf(checksum) + "\n").getBytes(UTF_8));
+        channel.force(false);
+        next = newNext;
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+
+    private void recover() throws IOException {
+        if (channel.tryLock() == null) {
+            throw new IOException(path + " is open in another process; stop that process, or choose another file");
+        }
+        InputStream in = new BufferedInputStream(Channels.newInputStream(channel));
+        String header = new String(in.readNBytes(HEADER.length()), ISO_8859_1);
+        if (!HEADER.startsWith(header)) {
+            throw new IOException(path + " is not a copy of a log; choose a new file");
+        }
+        if (header.equals(HEADER)) {
+            long intactBytes = readBlocks(in);
+            channel.truncate(intactBytes).position(intactBytes);
+        } else {
+            channel.position(0);
+            write(HEADER.getBytes(UTF_8));
+        }
+        // A killed process may have left a complete block, or the file itself, only in the page cache.
+        channel.force(true);
+        try (FileChannel directory = FileChannel.open(path.toRealPath().resolveSibling("."), READ)) {
+            directory.force(true);
+        }
+    }
+
+    /** Sets {@link #next}, and returns the offset after the last intact block. */
+    private long readBlocks(InputStream in) throws IOException {
+        long intactBytes = HEADER.length();
+        long offset = intactBytes;
+        CRC32C checksum = new CRC32C();
+        for (String line = readLine(in); !line.isEmpty(); line = readLine(in)) {
+            offset += line.length();
+            Matcher last = LAST_LINE.matcher(line);
+            boolean endsBlock = last.matches();
+            checksum.update((endsBlock ? last.group(1) : line).getBytes(ISO_8859_1));
+            if (endsBlock && last.group(3).equals(hexOf(checksum))) {
+                next = Position.parse(last.group(2));
+                intactBytes = offset;
+                checksum.reset();
+            } else if (endsBlock && offset < channel.size()) {
+                throw new IOException(path + " is damaged between bytes " + intactBytes + " and " + offset
+                        + "; restore it, or choose a new file");
+            }
+        }
+        return intactBytes;
+    }
+
+    /** Returns a line with its line break, and one character for each byte. It is empty at the end of the file. */
+    private static String readLine(InputStream in) throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int value = in.read(); value >= 0; value = in.read()) {
+            line.append((char) value);
+            if (value == '\n') {
+                break;
+            }
+        }
+        return line.toString();
+    }
+
+    private void write(byte[] bytes) throws IOException {
+        ByteBuffer buffer = ByteBuffer.wrap(bytes);
+        while (buffer.hasRemaining()) {
+            channel.write(buffer);
+        }
+    }
+
+    private static String hexOf(CRC32C checksum) {
+        return HexFormat.of().toHexDigits((int) checksum.getValue());
+    }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.NodeBuilder;
+import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.cli.OptionTime;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The options of {@code server} for readers of the log. */
+final class LogOptions {
+
+    private static final long BYTES_LIMIT = 1L << 50;
+    private static final Duration AGE_LIMIT = Duration.ofDays(36_500);
+
+    @Option(
+            names = "--log-reads",
+            description = "Let clients of --client-port read the log and set holds, as 'paxos-kv log' does. The log"
+                    + " reveals the commands of all clients.")
+    private boolean allowsReads;
+
+    @Option(
+            names = "--log-retained-bytes",
+            paramLabel = "BYTES",
+            defaultValue = "0",
+            description = "Minimum bytes of log kept for readers (default: ${DEFAULT-VALUE}).")
+    private long retainedBytes;
+
+    @Option(
+            names = "--log-retained-age",
+            paramLabel = "TIME",
+            defaultValue = "0s",
+            description = "Minimum time for which entries are kept for readers, such as 30m, 12h or 7d"
+                    + " (default: ${DEFAULT-VALUE}).")
+    private String retainedAge = "0s";
+
+    @Option(
+            names = "--log-retained-bytes-max",
+            paramLabel = "BYTES",
+            description = "Maximum bytes of log kept for --log-retained-age and for holds (default: 4 GiB, or"
+                    + " --log-retained-bytes if that is more).")
+    private @Nullable Long retainedBytesMax;
+
+    /** Checks the ranges, and that readers have a port. */
+    void validate(CommandLine command, boolean hasClientPort) {
+        if (allowsReads && !hasClientPort) {
+            throw new ParameterException(command, "--log-reads: readers connect to --client-port; set it too");
+        }
+        OptionRange.require(command, "--log-retained-bytes", retainedBytes, 0, BYTES_LIMIT);
+        if (retainedBytesMax != null) {
+            OptionRange.require(command, "--log-retained-bytes-max", retainedBytesMax, retainedBytes, BYTES_LIMIT);
+        }
+        try {
+            parseAge();
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(command, invalid.getMessage());
+        }
+    }
+
+    boolean allowsReads() {
+        return allowsReads;
+    }
+
+    /** Sets the retention of a node, and returns its builder. */
+    NodeBuilder applyTo(NodeBuilder builder) {
+        builder.logRetainedBytes(retainedBytes).logRetainedAge(parseAge());
+        return retainedBytesMax == null ? builder : builder.logRetainedBytesMax(retainedBytesMax);
+    }
+
+    private Duration parseAge() {
+        Duration age = Duration.ofMillis(OptionTime.parseMillis("--log-retained-age", retainedAge));
+        if (age.compareTo(AGE_LIMIT) > 0) {
+            throw new IllegalArgumentException("--log-retained-age: " + retainedAge
+                    + " is outside the allowed range 0s.." + AGE_LIMIT.toDays() + "d");
+        }
+        return age;
+    }
+}

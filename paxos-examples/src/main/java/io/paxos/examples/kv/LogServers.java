@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.LogReader;
+import io.paxos.LogTrimmedException;
+import io.paxos.examples.cli.ClusterOption.Address;
+import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.transport.netty.client.PaxosClientBuilder;
+import io.paxos.transport.netty.client.RemoteReadException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** Connects the {@code log} commands to their servers, and words the failures for an operator. */
+final class LogServers {
+
+    /** The work of one command. */
+    interface ReaderTask {
+        /** Returns the exit code. */
+        int run(LogReader reader) throws IOException, InterruptedException;
+    }
+
+    @Option(
+            names = "--servers",
+            required = true,
+            paramLabel = "HOST:PORT",
+            description = "The --client-port addresses of the nodes, separated by commas.")
+    private List<String> servers = new ArrayList<>();
+
+    @Mixin
+    HelpOption help = new HelpOption();
+
+    /** Runs the task with a new client, and returns its exit code. */
+    int run(CommandLine command, ReaderTask task) throws IOException, InterruptedException, OperatorException {
+        try (PaxosClient client = connect()) {
+            return runUnwrapped(task, client.reader());
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(command, invalid.getMessage(), invalid);
+        } catch (LogTrimmedException | RemoteReadException failed) {
+            throw new OperatorException(withOptionNames(failed));
+        }
+    }
+
+    private PaxosClient connect() {
+        PaxosClientBuilder builder = PaxosClient.builder();
+        for (Address address : Address.parseList("--servers", String.join(",", servers))) {
+            builder.address(address.host(), address.port());
+        }
+        return builder.connect();
+    }
+
+    private static int runUnwrapped(ReaderTask task, LogReader reader) throws IOException, InterruptedException {
+        try {
+            return task.run(reader);
+        } catch (CompletionException wrapper) {
+            throw wrapper.getCause() instanceof RuntimeException cause ? cause : wrapper;
+        }
+    }
+
+    /** The library's messages name Java methods, which an operator cannot call. */
+    private static String withOptionNames(Exception failure) {
+        return String.valueOf(failure.getMessage())
+                .replace("call logReads(true)", "start it with --log-reads")
+                .replace("logRetainedBytes", "--log-retained-bytes");
+    }
+}
