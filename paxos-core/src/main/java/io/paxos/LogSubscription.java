@@ -3,14 +3,13 @@ package io.paxos;
 
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
+import io.paxos.runtime.RetryTimer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Flow;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -145,8 +144,7 @@ final class LogSubscription implements Flow.Subscription {
         if (page != null) {
             arrived = page;
         } else if (isWorthRetrying(cause)) {
-            CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(() -> read(from));
+            RetryTimer.schedule(RETRY_MILLIS, () -> read(from));
             return;
         } else {
             failure = cause == null ? thrown : cause;
