@@ -9,7 +9,7 @@ final class CrashPoint {
 
     /** The kinds of snapshot work that change the disk. One step can make several disk calls. */
     enum Step {
-        /** The node writes a snapshot and deletes the oldest one. */
+        /** The node writes a snapshot and deletes the oldest one, or stores the log index before that. */
         WRITE,
         /** The node begins to receive a snapshot from a peer. */
         RECEIVE,

@@ -110,7 +110,12 @@ public enum FaultClass {
      * Members report their releases, and leaders transfer to preferred nodes after a short wait. Without this class,
      * those reports are lost. If the seed decides, one run in 16 has it.
      */
-    PREFERRED_LEADERS;
+    PREFERRED_LEADERS,
+    /**
+     * Readers follow the log and hold their positions. Nodes retain their logs by size or age. If the seed decides, one
+     * run in 16 has it.
+     */
+    LOG_READERS;
 
     private final boolean survivable;
     private final boolean needsSnapshots;

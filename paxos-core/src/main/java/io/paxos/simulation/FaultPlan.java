@@ -204,6 +204,7 @@ public final class FaultPlan {
         addIfOn(FaultClass.MOVING_ADDRESSES, random.nextBoolean() && changesMembers, enabled);
         addIfOn(FaultClass.RESTORES, random.nextInt(8) == 0, enabled);
         addIfOn(FaultClass.PREFERRED_LEADERS, random.nextInt(16) == 0, enabled);
+        addIfOn(FaultClass.LOG_READERS, random.nextInt(16) == 0, enabled);
         return enabled;
     }
 

@@ -2,6 +2,7 @@
 package io.paxos.simulation;
 
 import io.paxos.driver.DriverOptions;
+import io.paxos.driver.LogRetention;
 import io.paxos.driver.PreferredLeaders;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.model.NodeId;
@@ -55,6 +56,7 @@ final class RunConfig {
     private final int readers;
     private final LeaseTerms leases;
     private final PreferredLeaders preferredLeaders;
+    private final LogRetention retention;
 
     /** @param separateRandom decides snapshot faults and membership changes, without affecting the other choices */
     RunConfig(
@@ -125,6 +127,16 @@ final class RunConfig {
         faults.addAll(options.faults().drawRunKinds(separateRandom, changesMembers));
         this.preferredLeaders =
                 has(FaultClass.PREFERRED_LEADERS) ? drawPreferredLeaders(separateRandom) : PreferredLeaders.NONE;
+        this.retention = has(FaultClass.LOG_READERS) ? drawRetention(separateRandom) : LogRetention.DEFAULT;
+    }
+
+    /** A third of the runs retain the log only for holds. The bound is often small enough to be reached. */
+    private static LogRetention drawRetention(SplittableRandom random) {
+        boolean isEnabled = random.nextInt(3) > 0;
+        long bytes = isEnabled ? pick(random, 0, 500, 3_000, 1 << 30) : 0;
+        long ageMillis = isEnabled && (bytes == 0 || random.nextInt(4) == 0) ? pick(random, 100, 1_000) : 0;
+        long bytesMax = bytes + pick(random, 0, 2_000, 1 << 30, 1 << 30);
+        return new LogRetention(bytes, ageMillis, bytesMax, isEnabled && random.nextBoolean());
     }
 
     /** Picks up to three of all nodes, including learners and spare nodes. */
@@ -238,7 +250,7 @@ final class RunConfig {
     }
 
     DriverOptions driverOptions() {
-        return driverOptions.with(leases).with(preferredLeaders);
+        return driverOptions.with(leases).with(preferredLeaders).with(retention);
     }
 
     /** Returns the number of clients that only query. */
@@ -345,6 +357,7 @@ final class RunConfig {
                 + ", " + clients + " clients"
                 + (openLoop ? " in an open loop" : "") + (hasRemoteClients ? ", half of them remote" : "")
                 + (readers > 0 ? ", " + readers + " readers" : "")
+                + (has(FaultClass.LOG_READERS) ? ", " + retention : "")
                 + (leases.equals(LeaseTerms.OFF) ? "" : ", " + leases)
                 + (preferredLeaders.order().isEmpty() ? "" : ", " + preferredLeaders) + ", "
                 + driverOptions.timing() + ", " + driverOptions.limits()

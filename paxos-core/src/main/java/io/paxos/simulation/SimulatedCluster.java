@@ -35,6 +35,7 @@ final class SimulatedCluster {
     private final SimulatedNetwork network;
     private final SnapshotCounters snapshotCounters = new SnapshotCounters();
     private final LossBudget lossBudget = new LossBudget(this);
+    private LogObserver logObserver = LogObserver.NONE;
 
     /** Creates the nodes and formats their directories, without starting them. */
     SimulatedCluster(
@@ -123,6 +124,14 @@ final class SimulatedCluster {
 
     StateMachine newStateMachine() {
         return stateMachines.get();
+    }
+
+    LogObserver logObserver() {
+        return logObserver;
+    }
+
+    void setLogObserver(LogObserver observer) {
+        logObserver = observer;
     }
 
     SnapshotCounters snapshotCounters() {

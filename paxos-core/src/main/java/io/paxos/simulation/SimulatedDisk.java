@@ -10,10 +10,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,7 @@ final class SimulatedDisk implements Storage {
     private boolean keepsOlderSectors;
     private long capacityBytes = Long.MAX_VALUE;
     private boolean hasFailed;
+    private boolean hasEverFailed;
 
     SimulatedDisk(String name, SplittableRandom random) {
         this.name = name;
@@ -107,6 +110,10 @@ final class SimulatedDisk implements Storage {
      */
     boolean hasFailed() {
         return hasFailed;
+    }
+
+    boolean hasEverFailed() {
+        return hasEverFailed;
     }
 
     void forgetFailures() {
@@ -196,14 +203,20 @@ final class SimulatedDisk implements Storage {
 
     /** Returns the highest slot in the name of a snapshot file, or 0. */
     long newestSnapshotSlot() {
-        long newest = 0;
+        NavigableSet<Long> slots = snapshotSlots();
+        return slots.isEmpty() ? 0 : slots.last();
+    }
+
+    /** Returns the slots in the names of the snapshot files. */
+    NavigableSet<Long> snapshotSlots() {
+        NavigableSet<Long> slots = new TreeSet<>();
         for (String file : files.keySet()) {
             if (file.endsWith(SNAPSHOT)) {
                 String slot = file.substring(file.indexOf('-') + 1, file.length() - SNAPSHOT.length());
-                newest = Math.max(newest, Long.parseLong(slot, 16));
+                slots.add(Long.parseLong(slot, 16));
             }
         }
-        return newest;
+        return slots;
     }
 
     /**
@@ -290,6 +303,7 @@ final class SimulatedDisk implements Storage {
 
     private IOException failure(String what) {
         hasFailed = true;
+        hasEverFailed = true;
         return new IOException(what);
     }
 

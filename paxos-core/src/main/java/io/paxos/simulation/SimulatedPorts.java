@@ -41,6 +41,7 @@ final class SimulatedPorts implements DriverPorts {
         boolean isLost = frame.message() instanceof Message.MemberState
                 && !cluster.config().has(FaultClass.PREFERRED_LEADERS);
         if (!process.isDead() && !isLost) {
+            cluster.logObserver().onSent(node, frame.message());
             cluster.network().send(transport, to, frame);
         }
     }

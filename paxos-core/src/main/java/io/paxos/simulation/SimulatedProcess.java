@@ -55,6 +55,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedProcess implements WorkQueues {
 
     private static final long NEVER = Long.MAX_VALUE;
+    private static final int HOLDS_DISK_CALLS_MAX = 12;
 
     /**
      * The interval at which nodes compare hashes of their state. It is shorter than in production, because runs are
@@ -86,6 +87,7 @@ final class SimulatedProcess implements WorkQueues {
     private final Map<SessionId, UnmarkingReceiver> receivers = new LinkedHashMap<>();
     private final LinkedHashSet<SimulatedReads.Caller> readers = new LinkedHashSet<>();
     private final LinkedHashSet<Consumer<ChangeOutcome>> operators = new LinkedHashSet<>();
+    private @Nullable SortedMap<HoldName, Long> unstoredHolds;
     private boolean dead;
 
     /** @throws IOException if the snapshots of the directory cannot be read */
@@ -186,6 +188,7 @@ final class SimulatedProcess implements WorkQueues {
         }
         core.dispatchOutput(this);
         checkFencingToken();
+        cluster.logObserver().onFirstSlot(node, driver.log().firstSlot());
         scheduleIterationBy(scheduler.nowMicros() + cluster.config().tickMicros());
     }
 
@@ -370,6 +373,7 @@ final class SimulatedProcess implements WorkQueues {
     void die() {
         markDead();
         snapshots.interruptCurrentTask();
+        interruptHolds();
         journalWriter.die();
         notifyCallers(new CommandOutcome.Failed("the process was killed", null));
     }
@@ -421,6 +425,9 @@ final class SimulatedProcess implements WorkQueues {
     }
 
     void runSnapshotTask(SnapshotTask task) {
+        if (task instanceof SnapshotTask.Finish finish) {
+            cluster.logObserver().onSnapshotReceived(node, finish.id().slot());
+        }
         workers.snapshots().run(task, applyWorker::add);
     }
 
@@ -431,7 +438,19 @@ final class SimulatedProcess implements WorkQueues {
 
     @Override
     public void queueHolds(SortedMap<HoldName, Long> holds) {
-        scheduleRead(() -> workers.snapshots().storeHolds(holds));
+        unstoredHolds = holds;
+        scheduleRead(() -> {
+            unstoredHolds = null;
+            workers.snapshots().storeHolds(holds);
+        });
+    }
+
+    /** Performs a random part of a pending write of the holds, as a killed process would. */
+    private void interruptHolds() {
+        if (unstoredHolds != null) {
+            node.disk().losePowerAtCall(1 + node.crashRandom().nextInt(HOLDS_DISK_CALLS_MAX));
+            workers.snapshots().storeHolds(unstoredHolds);
+        }
     }
 
     @Override

@@ -66,7 +66,7 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
     }
 
     private static CrashPoint.@Nullable Step stepOf(SnapshotTask task) {
-        if (task instanceof SnapshotTask.Write) {
+        if (task instanceof SnapshotTask.Write || task instanceof SnapshotTask.ResumeWrite) {
             return CrashPoint.Step.WRITE;
         } else if (task instanceof SnapshotTask.Receive) {
             return CrashPoint.Step.RECEIVE;
@@ -103,6 +103,11 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
         } else if (thrown instanceof Error bug) {
             throw bug;
         }
+    }
+
+    @Override
+    public void onLogFileUnusable(String name, IOException failure) {
+        cluster.logObserver().onLogFileUnusable(node);
     }
 
     @Override

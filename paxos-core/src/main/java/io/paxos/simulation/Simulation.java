@@ -146,6 +146,7 @@ public final class Simulation<S, I, O> {
         private final SimulatedCluster cluster;
         private final SimulatedClients<I, O> clients;
         private final SimulatedReads<I, O> reads;
+        private final SimulatedLogReaders logReaders;
         private final MembershipFaults membershipFaults;
         private final RestoreFaults restoreFaults;
         private long faultsEndedMicros;
@@ -167,6 +168,7 @@ public final class Simulation<S, I, O> {
             this.clients = new SimulatedClients<>(cluster, workload);
             this.reads = new SimulatedReads<>(
                     cluster, workload, clients.historyBuilder(), new SplittableRandom(seed ^ READS_SALT));
+            this.logReaders = new SimulatedLogReaders(cluster);
             this.membershipFaults = new MembershipFaults(cluster);
             this.restoreFaults = new RestoreFaults(cluster, workload, seed);
             clients.setSlotListener(reads::onAcknowledged);
@@ -207,6 +209,7 @@ public final class Simulation<S, I, O> {
             cluster.begin();
             clients.start();
             reads.start();
+            logReaders.start();
         }
 
         private void runSafetyPhase() {
@@ -227,6 +230,7 @@ public final class Simulation<S, I, O> {
             }
             ExtraPhase phase = new ExtraPhase(cluster, this::runUntil);
             clients.setPaused(true);
+            logReaders.stop();
             reads.stop();
             if (config.has(FaultClass.IDLE_PERIODS)) {
                 new IdlePeriods(cluster, clients, phase).run();
@@ -258,6 +262,12 @@ public final class Simulation<S, I, O> {
                 recorder.reportViolation("ProgressAfterFaults", unfinishedChange);
             }
             recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), liveMemberIds()));
+            finishLogReaders();
+        }
+
+        private void finishLogReaders() {
+            long waitMillis = (deadline() - scheduler.nowMicros()) / 1_000;
+            logReaders.readUpTo(highestApplied(), new ExtraPhase(cluster, this::runUntil), waitMillis);
         }
 
         private void runUntilSettled() {
@@ -298,6 +308,8 @@ public final class Simulation<S, I, O> {
                 runUntil(scheduler.nowMicros() + SLICE_MICROS);
             }
             recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), liveMemberIds()));
+            logReaders.rewind();
+            finishLogReaders();
         }
 
         private long highestApplied() {

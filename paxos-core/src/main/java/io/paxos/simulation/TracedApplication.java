@@ -40,6 +40,7 @@ final class TracedApplication implements Application {
 
     /** Records a slot before its commands are applied. */
     void recordSlot(Proposal proposal) {
+        cluster.logObserver().onSlot(proposal);
         appliedHash = new Fingerprint()
                 .add(appliedHash)
                 .add(proposal.slot())
@@ -77,6 +78,7 @@ final class TracedApplication implements Application {
 
     @Override
     public byte[] apply(Entry entry) {
+        cluster.logObserver().onEntry(entry);
         long operation = OperationPayload.operationOf(entry.command());
         byte[] result = machine.apply(unwrap(entry));
         ReferenceMachine reference = cluster.recorder().reference();

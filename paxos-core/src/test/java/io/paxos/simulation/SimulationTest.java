@@ -127,7 +127,7 @@ class SimulationTest {
             case READ_FAILS -> TraceEvent.Kind.START_REFUSED;
             case ROLLED_BACK_DIRECTORY -> TraceEvent.Kind.LOST_FOR_GOOD;
             case CLOCKS_OUT_OF_BOUND, BOUNDED_READS -> TraceEvent.Kind.MESSAGE_SENT;
-            case IDLE_PERIODS, SLOW_LINKS, MOVING_ADDRESSES, RESTORES, PREFERRED_LEADERS ->
+            case IDLE_PERIODS, SLOW_LINKS, MOVING_ADDRESSES, RESTORES, PREFERRED_LEADERS, LOG_READERS ->
                 TraceEvent.Kind.MESSAGE_SENT;
             case MEMBERSHIP -> TraceEvent.Kind.MEMBERSHIP_CHANGED;
             case SNAPSHOTS -> TraceEvent.Kind.RESTORED;

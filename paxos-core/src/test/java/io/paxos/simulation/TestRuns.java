@@ -12,6 +12,17 @@ public final class TestRuns {
     public static final SimulationOptions CHANGING_MEMBERS =
             SimulationOptions.DEFAULT.withFaults(FaultPlan.drawn().with(FaultClass.MEMBERSHIP));
 
+    /** Small clusters with readers of the log, and the faults that cause restarts, retries and snapshot transfers. */
+    public static final SimulationOptions LOG_READERS = SimulationOptions.DEFAULT
+            .withNodes(3, 3)
+            .withFaults(FaultPlan.only(
+                    FaultClass.LOG_READERS,
+                    FaultClass.SNAPSHOTS,
+                    FaultClass.POWER_LOSS,
+                    FaultClass.PARTITIONS,
+                    FaultClass.LOSS,
+                    FaultClass.REORDERING));
+
     private TestRuns() {}
 
     /**

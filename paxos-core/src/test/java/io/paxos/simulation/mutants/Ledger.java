@@ -21,6 +21,7 @@ final class Ledger {
         all.addAll(SnapshotMutants.all());
         all.addAll(ReadMutants.all());
         all.addAll(LoadingMutants.all());
+        all.addAll(LogReaderMutants.all());
         all.addAll(LearnerMutants.all());
         all.addAll(AddressMutants.all());
         all.addAll(SessionMutants.all());

@@ -16,7 +16,7 @@ import java.util.Set;
  * @param reason why no run can catch it, or ""
  * @param stalls whether the bug stalls the cluster. For other bugs a stall proves nothing, because any change alters
  *     the run
- * @param changesMembers whether its seed runs with membership changes
+ * @param runs the options to which its seed belongs
  */
 record Mutant(
         String id,
@@ -26,7 +26,7 @@ record Mutant(
         String witness,
         String reason,
         boolean stalls,
-        boolean changesMembers) {
+        RunKind runs) {
 
     private static final Set<String> OF_LIVENESS = Set.of("ProgressAfterFaults", "EqualState", "Durability");
 
@@ -40,29 +40,34 @@ record Mutant(
     record Edit(String file, String original, String replacement) {}
 
     static Mutant of(String id, String hazard, String story) {
-        return new Mutant(id, hazard, story, List.of(), "", "", false, false);
+        return new Mutant(id, hazard, story, List.of(), "", "", false, RunKind.FIXED_MEMBERS);
     }
 
     /** Returns a copy with one more change. */
     Mutant in(String file, String original, String replacement) {
         List<Edit> more = new ArrayList<>(edits);
         more.add(new Edit("io/paxos/" + file + ".java", original, replacement));
-        return new Mutant(id, hazard, story, List.copyOf(more), witness, reason, stalls, changesMembers);
+        return new Mutant(id, hazard, story, List.copyOf(more), witness, reason, stalls, runs);
     }
 
     /** Returns a copy for a bug that no run of the simulator can show. */
     Mutant caughtBy(String test, String because) {
-        return new Mutant(id, hazard, story, edits, test, because, stalls, changesMembers);
+        return new Mutant(id, hazard, story, edits, test, because, stalls, runs);
     }
 
     /** Returns a copy for a bug that stalls the cluster. */
     Mutant thatStalls() {
-        return new Mutant(id, hazard, story, edits, witness, reason, true, changesMembers);
+        return new Mutant(id, hazard, story, edits, witness, reason, true, runs);
     }
 
     /** Returns a copy for a bug that needs membership changes. */
     Mutant inRunsWithChanges() {
-        return new Mutant(id, hazard, story, edits, witness, reason, stalls, true);
+        return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.CHANGING_MEMBERS);
+    }
+
+    /** Returns a copy for a bug that needs readers of the log. */
+    Mutant inRunsWithLogReaders() {
+        return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.LOG_READERS);
     }
 
     /** Whether a violation of that property shows the bug. */

@@ -62,10 +62,10 @@ final class MutantLibrary {
     private static final Map<String, byte[]> CLASS_FILES = new ConcurrentHashMap<>();
 
     private final ClassLoader loader;
-    private final boolean changesMembers;
+    private final RunKind runs;
 
-    private MutantLibrary(ClassLoader loader, boolean changesMembers) {
-        this.changesMembers = changesMembers;
+    private MutantLibrary(ClassLoader loader, RunKind runs) {
+        this.runs = runs;
         this.loader = loader;
     }
 
@@ -80,16 +80,16 @@ final class MutantLibrary {
             String source = changed.containsKey(edit.file()) ? changed.get(edit.file()) : read(edit.file());
             changed.put(edit.file(), change(mutant, edit, source));
         }
-        return new MutantLibrary(new Loader(compile(mutant, changed)), mutant.changesMembers());
+        return new MutantLibrary(new Loader(compile(mutant, changed)), mutant.runs());
     }
 
     static MutantLibrary withoutBug() {
-        return new MutantLibrary(MutantLibrary.class.getClassLoader(), false);
+        return new MutantLibrary(MutantLibrary.class.getClassLoader(), RunKind.FIXED_MEMBERS);
     }
 
     /** Runs seeds in the unchanged library. */
-    static LongFunction<String[]> untouched(boolean changesMembers) {
-        return seed -> new SeedRunner().apply(seed, changesMembers);
+    static LongFunction<String[]> untouched(RunKind runs) {
+        return seed -> new SeedRunner().apply(seed, runs.name());
     }
 
     private static String read(String file) {
@@ -233,8 +233,8 @@ final class MutantLibrary {
     /** Runs seeds in the changed library. */
     @SuppressWarnings("unchecked") // it is a SeedRunner, but of another library than ours
     LongFunction<String[]> seeds() {
-        var runner = (BiFunction<Long, Boolean, String[]>) newInstance(SeedRunner.class.getName());
-        return seed -> runner.apply(seed, changesMembers);
+        var runner = (BiFunction<Long, String, String[]>) newInstance(SeedRunner.class.getName());
+        return seed -> runner.apply(seed, runs.name());
     }
 
     /**

@@ -168,7 +168,7 @@ class PlantedBugsTest {
         String[] violation = library.seeds().apply(seed);
         boolean isShown = violation.length > 0
                 && mutant.isShownBy(violation[0])
-                && MutantLibrary.untouched(mutant.changesMembers()).apply(seed).length == 0;
+                && MutantLibrary.untouched(mutant.runs()).apply(seed).length == 0;
         return isShown ? Optional.of(new Kill(seed, violation[0])) : Optional.empty();
     }
 }

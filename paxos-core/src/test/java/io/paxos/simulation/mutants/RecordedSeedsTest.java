@@ -15,10 +15,10 @@ class RecordedSeedsTest {
     @Test
     void everyRecordedSeedPassesWithoutItsBug() throws IOException {
         Map<String, Kill> recorded = Kill.readAll();
-        for (boolean changesMembers : List.of(false, true)) {
-            LongFunction<String[]> untouched = MutantLibrary.untouched(changesMembers);
+        for (RunKind runs : RunKind.values()) {
+            LongFunction<String[]> untouched = MutantLibrary.untouched(runs);
             Ledger.all().stream()
-                    .filter(mutant -> mutant.changesMembers() == changesMembers && recorded.containsKey(mutant.id()))
+                    .filter(mutant -> mutant.runs() == runs && recorded.containsKey(mutant.id()))
                     .mapToLong(mutant -> recorded.get(mutant.id()).seed())
                     .distinct()
                     .forEach(seed -> assertEquals(List.of(), List.of(untouched.apply(seed)), () -> "seed " + seed));

@@ -4,7 +4,6 @@ package io.paxos.simulation.mutants;
 import io.paxos.simulation.KeyValueWorkload;
 import io.paxos.simulation.Simulation;
 import io.paxos.simulation.SimulationResult;
-import io.paxos.simulation.TestRuns;
 import io.paxos.simulation.property.Judges;
 import java.util.function.BiFunction;
 
@@ -12,16 +11,16 @@ import java.util.function.BiFunction;
  * Runs a seed of the simulator in whatever library it was loaded with. Speaks in types of the JDK only, because the
  * caller has another library.
  */
-public final class SeedRunner implements BiFunction<Long, Boolean, String[]> {
+public final class SeedRunner implements BiFunction<Long, String, String[]> {
 
     /** Called by reflection. */
     public SeedRunner() {}
 
     /** The name of the violated property and what was seen; empty if the run was good. */
     @Override
-    public String[] apply(Long seed, Boolean changesMembers) {
+    public String[] apply(Long seed, String runKind) {
         SimulationResult result = Simulation.of(new KeyValueWorkload(4))
-                .with(changesMembers ? TestRuns.CHANGING_MEMBERS : TestRuns.FIXED_MEMBERS)
+                .with(RunKind.valueOf(runKind).options())
                 .run(seed);
         Judges.Violation violation = result.violation();
         return violation == null ? new String[0] : new String[] {violation.property(), violation.explanation()};

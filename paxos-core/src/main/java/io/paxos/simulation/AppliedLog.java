@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.model.Batch;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.model.Proposal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The slots and entries that the state machines of a run got. It is the specification for readers of the log. */
+final class AppliedLog {
+    /** The size and the agreed time of the log after a slot. */
+    private record Prefix(long bytes, long agreedTimeMillis) {}
+
+    private final List<Prefix> prefixes = new ArrayList<>(List.of(new Prefix(0, 0)));
+    private final TreeMap<Position, Entry> entries = new TreeMap<>();
+
+    void add(Proposal applied) {
+        if (applied.slot() == prefixes.size()) {
+            Prefix before = prefixOf(applied.slot() - 1);
+            long agreedTimeMillis = Math.max(before.agreedTimeMillis, Batch.agreedTimeMillisOf(applied.value()));
+            prefixes.add(new Prefix(before.bytes + applied.value().length(), agreedTimeMillis));
+        }
+    }
+
+    void add(Entry applied) {
+        entries.putIfAbsent(applied.position(), applied);
+    }
+
+    private Prefix prefixOf(long slot) {
+        return prefixes.get((int) Math.min(slot, prefixes.size() - 1));
+    }
+
+    /** Returns the total size of the values up to the slot. */
+    long bytesUpTo(long slot) {
+        return prefixOf(slot).bytes;
+    }
+
+    long agreedTimeMillisAt(long slot) {
+        return prefixOf(slot).agreedTimeMillis;
+    }
+
+    /** Describes the first difference between the page and the entries of its range, or returns null. */
+    @Nullable
+    String findDifference(List<Entry> page, Position from, Position next) {
+        Iterator<Entry> read = page.iterator();
+        for (Entry expected : entries.subMap(from, next).values()) {
+            Entry actual = read.hasNext() ? read.next() : null;
+            if (actual == null || !areEqual(actual, expected)) {
+                return "has " + (actual == null ? "no entry" : actual) + " where the state machine got " + expected;
+            }
+        }
+        return read.hasNext() ? "has " + read.next() + ", which the state machine did not get" : null;
+    }
+
+    private static boolean areEqual(Entry one, Entry other) {
+        return one.position().equals(other.position())
+                && one.agreedTimeMillis() == other.agreedTimeMillis()
+                && one.session().equals(other.session())
+                && Arrays.equals(one.command(), other.command());
+    }
+}

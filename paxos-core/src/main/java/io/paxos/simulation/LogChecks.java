@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.apply.LogSlice;
+import io.paxos.driver.LogAnswer;
+import io.paxos.driver.LogRetention;
+import io.paxos.message.Message;
+import io.paxos.message.Message.SnapshotPiece;
+import io.paxos.message.Message.SnapshotRequest;
+import io.paxos.model.Entry;
+import io.paxos.model.MemberId;
+import io.paxos.model.Position;
+import io.paxos.model.Proposal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the answers to readers of the log, the log that each node retains, and the snapshots that it offers. */
+final class LogChecks implements LogObserver {
+    private static final String PAGES = "ReadersSeeTheLog";
+    private static final String RETENTION = "LogIsRetained";
+    private static final String HISTORY = "OldestSnapshotIsServed";
+
+    private final EventRecorder recorder;
+    private final LogRetention retention;
+    private final AppliedLog log = new AppliedLog();
+    private final Map<MemberId, RetentionPromises> promises = new HashMap<>();
+    /** The slot that the snapshot must cover, for each request that names no snapshot. */
+    private final Map<Long, Long> neededSlotsByNonce = new HashMap<>();
+
+    LogChecks(SimulatedCluster cluster) {
+        this.recorder = cluster.recorder();
+        this.retention = cluster.driverOptions().retention();
+    }
+
+    /** Returns the promises of the node's current directory. */
+    RetentionPromises promisesOf(SimulatedNode node) {
+        return promises.computeIfAbsent(node.member(), member -> new RetentionPromises(node, retention, log));
+    }
+
+    // ---- answers --------------------------------------------------------------------------------------------
+
+    /** Checks an answer during the iteration that gives it. */
+    void checkAnswer(SimulatedNode node, long slot, LogAnswer answer, long firstSlot) {
+        onFirstSlot(node, firstSlot);
+        boolean isTrue = true;
+        if (answer instanceof LogAnswer.Trimmed trimmed) {
+            isTrue = slot < firstSlot && trimmed.firstSlot() == firstSlot;
+        } else if (answer instanceof LogAnswer.AtEnd atEnd) {
+            isTrue = slot > atEnd.appliedSlot();
+        } else if (answer instanceof LogAnswer.Slots slots) {
+            isTrue = slot >= firstSlot && slots.slice().next().slot() - 1 <= slots.appliedSlot();
+        }
+        if (!isTrue) {
+            recorder.reportViolation(
+                    PAGES,
+                    node.id() + " answers a request for slot " + slot + " with "
+                            + answer.getClass().getSimpleName() + ", and its log begins at slot " + firstSlot);
+        }
+    }
+
+    void checkPage(SimulatedNode node, Position from, LogSlice slice) {
+        List<Entry> page = slice.entriesFrom(from);
+        recorder.addToFingerprint(slice.next().slot());
+        recorder.addToFingerprint(page.size());
+        String difference =
+                slice.next().slot() > from.slot() ? log.findDifference(page, from, slice.next()) : "does not advance";
+        if (difference != null) {
+            recorder.reportViolation(PAGES, "the page of " + node.id() + " from " + from + " " + difference);
+        }
+    }
+
+    // ---- observations ---------------------------------------------------------------------------------------
+
+    @Override
+    public void onSlot(Proposal applied) {
+        log.add(applied);
+    }
+
+    @Override
+    public void onEntry(Entry applied) {
+        log.add(applied);
+    }
+
+    @Override
+    public void onFirstSlot(SimulatedNode node, long firstSlot) {
+        String broken = promisesOf(node).moveFirstSlot(firstSlot);
+        if (broken != null) {
+            recorder.reportViolation(
+                    RETENTION, "the log of " + node.id() + " begins at slot " + firstSlot + ", but it " + broken);
+        }
+    }
+
+    @Override
+    public void onSnapshotReceived(SimulatedNode node, long slot) {
+        promisesOf(node).onSnapshotReceived(slot);
+    }
+
+    @Override
+    public void onLogFileUnusable(SimulatedNode node) {
+        if (!node.disk().hasFailed() && !node.isDamaged()) {
+            recorder.reportViolation(RETENTION, node.id() + " cannot use its index or its holds, without a fault");
+        }
+        promisesOf(node).onLogFileUnusable();
+    }
+
+    @Override
+    public void onSent(SimulatedNode node, Message message) {
+        if (!retention.isLogTheState()) {
+            return;
+        }
+        if (message instanceof SnapshotRequest request && request.wanted().isNone()) {
+            neededSlotsByNonce.put(request.nonce(), Math.max(1, request.offset()));
+        } else if (message instanceof SnapshotPiece piece && !piece.id().isNone()) {
+            Long neededSlot = neededSlotsByNonce.remove(piece.nonce());
+            String better = neededSlot == null ? null : findOlder(node, neededSlot, piece);
+            if (better != null) {
+                recorder.reportViolation(
+                        HISTORY, node.id() + " offers " + piece.id() + " for slot " + neededSlot + ", but " + better);
+            }
+        }
+    }
+
+    private @Nullable String findOlder(SimulatedNode node, long neededSlot, SnapshotPiece offer) {
+        if (promisesOf(node).isDamaged() || node.disk().hasEverFailed()) {
+            return null;
+        }
+        long floor = promisesOf(node).firstSlot() - 1;
+        Long oldest = node.disk().snapshotSlots().ceiling(neededSlot);
+        if (oldest != null && oldest < offer.id().slot()) {
+            return "it has a snapshot of slot " + oldest;
+        }
+        return neededSlot <= floor && floor < offer.id().slot() ? "its log begins after slot " + floor : null;
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.driver.LogRetention;
+import io.paxos.model.HoldName;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log that one directory must keep: its retained size and age, and its acknowledged holds. These promises outlive
+ * crashes. Only the bound, a received snapshot and damage release the node from them.
+ */
+final class RetentionPromises {
+    private final SimulatedNode node;
+    private final LogRetention retention;
+    private final AppliedLog log;
+    private final TreeMap<HoldName, Long> heldSlots = new TreeMap<>();
+    private final TreeMap<HoldName, Long> latestRequests = new TreeMap<>();
+    private long firstSlot = 1;
+    private long receivedSlot;
+    private boolean hasLostFile;
+
+    RetentionPromises(SimulatedNode node, LogRetention retention, AppliedLog log) {
+        this.node = node;
+        this.retention = retention;
+        this.log = log;
+    }
+
+    /**
+     * Weakens the promise at once, because a request may take effect without an answer. Returns the request's number.
+     *
+     * @param slot {@link Long#MAX_VALUE} for a release
+     */
+    long onHoldRequested(HoldName name, long slot) {
+        heldSlots.computeIfPresent(name, (same, held) -> Math.max(held, slot));
+        return latestRequests.merge(name, 1L, Long::sum);
+    }
+
+    void onHoldAcknowledged(long request, HoldName name, long slot) {
+        if (request == latestRequests.getOrDefault(name, 0L) && slot >= firstSlot) {
+            heldSlots.put(name, slot);
+        }
+    }
+
+    void onSnapshotReceived(long slot) {
+        receivedSlot = Math.max(receivedSlot, slot);
+    }
+
+    void onLogFileUnusable() {
+        hasLostFile = true;
+    }
+
+    boolean isDamaged() {
+        return hasLostFile || node.isDamaged();
+    }
+
+    long firstSlot() {
+        return firstSlot;
+    }
+
+    /** Records the node's first readable slot. Returns the promise that it breaks, or null. */
+    @Nullable
+    String moveFirstSlot(long slot) {
+        String broken = slot > firstSlot && slot - 1 > receivedSlot && !isDamaged() ? findBroken(slot - 1) : null;
+        if (slot > firstSlot) {
+            heldSlots.values().removeIf(held -> held < slot);
+        }
+        firstSlot = slot;
+        return broken;
+    }
+
+    private @Nullable String findBroken(long floor) {
+        long snapshotSlot = node.disk().newestSnapshotSlot();
+        long keptBytes = log.bytesUpTo(snapshotSlot) - log.bytesUpTo(floor);
+        if (keptBytes < retention.bytes()) {
+            return "keeps only " + keptBytes + " bytes before its snapshot of slot " + snapshotSlot;
+        }
+        if (log.bytesUpTo(snapshotSlot) - log.bytesUpTo(firstSlot - 1) > retention.bytesMax()) {
+            return null;
+        }
+        long ageMillis = log.agreedTimeMillisAt(snapshotSlot) - log.agreedTimeMillisAt(floor);
+        if (ageMillis < retention.ageMillis()) {
+            return "has trimmed a slot that is only " + ageMillis + " ms old";
+        }
+        for (Map.Entry<HoldName, Long> hold : heldSlots.entrySet()) {
+            if (hold.getValue() <= floor) {
+                return "has acknowledged the hold " + hold.getKey() + " at slot " + hold.getValue();
+            }
+        }
+        return null;
+    }
+}

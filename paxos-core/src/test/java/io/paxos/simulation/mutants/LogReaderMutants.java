@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.mutants;
+
+import java.util.List;
+
+/** Bugs that give readers of the log wrong entries, or trim the log that they need. */
+final class LogReaderMutants {
+    private static final String APPLIER = "apply/LogApplier";
+    private static final String SCENES = "io.paxos.simulation.LogScenesTest#";
+
+    private LogReaderMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("gap-not-recorded", "C7", "readers see the commands that were skipped after a gap")
+                        .in(
+                                APPLIER,
+                                "if (verdict != SessionTable.Verdict.APPLY && command.kind()",
+                                "if (verdict != SessionTable.Verdict.APPLY && verdict != SessionTable.Verdict.GAP"
+                                        + " && command.kind()")
+                        .inRunsWithLogReaders(),
+                Mutant.of("late-timestamp-not-recorded", "C7", "readers see a timestamp instead of the agreed time")
+                        .in("apply/LogIndexBuilder", "skippedCount > 0 || hasLateTimestamp", "skippedCount > 0")
+                        .inRunsWithLogReaders(),
+                Mutant.of("floor-checked-only-before-read", "C7", "a slot is served although it was just trimmed")
+                        .in("driver/LogReads", "!page.isEmpty() && slot >= log.firstSlot()", "!page.isEmpty()")
+                        .caughtBy(
+                                SCENES + "slotThatIsTrimmedDuringItsJournalReadIsNotServed",
+                                "the trim and the page must arrive in one iteration"),
+                Mutant.of("index-kept-across-snapshot", "C7", "the index claims the slots that a snapshot replaced")
+                        .in(
+                                APPLIER,
+                                "logIndex = new LogIndexBuilder(LogIndex.startingAfter(applied, agreedTimeMillis));",
+                                "")
+                        .inRunsWithLogReaders(),
+                Mutant.of("outdated-index-trusted", "C7", "a stored index is used although it ends before the snapshot")
+                        .in("apply/LogIndex", "slot <= start || slot > newestSample().slot()", "slot <= start")
+                        .caughtBy(
+                                SCENES + "indexThatEndsBeforeTheRestoredSnapshotIsIgnored",
+                                "a release, a duplicate, a restart and a read must coincide"),
+                Mutant.of("newest-snapshot-served", "R9", "without a state machine, a new member gets no history")
+                        .in("apply/SnapshotFiles", "select(read.offset())", "newest()")
+                        .inRunsWithLogReaders(),
+                Mutant.of("snapshot-before-the-mark", "R9", "a restart right after a snapshot trims the whole log")
+                        .in(
+                                "driver/SnapshotCoordinator",
+                                "mark.await(slot, ports::resumeWrite);",
+                                "ports.resumeWrite();")
+                        .inRunsWithLogReaders(),
+                Mutant.of("hold-not-restored", "R9", "a restart forgets the acknowledged holds")
+                        .in("driver/RetainedLog", "holds.restore(restoredHolds);", "")
+                        .inRunsWithLogReaders());
+    }
+}

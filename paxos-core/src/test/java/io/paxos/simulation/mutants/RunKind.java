@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.mutants;
+
+import io.paxos.simulation.SimulationOptions;
+import io.paxos.simulation.TestRuns;
+
+/** The options to which the seed of a planted bug belongs. */
+enum RunKind {
+    FIXED_MEMBERS,
+    CHANGING_MEMBERS,
+    LOG_READERS;
+
+    SimulationOptions options() {
+        return switch (this) {
+            case FIXED_MEMBERS -> TestRuns.FIXED_MEMBERS;
+            case CHANGING_MEMBERS -> TestRuns.CHANGING_MEMBERS;
+            case LOG_READERS -> TestRuns.LOG_READERS;
+        };
+    }
+}
