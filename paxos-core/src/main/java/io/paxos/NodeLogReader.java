@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the log of this process's node. The completion executor decodes the pages. */
 final class NodeLogReader implements LogReader {
@@ -48,7 +50,7 @@ final class NodeLogReader implements LogReader {
             return CompletableFuture.failedFuture(new OverloadedException(
                     node.configuration().node() + " has " + READS_MAX + " open reads of its log; try again later"));
         }
-        PageRead read = new PageRead(System.nanoTime() + wait.toNanos());
+        PageRead read = new PageRead(runtime.instruments().uptimeNanos() + wait.toNanos());
         read.request(from);
         return read.page;
     }
@@ -66,40 +68,53 @@ final class NodeLogReader implements LogReader {
 
     @Override
     public CompletableFuture<Position> first() {
-        return request(Position.FIRST, (log, completion) -> completion.accept(new LogAnswer.Done(log.firstSlot())));
+        return request(
+                Position.FIRST,
+                (log, completion) -> completion.accept(new LogAnswer.Done(log.firstSlot())),
+                first -> first);
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles every outcome.
     public CompletableFuture<Position> end() {
-        return node.read(ReadLevel.LINEARIZABLE, () -> true).thenApply(state -> new Position(state.slot() + 1, 0));
+        CompletableFuture<Position> end = new CompletableFuture<>(); // A derived future would wrap the failure.
+        node.read(ReadLevel.LINEARIZABLE, () -> true).whenComplete((state, thrown) -> {
+            if (thrown == null) {
+                end.complete(new Position(state.slot() + 1, 0));
+            } else {
+                end.completeExceptionally(thrown);
+            }
+        });
+        return end;
     }
 
     @Override
     public CompletableFuture<Void> hold(String name, Position from) {
         HoldName holdName = new HoldName(name);
         long slot = from.slot();
-        return request(from, (log, completion) -> log.hold(holdName, slot, completion))
-                .thenAccept(first -> {});
+        return request(from, (log, completion) -> log.hold(holdName, slot, completion), first -> null);
     }
 
     @Override
     public CompletableFuture<Void> release(String name) {
         HoldName holdName = new HoldName(name);
-        return request(Position.FIRST, (log, completion) -> log.release(holdName, completion))
-                .thenAccept(first -> {});
+        return request(Position.FIRST, (log, completion) -> log.release(holdName, completion), first -> null);
     }
 
-    /** Runs a request that reads no slots, and returns the first readable position. */
-    private CompletableFuture<Position> request(Position from, BiConsumer<RetainedLog, Consumer<LogAnswer>> request) {
-        CompletableFuture<Position> first = new CompletableFuture<>();
+    /** Runs a request that reads no slots. Its result is a function of the first readable position. */
+    private <T extends @Nullable Object> CompletableFuture<T> request(
+            Position from,
+            BiConsumer<RetainedLog, Consumer<LogAnswer>> request,
+            Function<Position, @Nullable T> resultOf) {
+        CompletableFuture<T> result = new CompletableFuture<>();
         runtime.requestLog((driver, completion) -> request.accept(driver.log(), completion), answer -> {
             if (answer instanceof LogAnswer.Done done) {
-                first.complete(new Position(done.firstSlot(), 0));
+                result.complete(resultOf.apply(new Position(done.firstSlot(), 0)));
             } else {
-                first.completeExceptionally(exceptionOf(from, answer));
+                result.completeExceptionally(exceptionOf(from, answer));
             }
         });
-        return first;
+        return result;
     }
 
     private PaxosException exceptionOf(Position from, LogAnswer answer) {
@@ -119,7 +134,8 @@ final class NodeLogReader implements LogReader {
         }
 
         private long waitLeftMillis() {
-            return Math.max(0, Math.floorDiv(waitEndNanos - System.nanoTime() + 999_999, 1_000_000));
+            return Math.max(
+                    0, Math.floorDiv(waitEndNanos - runtime.instruments().uptimeNanos() + 999_999, 1_000_000));
         }
 
         void request(Position from) {
@@ -165,7 +181,7 @@ final class NodeLogReader implements LogReader {
         private void checkEnd(Position from) {
             end().whenComplete((end, thrown) -> {
                 if (thrown != null) {
-                    fail(Objects.requireNonNullElse(thrown.getCause(), thrown));
+                    fail(thrown);
                 } else if (from.slot() > end.slot()) {
                     fail(new IllegalArgumentException("position " + from + " is beyond the end of the log, which is "
                             + end + "; it does not come from this cluster"));

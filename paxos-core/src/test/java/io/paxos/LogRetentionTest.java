@@ -70,7 +70,7 @@ class LogRetentionTest {
             writeWithSnapshots(cluster, 21, 50);
             PaxosNode node = cluster.leader();
             assertEquals(numbers(11, 50), readable(node));
-            assertEquals(node.status().applied() + 1 - held.slot(), metric(node, "paxos.log.hold.lag"));
+            assertEquals(node.status().applied() + 1 - held.slot(), (long) metric(node, "paxos.log.hold.lag"));
             assertEquals(43_000, metric(node, "paxos.log.hold.bytes"), 2_000);
 
             writeWithSnapshots(cluster, 51, 70);

@@ -44,6 +44,8 @@ public final class LogIndex {
     }
 
     /**
+     * Creates an index from its stored parts.
+     *
      * @param notes in the order of the log
      * @param samples at least one, in the order of the log
      */

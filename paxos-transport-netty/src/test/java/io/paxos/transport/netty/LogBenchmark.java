@@ -192,7 +192,7 @@ final class LogBenchmark {
         try (PaxosNode node = start(directory, 1, bytes).get(0)) {
             for (long written = 0;
                     written < bytes;
-                    written += commands.size() * (COMMAND_BYTES + Command.OVERHEAD_BYTES)) {
+                    written += (long) commands.size() * (COMMAND_BYTES + Command.OVERHEAD_BYTES)) {
                 node.submitAll(commands, TIMEOUT).forEach(CompletableFuture::join);
             }
         }
