@@ -60,7 +60,6 @@ public final class LogCopier {
     }
 
     private void copyPages(Position end) throws IOException, InterruptedException {
-        // snippet-start: copy
         Position from = file.next().orElseThrow();
         reader.hold(name, from).join();
         while (from.compareTo(end) < 0) {
@@ -69,7 +68,6 @@ public final class LogCopier {
             from = page.next();
             reader.hold(name, from).join(); // only now may the nodes trim the page
         }
-        // snippet-end: copy
     }
 
     private void pauseOrThrow(RuntimeException failure) throws InterruptedException {

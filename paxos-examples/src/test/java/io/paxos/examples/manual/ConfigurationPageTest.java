@@ -43,27 +43,18 @@ class ConfigurationPageTest {
     private static final Set<Class<?>> SCALARS = Set.of(boolean.class, int.class, long.class, Duration.class);
 
     /** Factors that convert to milliseconds or bytes. */
-    private static final Map<String, Long> UNITS = Map.of(
-            "ms",
-            1L,
-            "s",
-            1_000L,
-            "min",
-            60_000L,
-            "h",
-            3_600_000L,
-            "day",
-            86_400_000L,
-            "KiB",
-            1L << 10,
-            "MiB",
-            1L << 20,
-            "GiB",
-            1L << 30,
-            "TiB",
-            1L << 40,
-            "PiB",
-            1L << 50);
+    private static final Map<String, Long> UNITS = Map.ofEntries(
+            Map.entry("ms", 1L),
+            Map.entry("s", 1_000L),
+            Map.entry("min", 60_000L),
+            Map.entry("h", 3_600_000L),
+            Map.entry("day", 86_400_000L),
+            Map.entry("days", 86_400_000L),
+            Map.entry("KiB", 1L << 10),
+            Map.entry("MiB", 1L << 20),
+            Map.entry("GiB", 1L << 30),
+            Map.entry("TiB", 1L << 40),
+            Map.entry("PiB", 1L << 50));
 
     enum BuilderSection {
         NODE("Node"),
