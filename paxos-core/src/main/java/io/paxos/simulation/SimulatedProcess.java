@@ -12,6 +12,7 @@ import io.paxos.driver.Driver;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.JournalRead;
+import io.paxos.driver.MembersView;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmissionLimiter;
@@ -43,6 +44,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -195,9 +197,12 @@ final class SimulatedProcess implements WorkQueues {
     private void checkFencingToken() {
         long token = driver.fencingToken();
         if (token != fencingToken && token != 0) {
+            MembersView members =
+                    Objects.requireNonNull(driver.status().cluster().members());
             cluster.recorder()
                     .fencingTokens()
-                    .onLeadership(driver.replicaStatus().leader(), token, appliedSlot());
+                    .onLeadership(
+                            driver.replicaStatus().leader(), members.history().forSlot(token), token, appliedSlot());
         }
         fencingToken = token;
     }
