@@ -43,22 +43,29 @@ final class LogFiles {
         this.retention = retention;
     }
 
-    /** Loads both files at startup, after the restore. An unusable file counts as missing, and is reported. */
-    synchronized void load(DurableState recovered, LogApplier applier, BiConsumer<String, IOException> onUnusable) {
+    /**
+     * Loads both files at startup, after the restore. A damaged file counts as missing, and is reported.
+     *
+     * @throws IOException if a file cannot be read. The error may be temporary, and a start would trim the retained log
+     */
+    synchronized void load(DurableState recovered, LogApplier applier, BiConsumer<String, IOException> onUnusable)
+            throws IOException {
         Founding founding = recovered.founding();
-        try {
-            if (founding != null && storage.status(INDEX_FILE) != null) {
-                applier.restoreLogIndex(LogFileFormat.decodeIndex(read(INDEX_FILE), founding.id()));
+        if (founding != null && storage.status(INDEX_FILE) != null) {
+            ByteBuffer content = read(INDEX_FILE);
+            try {
+                applier.restoreLogIndex(LogFileFormat.decodeIndex(content, founding.id()));
+            } catch (IOException damaged) {
+                onUnusable.accept(INDEX_FILE, damaged);
             }
-        } catch (IOException unusable) {
-            onUnusable.accept(INDEX_FILE, unusable);
         }
-        try {
-            if (storage.status(HOLDS_FILE) != null) {
-                holds = LogFileFormat.decodeHolds(read(HOLDS_FILE));
+        if (storage.status(HOLDS_FILE) != null) {
+            ByteBuffer content = read(HOLDS_FILE);
+            try {
+                holds = LogFileFormat.decodeHolds(content);
+            } catch (IOException damaged) {
+                onUnusable.accept(HOLDS_FILE, damaged);
             }
-        } catch (IOException unusable) {
-            onUnusable.accept(HOLDS_FILE, unusable);
         }
     }
 

@@ -5,12 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.paxos.apply.LogApplier;
 import io.paxos.apply.LogIndex;
 import io.paxos.build.GoldenFile;
 import io.paxos.driver.LogRetention;
 import io.paxos.journal.MemoryStorage;
+import io.paxos.model.DurableState;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -58,6 +64,19 @@ class LogFilesTest {
     void nothingIsWrittenWithoutRetentionOrHolds() throws IOException {
         assertFalse(files.beforeSnapshot(FOUNDING, INDEX));
         assertEquals(List.of(), storage.list());
+    }
+
+    @Test
+    void aReadErrorFailsTheStartInsteadOfDroppingTheHolds() throws IOException {
+        files.storeHolds(HOLDS);
+        MemberId self = new MemberId(new NodeId(1), new Incarnation(1));
+        var applier = new LogApplier(entry -> new byte[0], SessionId.ofNode(self), 1);
+        var restarted = new LogFiles(storage, LogRetention.DEFAULT);
+        storage.failRead(1);
+
+        assertThrows(IOException.class, () -> restarted.load(DurableState.fresh(self), applier, (name, failure) -> {}));
+        restarted.load(DurableState.fresh(self), applier, (name, failure) -> {});
+        assertEquals(HOLDS, restarted.holds());
     }
 
     @Test
