@@ -35,6 +35,7 @@ public final class RetainedLog {
     /** The last slot that was trimmed from the journal and exists only in snapshots. */
     private long floor;
 
+    private long lastDamagedSlot;
     private int snapshotsWithDamage;
     private long droppedHolds;
 
@@ -159,6 +160,10 @@ public final class RetainedLog {
         long heldSlot = holds.all().values().stream().reduce(Long.MAX_VALUE, Math::min);
         long wanted = retention.floorOf(sampled, Math.max(heldSlot, firstSlot()));
         long damaged = damagedSlot.getAsLong();
+        if (damaged != lastDamagedSlot) { // a repair makes progress
+            lastDamagedSlot = damaged;
+            snapshotsWithDamage = 0;
+        }
         snapshotsWithDamage = damaged > 0 && damaged <= allowed ? snapshotsWithDamage + 1 : 0;
         if (snapshotsWithDamage <= SNAPSHOTS_WITH_DAMAGE_MAX) {
             return wanted;

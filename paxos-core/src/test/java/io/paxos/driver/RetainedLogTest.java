@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.apply.LogIndex;
+import io.paxos.model.DurableState;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class RetainedLogTest {
+
+    private static final MemberId SELF = new MemberId(new NodeId(1), new Incarnation(1));
+    private static final LogIndex INDEX = LogIndex.of(
+            0,
+            List.of(),
+            List.of(
+                    new LogIndex.Sample(0, 0, 0),
+                    new LogIndex.Sample(10, 100, 0),
+                    new LogIndex.Sample(20, 200, 0),
+                    new LogIndex.Sample(30, 300, 0)));
+
+    private static <T> T unused(Class<T> type) {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    throw new AssertionError("unexpected call of " + method.getName());
+                }));
+    }
+
+    /** Returns the floor after each snapshot, at which the given slot is the lowest damaged one. */
+    private static List<Long> floors(long... damagedSlots) {
+        DurableState fresh = DurableState.fresh(SELF);
+        AtomicLong damaged = new AtomicLong();
+        var log = new RetainedLog(
+                fresh,
+                new LogRetention(1_000, 0, 1_000, false),
+                unused(DriverPorts.class),
+                unused(WorkerPorts.class),
+                new ForcedMark(fresh, new PauseAwareClock(300, 100)),
+                new ApplyFeed(0, 0, 1, 1, 1),
+                damaged::get);
+        List<Long> floors = new ArrayList<>();
+        for (long slot : damagedSlots) {
+            damaged.set(slot);
+            log.trim(20, INDEX);
+            floors.add(log.floor());
+        }
+        return floors;
+    }
+
+    @Test
+    void theFloorPassesASlotThatStaysDamagedForTwoSnapshots() {
+        assertEquals(List.of(0L, 0L, 10L), floors(5, 5, 5));
+    }
+
+    @Test
+    void aRepairThatMakesProgressKeepsTheLog() {
+        assertEquals(List.of(0L, 0L, 0L, 0L), floors(5, 6, 7, 8));
+    }
+}
