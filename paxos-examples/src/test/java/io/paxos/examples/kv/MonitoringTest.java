@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.resp.RespProbe;
+import io.paxos.model.Position;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.HttpAnswer;
+import io.paxos.transport.netty.client.PaxosClient;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -103,9 +105,23 @@ class MonitoringTest {
 
     @Test
     void aScrapeHasExactlyTheDocumentedMetricsAndAgreesWithJmx() throws Exception {
+        for (int node = 0; node < KvCluster.NODES; node++) {
+            cluster.embed(
+                    node,
+                    List.of(
+                            "--admin-port=" + adminPorts[node],
+                            "--client-port=" + cluster.remotePort(node),
+                            "--log-reads"));
+        }
         startAll();
         for (int node = 0; node < KvCluster.NODES; node++) {
             assertEquals("+OK\r\n", RespProbe.ask(cluster.port(node), "SET key value"));
+            try (PaxosClient client = PaxosClient.builder()
+                    .address("127.0.0.1", cluster.remotePort(node))
+                    .connect()) {
+                client.reader().hold("audit", Position.FIRST).join();
+            }
+            await(node, "/metrics", 200, "paxos_log_hold_lag");
             await(node, "/metrics", 200, "paxos_member_lag");
             String scrape = scrape(node);
             assertEquals(
