@@ -2,6 +2,7 @@
 package io.paxos.examples.manual;
 
 import static io.paxos.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -83,9 +84,11 @@ class SpringBootPageIT {
         Path log = project.resolve("shop.log");
         Process shop = start(log);
         try {
-            eventually(
-                    "the service starts",
-                    () -> !shop.isAlive() || MarkdownPage.contentOf(log).contains("Started Shop"));
+            assertDoesNotThrow(
+                    () -> eventually(
+                            "the service starts",
+                            () -> !shop.isAlive() || MarkdownPage.contentOf(log).contains("Started Shop")),
+                    () -> MarkdownPage.contentOf(log));
             assertTrue(shop.isAlive(), () -> MarkdownPage.contentOf(log));
 
             assertEquals("200 {\"done\":true,\"level\":5}", post("{\"item\":\"tea\",\"count\":5}"));
@@ -117,6 +120,7 @@ class SpringBootPageIT {
                 "--paxos.peers=n1=127.0.0.1:" + Ports.free(),
                 "--paxos.format=true",
                 "--paxos.admin-port=" + adminPort,
+                "--logging.level.shop=INFO", // The logging setup of the examples would hide the start.
                 "--server.address=127.0.0.1",
                 "--server.port=" + webPort);
         builder.environment().put("PAXOS_ADMIN_SECRET", "the-secret-of-this-test");
