@@ -67,6 +67,7 @@ final class LogBenchmark {
                         .transport(NettyTransport.builder().peers(peers).build())
                         .stateMachine(StateMachine.NONE)
                         .logRetainedBytes(retainedBytes)
+                        .submitTimeout(TIMEOUT) // The oldest entry waits for the verification of the log.
                         .start())
                 .toList();
         nodes.forEach(node -> node.awaitReady(TIMEOUT));
