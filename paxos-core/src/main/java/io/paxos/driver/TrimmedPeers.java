@@ -70,10 +70,10 @@ final class TrimmedPeers {
             floors.clear();
             return null;
         }
-        List<NodeId> unheard =
+        List<NodeId> unreported =
                 others.stream().filter(node -> !floors.containsKey(node)).toList();
-        if (!unheard.isEmpty() && nowMillis - stalledSinceMillis < TIMEOUTS_MAX * timeoutMillis) {
-            probe(unheard, nowMillis);
+        if (!unreported.isEmpty() && nowMillis - stalledSinceMillis < TIMEOUTS_MAX * timeoutMillis) {
+            probe(unreported, nowMillis);
             return null;
         }
         Map.Entry<NodeId, Long> lowest = Collections.min(floors.entrySet(), Map.Entry.comparingByValue());
