@@ -11,15 +11,19 @@ import static io.paxos.LogReaders.write;
 import static io.paxos.LogReaders.writeWithSnapshots;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.LogReaders.Forgetful;
 import io.paxos.model.Position;
 import io.paxos.testing.TestCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -112,6 +116,38 @@ class LogRetentionTest {
             assertEquals(numbers(21, 22), readable(cluster.leader()));
             failureOf(LogTrimmedException.class, cluster.leader().reader().read(Position.FIRST, TIMEOUT));
         }
+    }
+
+    @Test
+    void aDamagedLastSlotInsideTheSnapshotIsRepairedAndTheHeldLogStays() throws IOException {
+        try (var cluster = start(3, builder -> builder.logRetainedBytes(1 << 20))) {
+            PaxosNode damaged = cluster.followers().get(0);
+            int number = damaged.status().node().number();
+            damaged.reader().hold("audit", Position.FIRST).join();
+            writeWithSnapshots(cluster, 1, 20);
+            cluster.stop(damaged);
+            damageNumber(cluster.directory(number), 20);
+
+            PaxosNode restarted = cluster.start(number);
+            assertEquals(Position.FIRST, restarted.reader().first().join());
+            cluster.await("the repair", () -> restarted.status().unknownSlots().isEmpty());
+            writeWithSnapshots(cluster, 21, 30);
+            assertEquals(numbers(1, 30), readable(cluster.restart(restarted)));
+        }
+    }
+
+    private static void damageNumber(Path directory, int number) throws IOException {
+        int copies = 0;
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path segment :
+                    files.filter(file -> file.toString().endsWith(".log")).toList()) {
+                String intact = Files.readString(segment, StandardCharsets.ISO_8859_1);
+                String damaged = intact.replace(number + " ".repeat(900), number + "!".repeat(900));
+                copies += damaged.equals(intact) ? 0 : 1;
+                Files.writeString(segment, damaged, StandardCharsets.ISO_8859_1);
+            }
+        }
+        assertTrue(copies > 0);
     }
 
     @Test

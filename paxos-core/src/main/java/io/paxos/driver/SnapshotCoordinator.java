@@ -51,6 +51,9 @@ public final class SnapshotCoordinator {
     private final SnapshotFetch fetch;
     private final long knownChosenAtStart;
 
+    /** Whether damage has made all slots between {@link #knownChosenAtStart} and the restored snapshot unknown. */
+    private final boolean isGapDamaged;
+
     private SnapshotId heldSnapshot = SnapshotId.NONE;
     private @Nullable Founding founding;
     private List<NodeId> members = List.of();
@@ -85,6 +88,8 @@ public final class SnapshotCoordinator {
         this.mark = mark;
         this.trimmedPeers = new TrimmedPeers(feed, outbox, options.timing().electionTimeoutMaxMillis());
         this.knownChosenAtStart = Math.max(recovered.floor(), recovered.knownChosen());
+        this.isGapDamaged = recovered.unknown().stream()
+                .anyMatch(damaged -> damaged.contains(knownChosenAtStart + 1) && damaged.contains(restored.slot()));
         this.schedule = new SnapshotSchedule(options.snapshots(), seed + 1);
         this.server = new SnapshotServer(options.snapshots().pieceBytes());
         this.fetch = new SnapshotFetch(
@@ -124,7 +129,7 @@ public final class SnapshotCoordinator {
         // latest timestamp.
         boolean knowsTheTime = restored.slot() > 0 && restored.slot() == log.floor();
         if (knowsMore || knowsTheTime) {
-            reportInstalled(restored);
+            reportInstalled(restored, knowsMore && isGapDamaged && log.isWanted());
         } else if (restored.slot() < log.floor()) {
             fetch.onSnapshotNeeded(NodeId.NONE, log.floor(), restored.slot(), nowMillis);
         }
@@ -294,6 +299,7 @@ public final class SnapshotCoordinator {
 
     /** Records that the incoming snapshot is stored up to the offset. */
     public void onStored(SnapshotId id, long offset) {
+        fetch.cancelIfOvertaken(feed.lastFedSlot());
         fetch.stored(id, offset, nowMillis);
         if (fetch.isInstalling()) {
             feed.suspend();
@@ -324,15 +330,17 @@ public final class SnapshotCoordinator {
         schedule.installed(report.restored().slot(), report.restored().bytes());
         session.onSnapshotInstalled(report.ownNextSequence(), report.ownResults(), nowMillis);
         if (report.restored().slot() >= log.floor()) {
-            reportInstalled(report.restored());
+            reportInstalled(report.restored(), false);
         }
     }
 
-    private void reportInstalled(RestorePoint point) {
-        log.trimAll(point.slot());
+    private void reportInstalled(RestorePoint point, boolean keepsLog) {
+        if (!keepsLog) {
+            log.trimAll(point.slot());
+        }
         MembershipHistory history =
                 point.members() == null ? null : point.members().history();
-        core.stepAndDrain(new Event.SnapshotInstalled(point.slot(), point.agreedTimeMillis(), history));
+        core.stepAndDrain(new Event.SnapshotInstalled(point.slot(), point.agreedTimeMillis(), history, keepsLog));
     }
 
     // ---- status ---------------------------------------------------------------------------------------------

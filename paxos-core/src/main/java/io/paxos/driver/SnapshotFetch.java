@@ -190,6 +190,17 @@ final class SnapshotFetch {
         }
     }
 
+    /**
+     * Cancels the transfer if the log has provided the snapshot's last slot. A restart would restore that snapshot
+     * without a log index, and so lose the retained log.
+     */
+    void cancelIfOvertaken(long lastFedSlot) {
+        if (filesOpen && id.slot() <= lastFedSlot && state != State.INSTALLING) {
+            stopReceiving();
+            reset();
+        }
+    }
+
     private void stopReceiving() {
         if (filesOpen) {
             filesOpen = false;

@@ -69,11 +69,18 @@ public sealed interface Event {
      * @param slot the last slot that the snapshot covers
      * @param agreedTimeMillis the highest timestamp in the log up to that slot
      * @param history the membership history at that slot, or null if the initial membership had never changed
+     * @param keepsLog whether the log is repaired instead of trimmed. The journal must list all slots between the
+     *     known-chosen prefix and the snapshot as unknown, because their votes may not hold the chosen values
      */
     record SnapshotInstalled(
-            long slot, long agreedTimeMillis, @Nullable MembershipHistory history) implements Event {
+            long slot, long agreedTimeMillis, @Nullable MembershipHistory history, boolean keepsLog) implements Event {
         public SnapshotInstalled {
             Slots.requireSlot(slot);
+        }
+
+        /** Creates the event for a snapshot that replaces the log. */
+        public SnapshotInstalled(long slot, long agreedTimeMillis, @Nullable MembershipHistory history) {
+            this(slot, agreedTimeMillis, history, false);
         }
 
         /** Creates the event for a snapshot without a membership history. */

@@ -167,11 +167,17 @@ final class Learner {
         }
     }
 
+    /** Advances to an installed snapshot, and trims the log up to it. */
+    void install(long slot, long timeMillis, EffectsBuilder out) {
+        skipTo(slot, timeMillis, out);
+        trim(slot, out);
+    }
+
     /**
-     * Advances to an installed snapshot and discards the votes and values that it covers. Votes above its slot stay,
+     * Advances to a snapshot and discards the votes and values that it covers. Votes above its slot stay,
      * because they may be part of a quorum.
      */
-    void install(long slot, long timeMillis, EffectsBuilder out) {
+    void skipTo(long slot, long timeMillis, EffectsBuilder out) {
         raiseAgreedTime(timeMillis); // the log may hold no batch with a timestamp
         if (slot > knownChosen) {
             knownChosen = slot;
@@ -179,7 +185,6 @@ final class Learner {
             chosenAbovePrefix.headMap(slot, true).clear();
             advance(out); // the snapshot may have closed the gap below buffered values
         }
-        trim(slot, out);
     }
 
     /**

@@ -85,8 +85,14 @@ final class SharedState {
         if (history != null) {
             memberships.adoptIfNewer(history, out);
         }
-        learner.install(installed.slot(), installed.agreedTimeMillis(), out);
-        lostValues.removeUpTo(installed.slot());
+        if (installed.keepsLog()) {
+            lostValues.add(new SlotRange(learner.knownChosen() + 1, installed.slot()));
+            learner.skipTo(installed.slot(), installed.agreedTimeMillis(), out);
+            learner.writeMark(out); // above the mark, a late vote would count as the repair
+        } else {
+            learner.install(installed.slot(), installed.agreedTimeMillis(), out);
+            lostValues.removeUpTo(installed.slot());
+        }
     }
 
     void onProgressRequest(MemberId from, ProgressRequest request, EffectsBuilder out) {
