@@ -128,7 +128,7 @@ public final class NodeMetrics {
     private List<Metric> readerMetrics() {
         List<Metric> metrics = new ArrayList<>();
         metrics.add(gauge("paxos.log.first", "The first readable slot", () -> log().firstSlot()));
-        metrics.add(counter("paxos.log.holds.dropped", "Holds that exceeded the bound", () -> log().droppedHolds()));
+        metrics.add(counter("paxos.log.holds.dropped", "Holds that lost entries", () -> log().droppedHolds()));
         for (HoldName name : log().holds().keySet()) {
             metrics.add(gauge(
                             "paxos.log.hold.lag",

@@ -8,6 +8,7 @@ import io.paxos.protocol.Notice;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers chosen values to the state machine, to readers of the log, and to members that catch up. The state machine
@@ -20,6 +21,7 @@ final class ChosenValueDispatcher {
     private final ApplyFeed feed;
     private final SnapshotCoordinator snapshots;
     private final LogReads logReads;
+    private final LostSlotProbe lostSlot;
     private final FrameSender outbox;
     private final WorkerPorts ports;
     private final PauseAwareClock clock;
@@ -42,10 +44,12 @@ final class ChosenValueDispatcher {
             ApplyFeed feed,
             SnapshotCoordinator snapshots,
             LogReads logReads,
+            LostSlotProbe lostSlot,
             FrameSender outbox) {
         this.feed = feed;
         this.snapshots = snapshots;
         this.logReads = logReads;
+        this.lostSlot = lostSlot;
         this.outbox = outbox;
         this.ports = ports;
         this.clock = clock;
@@ -77,7 +81,15 @@ final class ChosenValueDispatcher {
 
     /** Reads the next page for a reader of the log, if one waits for the journal. */
     void readForReaders() {
-        JournalRead read = logReads.nextRead(lastReadId + 1);
+        begin(logReads.nextRead(lastReadId + 1));
+    }
+
+    /** Reads a lost slot again, if a read error may have been temporary. */
+    void readLostSlot() {
+        begin(lostSlot.nextRead(lastReadId + 1));
+    }
+
+    private void begin(@Nullable JournalRead read) {
         if (read != null) {
             lastReadId++;
             ports.readChosen(read);
@@ -104,6 +116,15 @@ final class ChosenValueDispatcher {
         return true;
     }
 
+    /** Ends a journal read whose first value is unreadable. */
+    void onLost(JournalRead read, boolean isCertain) {
+        if (!isCertain) {
+            lostSlot.onReadError();
+        }
+        logReads.onLost(read);
+        onPageRead(read, List.of());
+    }
+
     /** Delivers the result of a journal read to the component or member that has requested it. */
     void onPageRead(JournalRead read, List<Proposal> chosen) {
         if (read.id() == feedReadId) {
@@ -111,6 +132,7 @@ final class ChosenValueDispatcher {
             return;
         }
         logReads.onPageRead(read, chosen);
+        lostSlot.onPageRead(read, chosen);
         Notice.CatchUpRead request = catchUpReads.remove(read.id());
         if (request != null) {
             long first = request.slots().first();

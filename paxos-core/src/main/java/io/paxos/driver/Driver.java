@@ -38,6 +38,7 @@ import io.paxos.transport.CopyRefusal;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -166,8 +167,8 @@ public final class Driver {
                 outbox::send,
                 new HashComparison(self, ports::onDiverged, reason -> divergedReason = reason));
         divergenceDetector.onRestored(restored.slot());
-        this.log = new RetainedLog(recovered, options.retention(), ports, workers, mark, feed, () -> replica.status()
-                .unknownSlot());
+        LongSupplier lowestLostSlot = () -> replica.status().unknownSlot();
+        this.log = new RetainedLog(recovered, options.retention(), ports, workers, mark, feed, lowestLostSlot);
         this.logReads = new LogReads(self.node(), log, feed, workers, clock, options.limits());
         this.snapshots = new SnapshotCoordinator(
                 recovered,
@@ -182,7 +183,9 @@ public final class Driver {
                 log,
                 mark,
                 seed);
-        this.chosenDispatcher = new ChosenValueDispatcher(options, workers, clock, feed, snapshots, logReads, outbox);
+        var lostSlot = new LostSlotProbe(core::stepAndDrain, lowestLostSlot, clock, heartbeatMillis);
+        this.chosenDispatcher =
+                new ChosenValueDispatcher(options, workers, clock, feed, snapshots, logReads, lostSlot, outbox);
         var reports = new ProgressReports(self, clock, 2 * options.timing().electionTimeoutMaxMillis());
         var exchange = new AddressExchange(ports, outbox::send, options.timing());
         this.members = new KnownMembers(self, ports, filter, snapshots, divergenceDetector, reports, exchange);
@@ -383,10 +386,10 @@ public final class Driver {
      * Reports that a journal read failed because its first values are lost.
      *
      * @param unknown the lost slots, which the core then fetches from another member
+     * @param isCertain false if the read may succeed next time
      */
-    public void onChosenLost(JournalRead read, SlotRange unknown) {
-        logReads.onLost(read);
-        chosenDispatcher.onPageRead(read, List.of());
+    public void onChosenLost(JournalRead read, SlotRange unknown, boolean isCertain) {
+        chosenDispatcher.onLost(read, isCertain);
         onValuesLost(unknown);
     }
 
@@ -489,6 +492,7 @@ public final class Driver {
             chosenDispatcher.readForApply();
             logReads.endIteration(leaderMonitor.isKnown() && disk.mayVote() && !removed);
             chosenDispatcher.readForReaders();
+            chosenDispatcher.readLostSlot();
             mark.endIteration(disk.mayVote());
         }
         if (!core.isStopped()) {

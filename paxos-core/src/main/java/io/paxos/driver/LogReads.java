@@ -174,28 +174,30 @@ final class LogReads {
 
     /** Takes the result of a journal read, unless another component has requested it. */
     void onPageRead(JournalRead read, List<Proposal> page) {
+        endJournalRead(read, page.isEmpty() ? null : slotsOf(page));
+    }
+
+    /** Fails the reads of a damaged slot. The core repairs it from another member, if one still has it. */
+    void onLost(JournalRead read) {
+        String detail = "slot " + read.slots().first() + " is damaged on " + self + "; read from another node";
+        endJournalRead(read, failure(ReadFailure.Kind.TIMED_OUT, detail));
+    }
+
+    /** @param result the answer for the readers of the first slot, or null to repeat the read */
+    private void endJournalRead(JournalRead read, @Nullable LogAnswer result) {
         if (!read.equals(journalRead)) {
             return;
         }
         journalRead = null;
         long slot = read.slots().first();
         // A snapshot may have trimmed the slot during the read. The index then no longer knows its duplicates.
-        if (!page.isEmpty() && slot >= log.firstSlot()) {
-            answer(each -> each.request.slot() == slot ? slotsOf(page) : null);
+        if (slot >= log.firstSlot()) {
+            answer(each -> each.request.slot() == slot ? result : null);
         }
         for (OpenRead each : open) {
             if (each.request.slot() == slot) {
                 each.retryAtMillis = clock.iterationMillis() + RETRY_MILLIS;
             }
-        }
-    }
-
-    /** Fails the reads of a damaged slot. The core repairs it from another member, if one still has it. */
-    void onLost(JournalRead read) {
-        long slot = read.slots().first();
-        if (read.equals(journalRead) && slot >= log.firstSlot()) {
-            String detail = "slot " + slot + " is damaged on " + self + "; read from another node";
-            answer(each -> each.request.slot() == slot ? failure(ReadFailure.Kind.TIMED_OUT, detail) : null);
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.SortedMap;
  *
  * @param firstSlot the first readable slot
  * @param holds the first retained slot of each named reader
- * @param droppedHolds the number of holds that exceeded the bound since the node started
+ * @param droppedHolds the number of times that a hold has lost entries since the node started
  */
 public record LogStatus(long firstSlot, LogIndex index, SortedMap<HoldName, Long> holds, long droppedHolds) {
     /** Returns the size that counts against the bound for a hold at the slot. It changes at snapshots. */

@@ -29,9 +29,6 @@ public final class RetainedLog {
     private final LogHolds holds;
     private LogIndex index = LogIndex.startingAfter(0, 0);
 
-    /** The index at the latest snapshot. {@link #index} gets its sample only with the next applied slot. */
-    private LogIndex sampledIndex = index;
-
     /** The last slot that was trimmed from the journal and exists only in snapshots. */
     private long floor;
 
@@ -61,7 +58,6 @@ public final class RetainedLog {
     /** Continues with the state from the directory. Call before the first iteration. */
     public void restore(LogIndex restoredIndex, SortedMap<HoldName, Long> restoredHolds) {
         index = restoredIndex;
-        sampledIndex = restoredIndex;
         holds.restore(restoredHolds);
     }
 
@@ -79,7 +75,21 @@ public final class RetainedLog {
     }
 
     void setIndex(LogIndex current) {
+        long oldFirstSlot = firstSlot();
         index = current;
+        reportPassedHolds(oldFirstSlot);
+    }
+
+    /** Reports the holds whose slots have just become unreadable. They stay, and retain the remaining log. */
+    private void reportPassedHolds(long oldFirstSlot) {
+        if (firstSlot() > oldFirstSlot) {
+            holds.all().forEach((name, slot) -> {
+                if (slot >= oldFirstSlot && slot < firstSlot()) {
+                    droppedHolds++;
+                    ports.onHoldPassed(name, slot, firstSlot());
+                }
+            });
+        }
     }
 
     /** Returns whether readers rely on log that a snapshot covers. */
@@ -140,7 +150,9 @@ public final class RetainedLog {
      */
     boolean trim(long allowed, LogIndex sampled) {
         long newFloor = isWanted() ? Math.min(allowed, wantedFloor(allowed, sampled)) : allowed;
-        sampledIndex = sampled;
+        if (sampled.newestSample().slot() > index.newestSample().slot()) {
+            setIndex(sampled); // otherwise the sample would arrive only with the next applied slot
+        }
         boolean rises = newFloor > floor;
         if (newFloor >= firstSlot()) {
             holds.all().forEach((name, slot) -> {
@@ -177,10 +189,12 @@ public final class RetainedLog {
 
     /** Records that a snapshot replaces the whole log up to the slot. Holds stay, and retain the log after it. */
     void trimAll(long slot) {
+        long oldFirstSlot = firstSlot();
         floor = Math.max(floor, slot);
+        reportPassedHolds(oldFirstSlot);
     }
 
     LogStatus status() {
-        return new LogStatus(firstSlot(), sampledIndex, holds.all(), droppedHolds);
+        return new LogStatus(firstSlot(), index, holds.all(), droppedHolds);
     }
 }

@@ -271,7 +271,8 @@ final class ChosenValueReader {
 
         List<Proposal> valuesOrThrowUnknown(SlotRange slots) throws UnknownSlotsException {
             if (values.isEmpty()) {
-                throw new UnknownSlotsException(slots, "the chosen values of slots " + slots + " are unknown here");
+                throw new UnknownSlotsException(
+                        slots, "the chosen values of slots " + slots + " are unknown here", true);
             }
             return values;
         }

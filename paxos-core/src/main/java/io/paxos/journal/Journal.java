@@ -117,7 +117,7 @@ public interface Journal extends AutoCloseable {
     List<Proposal> readChosen(SlotRange slots, int bytesMax) throws IOException;
 
     /**
-     * Returns whether all segments are verified. Until then, {@link #readChosen} returns no values of the oldest
+     * Returns whether all segments are verified. Until then, {@link #readChosen} returns no values of unverified
      * segments, and the journal deletes no segment. Any thread may call this.
      */
     default boolean isVerified() {
@@ -125,8 +125,8 @@ public interface Journal extends AutoCloseable {
     }
 
     /**
-     * Verifies the next segment that the start has skipped. The last call adds all findings to {@link #damage} and
-     * {@link #unknown}. One thread at a time may call this, even during an append.
+     * Verifies a segment that the start has skipped, preferably one that a read needs. The last call adds all findings
+     * to {@link #damage} and {@link #unknown}. One thread at a time may call this, even during an append.
      *
      * @throws JournalException if a finding would have prevented the start
      */

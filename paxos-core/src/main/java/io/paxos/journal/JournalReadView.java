@@ -9,6 +9,7 @@ import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The view that reading threads have of the journal: the readable slots and the known damage. The readable range grows
@@ -22,8 +23,8 @@ final class JournalReadView {
     private final UnknownSlots unknownSlots;
     private final CopyOnWriteArrayList<JournalDamage> damage;
 
-    /** The highest slot that may have a record in a segment which is not verified yet, or 0. */
-    private volatile long unverifiedUpTo;
+    /** The old segments until all of them are verified, and then null. */
+    private volatile @Nullable DeferredSegments deferred;
 
     private volatile Bounds readable = new Bounds(0, 0);
 
@@ -46,21 +47,25 @@ final class JournalReadView {
         readable = new Bounds(summary.floor(), summary.knownChosen());
     }
 
-    /** Makes the slots of these segments unreadable until {@link #onVerified}. */
+    /** Makes the slots of these segments unreadable until their segments are verified. */
     void defer(DeferredSegments segments) {
-        unverifiedUpTo = Math.max(1, segments.highestSlot());
+        deferred = segments;
     }
 
     boolean isVerified() {
-        return unverifiedUpTo == 0;
+        return deferred == null;
     }
 
-    /** Takes over the findings in the deferred segments, and makes their slots readable. */
-    void onVerified(DeferredSegments segments) {
+    /** Verifies a deferred segment. After the last one, takes over all findings. */
+    void verifyNextSegment() throws IOException {
+        DeferredSegments segments = deferred;
+        if (segments == null || !segments.verifyNext()) {
+            return;
+        }
         segments.unknownSlots().forEach(unknownSlots::onRecordsLost);
         unknownSlots.onTrimmed(readable.floor());
         damage.addAll(segments.damage());
-        unverifiedUpTo = 0;
+        deferred = null;
     }
 
     List<JournalDamage> damage() {
@@ -76,7 +81,9 @@ final class JournalReadView {
             // still hold votes for values that were not chosen.
             return List.of();
         }
-        return slots.first() <= unverifiedUpTo ? List.of() : readKnown(slots.first(), last, bytesMax);
+        DeferredSegments segments = deferred;
+        long lastVerified = segments == null ? last : Math.min(last, segments.requestFrom(slots.first()));
+        return slots.first() > lastVerified ? List.of() : readKnown(slots.first(), lastVerified, bytesMax);
     }
 
     private List<Proposal> readKnown(long first, long last, int bytesMax) throws IOException {
@@ -90,10 +97,10 @@ final class JournalReadView {
                 unknownSlots.onValueLost(first, found.ballot());
             }
             if (damage.size() < DAMAGE_DESCRIBED_MAX) {
-                damage.add(found.damage());
+                damage.addIfAbsent(found.damage());
             }
             throw new UnknownSlotsException(
-                    new SlotRange(first, first), found.damage().toString());
+                    new SlotRange(first, first), found.damage().toString(), found.isCertain());
         }
     }
 

@@ -247,10 +247,9 @@ final class Recovery {
                 superseded.add(header.sequence());
             } else {
                 log.addSegment(header.sequence(), header.firstRecord());
-                old.add(header.sequence(), limits[i]);
+                old.add(header, limits[i]);
             }
         }
-        old.add(next.sequence(), next.firstRecord());
         log.skipTo(next.firstRecord() - 1);
         log.observeRecords(old::onLaterRecord);
         deferred = old;

@@ -41,7 +41,6 @@ public final class SegmentedJournal implements Journal {
     private final SegmentTrimmer trimmer;
     private final SegmentAppender appender;
     private final DurableState recovered;
-    private @Nullable DeferredSegments deferred;
     private volatile @Nullable Throwable failure;
     private volatile boolean isClosed;
 
@@ -56,7 +55,7 @@ public final class SegmentedJournal implements Journal {
         ChosenValueReader reader =
                 new ChosenValueReader(directory.storage(), identity.self().incarnation(), log.index());
         readView = new JournalReadView(reader, unknownSlots, log.damage());
-        deferred = log.deferred();
+        DeferredSegments deferred = log.deferred();
         if (deferred != null) {
             readView.defer(deferred);
         }
@@ -359,11 +358,7 @@ public final class SegmentedJournal implements Journal {
     @Override
     public void verifyNextSegment() throws IOException {
         requireUsable();
-        DeferredSegments segments = deferred;
-        if (segments != null && segments.verifyNext()) {
-            readView.onVerified(segments);
-            deferred = null;
-        }
+        readView.verifyNextSegment();
     }
 
     private void requireUsable() throws JournalException {

@@ -13,10 +13,17 @@ public final class UnknownSlotsException extends IOException {
     private static final long serialVersionUID = 1L;
 
     private final transient SlotRange slots;
+    private final boolean isCertain;
 
-    UnknownSlotsException(SlotRange slots, String message) {
+    UnknownSlotsException(SlotRange slots, String message, boolean isCertain) {
         super(message);
         this.slots = slots;
+        this.isCertain = isCertain;
+    }
+
+    /** Returns true if the bytes are wrong, and false if the read failed and may succeed next time. */
+    public boolean isCertain() {
+        return isCertain;
     }
 
     /** Returns the unknown slots, beginning with the first requested one. */

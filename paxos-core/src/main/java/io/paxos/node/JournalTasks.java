@@ -194,30 +194,28 @@ public final class JournalTasks {
             inbox.put(driver -> driver.onChosenRead(read, page));
         } catch (UnknownSlotsException unknown) {
             lossObserver.accept(unknown);
-            inbox.put(driver -> driver.onChosenLost(read, unknown.slots()));
+            inbox.put(driver -> driver.onChosenLost(read, unknown.slots(), unknown.isCertain()));
         }
+    }
+
+    /** See {@link Journal#isVerified}. */
+    public boolean isVerified() {
+        return journal.isVerified();
     }
 
     /**
      * Verifies one of the old segments that the start has skipped. After the last one, the driver repairs the damaged
      * slots. One thread at a time may call this, concurrently with the other methods.
-     *
-     * @return whether segments remain
      */
-    public boolean verifyNextSegment(Consumer<JournalDamage> damageObserver) throws IOException {
-        if (journal.isVerified()) {
-            return false;
-        }
+    public void verifyNextSegment(Consumer<JournalDamage> damageObserver) throws IOException {
         int knownDamage = journal.damage().size();
         journal.verifyNextSegment();
-        if (!journal.isVerified()) {
-            return true;
+        if (journal.isVerified()) {
+            journal.damage().stream().skip(knownDamage).forEach(damageObserver);
+            for (SlotRange lost : journal.unknown()) {
+                inbox.put(driver -> driver.onValuesLost(lost));
+            }
         }
-        journal.damage().stream().skip(knownDamage).forEach(damageObserver);
-        for (SlotRange lost : journal.unknown()) {
-            inbox.put(driver -> driver.onValuesLost(lost));
-        }
-        return false;
     }
 
     void markAsCopy() {

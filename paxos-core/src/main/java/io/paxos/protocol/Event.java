@@ -51,6 +51,9 @@ public sealed interface Event {
      */
     record ValuesUnknown(SlotRange slots) implements Event {}
 
+    /** The journal has read the chosen value of a slot that {@link ValuesUnknown} reported. It needs no repair. */
+    record ValueReadable(long slot) implements Event {}
+
     /**
      * This member's retained snapshots cover all slots up to {@code floor}, so the journal may delete their values.
      *

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   intact ── the journal finds lost values, at startup or in a read ──▶ requesting the lowest lost range
  *      ▲                                                                   │ page with the nonce of the request
- *      ├── all values are repaired ────────────────────────────────────────┤
+ *      ├── all values are repaired, or readable again ─────────────────────┤
  *      │        some are repaired: ask the same member for more ───────────┤
  *      │        empty page or no answer: wait, then ask another member ────┘
  * </pre>

@@ -127,6 +127,8 @@ public final class Replica {
                 onPeerStarted(started.peer(), out);
             } else if (event instanceof ValuesUnknown unknown) {
                 shared.addLost(unknown.slots());
+            } else if (event instanceof Event.ValueReadable readable) {
+                shared.lostValues.remove(readable.slot());
             } else if (event instanceof SnapshotTaken taken) {
                 requireRole();
                 shared.onSnapshotTaken(taken.floor(), out);

@@ -45,7 +45,6 @@ final class DiskReader {
     }
 
     void run() throws IOException {
-        verifyOldSegments();
         List<FileTask> batch = reads.takeAll();
         while (!batch.isEmpty() && !stop.isRequested()) {
             for (FileTask read : batch) {
@@ -53,15 +52,6 @@ final class DiskReader {
             }
             batch = reads.takeAll();
         }
-    }
-
-    /** Verifies one segment per task, so that reads are served meanwhile. */
-    private void verifyOldSegments() throws IOException {
-        ShortageRetry.run(stop, () -> {
-            if (journal.verifyNextSegment(damage -> LOG.warn("damage in the retained log: {}", damage))) {
-                reads.put(this::verifyOldSegments);
-            }
-        });
     }
 
     private void warnAboutLoss(UnknownSlotsException unknown) {

@@ -244,4 +244,14 @@ final class EventReporter {
                 heldSlot,
                 firstSlot);
     }
+
+    void onHoldPassed(HoldName name, long heldSlot, long firstSlot) {
+        LOG.warn(
+                "{}: the log now begins at slot {}, after the hold {} at slot {}. A snapshot has replaced the log, or"
+                        + " the log has too many duplicates. Read the missing entries from another node",
+                node,
+                firstSlot,
+                name,
+                heldSlot);
+    }
 }

@@ -120,7 +120,7 @@ public final class NodeRuntime {
         var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, changes, clients, publisher);
         this.shutdown = new NodeShutdown(
                 node, components, stop, callbacks, leaderReporter, requests, threads, workers.queueClosers());
-        workers.addTo(threads);
+        workers.addTo(threads, stop);
         threads.add(ThreadRole.CORE, loop::run);
         threads.add(
                 ThreadRole.STOP,
@@ -176,6 +176,9 @@ public final class NodeRuntime {
             threads.get(ThreadRole.JOURNAL).start();
             threads.get(ThreadRole.APPLY).start();
             threads.get(ThreadRole.READ).start();
+            if (!components.journal().isVerified()) {
+                threads.get(ThreadRole.VERIFY).start();
+            }
             threads.get(ThreadRole.SNAPSHOT).start();
             threads.get(ThreadRole.CORE).start(); // Start it last, because it lets other threads run the core.
             started = true;

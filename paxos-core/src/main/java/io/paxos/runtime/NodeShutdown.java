@@ -126,6 +126,7 @@ final class NodeShutdown {
     /** Returns whether the threads that use the directory have ended by the deadline. */
     private boolean awaitDiskThreads(long deadlineNanos) {
         return threads.awaitEnd(ThreadRole.READ, deadlineNanos)
+                && threads.awaitEnd(ThreadRole.VERIFY, deadlineNanos)
                 && threads.awaitEnd(ThreadRole.SNAPSHOT, deadlineNanos)
                 && threads.awaitEnd(ThreadRole.JOURNAL, deadlineNanos);
     }

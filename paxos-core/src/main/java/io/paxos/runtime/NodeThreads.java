@@ -24,6 +24,7 @@ final class NodeThreads {
         JOURNAL,
         APPLY,
         READ,
+        VERIFY,
         SNAPSHOT,
         STOP
     }

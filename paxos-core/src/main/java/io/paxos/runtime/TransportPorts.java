@@ -125,6 +125,11 @@ final class TransportPorts implements DriverPorts {
     }
 
     @Override
+    public void onHoldPassed(HoldName name, long heldSlot, long firstSlot) {
+        reporter.onHoldPassed(name, heldSlot, firstSlot);
+    }
+
+    @Override
     public void onDiverged(Divergence divergence) {
         reporter.onDivergence(divergence);
     }

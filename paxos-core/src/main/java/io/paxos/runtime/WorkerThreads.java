@@ -49,10 +49,11 @@ record WorkerThreads(
     }
 
     /** Creates the threads without starting them. */
-    void addTo(NodeThreads threads) {
+    void addTo(NodeThreads threads, StopSignal stop) {
         threads.add(ThreadRole.JOURNAL, journal::run);
         threads.add(ThreadRole.APPLY, apply::run);
         threads.add(ThreadRole.READ, reader::run);
+        threads.add(ThreadRole.VERIFY, () -> SegmentVerifier.run(tasks.journal(), stop));
         threads.add(ThreadRole.SNAPSHOT, () -> snapshots.run(tasks.snapshots(), apply::put));
     }
 

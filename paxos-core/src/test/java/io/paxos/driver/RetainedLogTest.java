@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.apply.LogIndex;
 import io.paxos.model.DurableState;
+import io.paxos.model.HoldName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -62,5 +65,34 @@ class RetainedLogTest {
     @Test
     void aRepairThatMakesProgressKeepsTheLog() {
         assertEquals(List.of(0L, 0L, 0L, 0L), floors(5, 6, 7, 8));
+    }
+
+    /** The index advances its start if it has too many notes, and after a snapshot was installed. */
+    @Test
+    void anIndexThatPassesAHoldIsReportedOnce() {
+        List<String> reports = new ArrayList<>();
+        DurableState fresh = DurableState.fresh(SELF);
+        var log = new RetainedLog(
+                fresh,
+                LogRetention.DEFAULT,
+                (DriverPorts) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {DriverPorts.class}, (proxy, method, arguments) -> {
+                            reports.add(method.getName() + List.of(arguments));
+                            return null;
+                        }),
+                unused(WorkerPorts.class),
+                new ForcedMark(fresh, new PauseAwareClock(300, 100)),
+                new ApplyFeed(0, 0, 1, 1, 1),
+                () -> 0);
+        log.restore(INDEX, new TreeMap<>(Map.of(new HoldName("slow"), 15L, new HoldName("fast"), 26L)));
+        log.setIndex(LogIndex.startingAfter(14, 0));
+        log.setIndex(LogIndex.startingAfter(15, 0));
+        log.setIndex(LogIndex.startingAfter(25, 0));
+        assertEquals(List.of("onHoldPassed[slow, 15, 16]"), reports);
+        assertEquals(1, log.status().droppedHolds());
+
+        log.trimAll(26);
+        assertEquals(List.of("onHoldPassed[slow, 15, 16]", "onHoldPassed[fast, 26, 27]"), reports);
+        assertEquals(2, log.status().holds().size(), "the holds retain the remaining log");
     }
 }

@@ -22,6 +22,7 @@ class DeferredSegmentsTest {
     private static final Ballot OLD = Samples.ballot(1, Samples.A);
     private static final int SLOTS = 40;
     private static final int COVERED = 30;
+    private static final int EARLY_SLOTS = 25;
 
     private static Value valueOf(long slot) {
         return Samples.value(slot, 900);
@@ -77,7 +78,6 @@ class DeferredSegmentsTest {
             assertFalse(journal.isVerified());
             assertEquals(eager.recovered(), journal.recovered());
             assertEquals(List.of(valueOf(COVERED + 1)), read(journal, COVERED + 1));
-            journal.verifyNextSegment();
             assertEquals(List.of(), read(journal, 1));
 
             verify(journal);
@@ -113,7 +113,16 @@ class DeferredSegmentsTest {
         try (SegmentedJournal eager = open(storage.afterKill(), 0);
                 SegmentedJournal journal = open(storage, COVERED)) {
             boolean wasDeferred = !journal.isVerified();
-            verify(journal);
+            while (!journal.isVerified()) {
+                // An early answer must be the final one.
+                for (long slot = 1; slot <= EARLY_SLOTS; slot++) {
+                    long wanted = 1L + Math.floorMod(slot + damage.hashCode(), EARLY_SLOTS);
+                    for (Proposal early : journal.readChosen(new SlotRange(wanted, wanted + 3), 1 << 20)) {
+                        assertEquals(List.of(early.value()), read(eager, early.slot()), damage);
+                    }
+                }
+                journal.verifyNextSegment();
+            }
             assertEquals(eager.unknown(), journal.unknown(), damage);
             assertEquals(eager.damage(), journal.damage(), damage);
             for (long slot = 1; slot <= SLOTS; slot++) {
@@ -125,6 +134,20 @@ class DeferredSegmentsTest {
                 }
             }
             return wasDeferred;
+        }
+    }
+
+    @Test
+    void aReadWaitsOnlyForTheSegmentsOfItsSlot() throws IOException {
+        MemoryStorage storage = retainedLog();
+        for (long slot = 1; slot <= COVERED; slot++) {
+            try (SegmentedJournal journal = open(storage.afterKill(), COVERED)) {
+                for (int segments = 0; read(journal, slot).isEmpty(); segments++) {
+                    assertTrue(segments < 2, "slot " + slot + " waits for a third segment");
+                    journal.verifyNextSegment();
+                }
+                assertEquals(List.of(valueOf(slot)), read(journal, slot));
+            }
         }
     }
 

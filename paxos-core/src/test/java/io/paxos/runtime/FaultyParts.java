@@ -31,6 +31,7 @@ import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -58,6 +59,7 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
     volatile Runnable onAppend = () -> {};
     volatile Runnable onApply = () -> {};
     volatile Runnable onSend = () -> {};
+    volatile CompletableFuture<Void> verification = CompletableFuture.completedFuture(null);
     volatile Executor completionExecutor;
     volatile String reason = "";
     volatile Throwable cause;
@@ -160,6 +162,16 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
         synchronized (log) {
             return log.readChosen(slots, bytesMax);
         }
+    }
+
+    @Override
+    public boolean isVerified() {
+        return verification.isDone();
+    }
+
+    @Override
+    public void verifyNextSegment() {
+        verification.join();
     }
 
     // ---- transport ------------------------------------------------------------------------------------------

@@ -2,11 +2,15 @@
 package io.paxos.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.driver.LogAnswer;
 import io.paxos.driver.LogRead;
 import io.paxos.model.HoldName;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Situations of log readers that random runs seldom reach. */
@@ -66,6 +70,25 @@ class LogScenesTest {
         assertEquals(
                 node.disk().newestSnapshotSlot() + 1,
                 node.process().status().log().firstSlot());
+    }
+
+    /** No other member has the slot, so only the node's own journal can end the loss. */
+    @Test
+    void slotIsNoLongerLostAfterATemporaryReadError() {
+        Scene scene = new Scene(1, OPTIONS.withFaults(FaultPlan.only()), new CounterWorkload());
+        SimulatedNode node = scene.node(1);
+        assertTrue(scene.runUntil(() -> node.knownChosenDurably() > 5, 5_000));
+        scene.cluster.nodes().stream().skip(1).forEach(learner -> learner.crash(false));
+        List<LogAnswer> answers = new ArrayList<>();
+        node.disk().failRead(1);
+        node.process().enqueue(driver -> driver.readLog(new LogRead(2, 100, 100, answers::add)));
+        scene.runUntil(() -> !answers.isEmpty(), 1_000);
+        assertInstanceOf(LogAnswer.Failed.class, answers.get(0));
+        assertEquals(2, node.process().status().replica().unknownSlot());
+
+        node.disk().failRead(1); // the first repetition fails too
+        scene.runMillis(2_000);
+        assertEquals(0, node.process().status().replica().unknownSlot());
     }
 
     private static void awaitSnapshots(Scene scene, int count) {

@@ -23,7 +23,7 @@ final class LogReaderMutants {
                         .in("apply/LogIndexBuilder", "skippedCount > 0 || hasLateTimestamp", "skippedCount > 0")
                         .inRunsWithLogReaders(),
                 Mutant.of("floor-checked-only-before-read", "C7", "a slot is served although it was just trimmed")
-                        .in("driver/LogReads", "!page.isEmpty() && slot >= log.firstSlot()", "!page.isEmpty()")
+                        .in("driver/LogReads", "if (slot >= log.firstSlot()) {", "if (slot > 0) {")
                         .caughtBy(
                                 SCENES + "slotThatIsTrimmedDuringItsJournalReadIsNotServed",
                                 "the trim and the page must arrive in one iteration"),
