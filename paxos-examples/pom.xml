@@ -22,6 +22,10 @@
     <!-- Must be the version that Micrometer uses. -->
     <prometheus.version>1.10.0</prometheus.version>
     <redisson.version>4.8.0</redisson.version>
+    <!-- RocksLibrary names this version too. The jar without a classifier supports all platforms. -->
+    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.classifier/>
+    <rocksdb.jar>rocksdbjni-${rocksdb.version}</rocksdb.jar>
     <spring-boot.version>4.2.0</spring-boot.version>
     <it.exclusive>**/NewLeaderIT.java, **/FullDiskIT.java, **/RealClientsIT.java</it.exclusive>
   </properties>
@@ -96,6 +100,15 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+      <scope>provided</scope>
+    </dependency>
+
+    <!-- Only a store on disk needs this large jar. The build copies it next to paxos-kv.jar. -->
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <version>${rocksdb.version}</version>
+      <classifier>${rocksdb.classifier}</classifier>
       <scope>provided</scope>
     </dependency>
 
@@ -231,6 +244,30 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>copy-rocksdb</id>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <phase>package</phase>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.rocksdb</groupId>
+                  <artifactId>rocksdbjni</artifactId>
+                  <version>${rocksdb.version}</version>
+                  <classifier>${rocksdb.classifier}</classifier>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
@@ -290,6 +327,8 @@
                   <mainClass>io.paxos.examples.kv.Main</mainClass>
                   <manifestEntries>
                     <Multi-Release>true</Multi-Release>
+                    <!-- Java ignores the jars that are missing. -->
+                    <Class-Path>${rocksdb.jar}-linux64.jar ${rocksdb.jar}.jar</Class-Path>
                     <!-- Without this entry, Java 24 and later warn when Netty loads its epoll library. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <Implementation-Version>${project.version}</Implementation-Version>
@@ -308,6 +347,23 @@
   </build>
 
   <profiles>
+    <!-- A third of the full jar's size, for all 64-bit processors. It needs glibc, which Alpine lacks. -->
+    <profile>
+      <id>rocksdb-linux64</id>
+      <activation>
+        <os>
+          <name>Linux</name>
+          <arch>!i386</arch>
+        </os>
+        <file>
+          <missing>/etc/alpine-release</missing>
+        </file>
+      </activation>
+      <properties>
+        <rocksdb.classifier>linux64</rocksdb.classifier>
+      </properties>
+    </profile>
+
     <!-- Runs the JMH benchmarks that match -Dbenchmarks. See docs/performance.md. -->
     <profile>
       <id>benchmarks</id>

@@ -97,6 +97,13 @@ final class DemoCommand implements Callable<Integer> {
                     + CERTIFICATES + ".")
     private boolean tls;
 
+    @Option(
+            names = "--store",
+            paramLabel = "KIND",
+            converter = KvStoreOptions.MediumConverter.class,
+            description = "Where the nodes keep keys and values: memory or disk (default: as before, or memory).")
+    private KvStoreOptions.@Nullable Medium store;
+
     @Mixin
     private ProtocolOptions protocol = new ProtocolOptions();
 
@@ -222,6 +229,9 @@ final class DemoCommand implements Callable<Integer> {
         for (NodeId id : cluster.voters()) {
             TlsFiles files = ca == null ? null : ca.issue(home.resolve(CERTIFICATES), DemoNode.CLUSTER_NAME, id);
             List<String> options = new ArrayList<>(protocol.arguments());
+            if (store != null) {
+                options.addAll(List.of("--store", store.toString()));
+            }
             if (adminPorts.containsKey(id)) {
                 options.addAll(List.of("--admin-port", String.valueOf(adminPorts.get(id))));
             }

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One node with its ports for clients. The server binds the Redis port first. If that port is in use, the start thus
- * fails before any file is written. Until the node runs, clients get {@code LOADING}.
+ * fails before the log is written. Until the node runs, clients get {@code LOADING}.
  */
 final class KvServer implements AutoCloseable {
 
@@ -72,6 +72,7 @@ final class KvServer implements AutoCloseable {
             Duration timeout,
             Duration onceTimeout,
             int valueBytesMax,
+            KvStoreOptions store,
             StoreBound storeBound,
             long clientBufferBytes,
             SnapshotSettings snapshots,
@@ -90,7 +91,7 @@ final class KvServer implements AutoCloseable {
 
     private final Settings settings;
     private final NettyTransport transport;
-    private final KvStateMachine stateMachine = new KvStateMachine();
+    private final KvStateMachine stateMachine;
     private final NodeLog log;
     private final InfoPage page;
     private final AtomicReference<@Nullable PaxosNode> node = new AtomicReference<>();
@@ -100,7 +101,8 @@ final class KvServer implements AutoCloseable {
     private @Nullable NettyClientEndpoint endpoint;
     private @Nullable KvAdmin admin;
 
-    private KvServer(Settings settings, NettyTransport transport) {
+    private KvServer(Settings settings, KvStateMachine stateMachine, NettyTransport transport) {
+        this.stateMachine = stateMachine;
         this.settings = settings;
         this.log = new NodeLog(stateMachine, settings.storeBound());
         this.transport = transport;
@@ -112,11 +114,12 @@ final class KvServer implements AutoCloseable {
      *
      * @throws IOException if a port for clients cannot be bound
      * @throws io.paxos.NodeStartException if the node cannot start
-     * @throws OperatorException if a TLS file cannot be used
+     * @throws OperatorException if a TLS file or the store cannot be used
      */
     static KvServer start(Settings settings, TlsOptions tls, AdminOptions admin) throws IOException, OperatorException {
+        KvStateMachine machine = settings.store().createMachine(settings.dataDirectory());
         NettyTransport transport = tls.build(transportOf(settings));
-        KvServer server = new KvServer(settings, transport);
+        KvServer server = new KvServer(settings, machine, transport);
         try {
             server.listen();
             server.admin = admin.isEnabled() ? new KvAdmin(admin, settings, server.page, server.stateMachine) : null;

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The state machine of the store. It decodes a command, executes it and returns the reply in RESP2. A malformed command
  * changes nothing, and gets the same error reply on every node.
  */
-final class KvStateMachine implements StateMachine {
+sealed class KvStateMachine implements StateMachine permits DiskKvStateMachine {
 
     /**
      * Raise this number whenever the reply to a logged command changes. Release 1 has no {@link MatchBudget}. It
@@ -22,11 +22,21 @@ final class KvStateMachine implements StateMachine {
      */
     private static final int RELEASE = 2;
 
-    private final KvStore store = new KvStore();
-    private final Keyspace keyspace = store.keyspace();
+    private final KvStore store;
+    private final Keyspace keyspace;
 
     private final AtomicLong lastCommandSlot = new AtomicLong();
     private volatile long firstExtendedSlot;
+
+    /** Creates a state machine with its state on the heap. */
+    KvStateMachine() {
+        this(new MemoryKeyspace());
+    }
+
+    KvStateMachine(Keyspace keyspace) {
+        this.keyspace = keyspace;
+        this.store = new KvStore(keyspace);
+    }
 
     @Override
     public int release() {

@@ -46,11 +46,20 @@ final class KvStore {
     /** The length of the longest 64-bit integer, with its sign. */
     private static final int INTEGER_BYTES_MAX = 20;
 
-    private final Keyspace keyspace = new Keyspace();
+    private final Keyspace keyspace;
     private final MatchBudget matchBudget = new MatchBudget();
 
     /** Whether the replies of the current transaction have exceeded {@link #REPLY_BYTES_MAX}. */
     private boolean repliesAreFull;
+
+    /** Creates an empty store on the heap. */
+    KvStore() {
+        this(new MemoryKeyspace());
+    }
+
+    KvStore(Keyspace keyspace) {
+        this.keyspace = keyspace;
+    }
 
     Keyspace keyspace() {
         return keyspace;
@@ -108,7 +117,7 @@ final class KvStore {
             case TYPE -> RespReply.status(has(command.argument(0)) ? "string" : "none");
             case KEYS -> keys(command.argument(0));
             case SCAN ->
-                keyspace.scanIndex().page(command.number(0), command.number(1), command.argument(2), matchBudget);
+                ScanPage.read(keyspace, command.number(0), command.number(1), command.argument(2), matchBudget);
             case WATCH -> RespReply.integer(keyspace.watchedKeys().watch(command.arguments()));
             case UNCHANGED -> booleanReply(isUnchanged(command));
             case REPLY -> command.argument(0);
@@ -309,7 +318,7 @@ final class KvStore {
     private byte[] delete(List<byte[]> keys) {
         long deleted = 0;
         for (byte[] key : keys) {
-            if (keyspace.remove(key) != null) {
+            if (keyspace.remove(key)) {
                 deleted++;
             }
         }

@@ -40,6 +40,15 @@ final class MapCodec {
         });
     }
 
+    /** Passes each entry to the visitor, and keeps none. The length of each value must be in the given range. */
+    static void visit(DataInput in, int valueBytesMin, int valueBytesMax, CapturableMap.Visitor visitor)
+            throws IOException {
+        for (int left = readLength(in, "entries", 0, Integer.MAX_VALUE); left > 0; left--) {
+            byte[] key = readBytes(in, readLength(in, "key", 0, KvCommand.KEY_BYTES_MAX));
+            visitor.visit(key, readBytes(in, readLength(in, "value", valueBytesMin, valueBytesMax)));
+        }
+    }
+
     private static byte[] readBytes(DataInput in, int length) throws IOException {
         byte[] bytes = new byte[length];
         in.readFully(bytes);

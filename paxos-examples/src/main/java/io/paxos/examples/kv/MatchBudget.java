@@ -28,8 +28,8 @@ final class MatchBudget {
     }
 
     /** Begins a read. It may also pass over all keys twice, so that ordinary patterns work in any store. */
-    void resetForRead(int keys, long keyBytes) {
-        stepsLeft = STEPS_MAX + 2 * ((long) keys * STEPS_PER_KEY + keyBytes);
+    void resetForRead(long keys, long keyBytes) {
+        stepsLeft = STEPS_MAX + 2 * (keys * STEPS_PER_KEY + keyBytes);
     }
 
     /** Takes steps from the budget. Returns false if it is exhausted. */

@@ -178,7 +178,7 @@ final class OptionParser {
         }
         return includesStrings
                 ? KvCommand.of(Operation.SCAN, bytesOf(cursor), bytesOf(count), pattern)
-                : KvCommand.of(Operation.REPLY, ScanIndex.reply(0, List.of()));
+                : KvCommand.of(Operation.REPLY, ScanPage.reply(0, List.of()));
     }
 
     private static long parseCursor(byte[] argument) throws InvalidArgumentException {

@@ -159,12 +159,8 @@ final class ServerCommand implements Callable<Integer> {
             description = "Maximum size of a value, in bytes (default: ${DEFAULT-VALUE}).")
     private int valueBytesMax;
 
-    @Option(
-            names = "--store-bytes-max",
-            paramLabel = "N",
-            description = "Maximum size of all keys and values, in bytes. Above it, the server refuses commands that"
-                    + " may add data (default: half of the heap). Use the same value on every node.")
-    private @Nullable Long storeBytesMax;
+    @Mixin
+    private KvStoreOptions store = new KvStoreOptions();
 
     @Option(
             names = "--client-buffer-bytes",
@@ -246,8 +242,7 @@ final class ServerCommand implements Callable<Integer> {
     /** Checks the options and starts the server. */
     KvServer start() throws IOException, OperatorException {
         checkRanges();
-        StoreBound store = storeBytesMax == null ? StoreBound.ofThisHeap() : new StoreBound(storeBytesMax);
-        OptionRange.require(spec.commandLine(), "--store-bytes-max", store.bytesMax(), 1, BYTES_LIMIT);
+        StoreBound storeBound = store.bound(spec.commandLine(), data);
         ClusterOption members = withLearners();
         // A member that was added later is not listed in --cluster. For such a node, --rejoin implies --join.
         join |= rejoin && advertise != null && !members.addresses().containsKey(id);
@@ -271,6 +266,7 @@ final class ServerCommand implements Callable<Integer> {
                 Duration.ofMillis(onceTimeoutMillis),
                 valueBytesMax,
                 store,
+                storeBound,
                 clientBufferBytes == null ? 0 : clientBufferBytes,
                 new KvServer.SnapshotSettings(snapshotEvery, snapshotRate, snapshotWritePercent, snapshotRetained),
                 log,

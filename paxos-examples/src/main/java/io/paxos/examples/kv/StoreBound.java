@@ -2,6 +2,9 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.resp.RespReply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,23 @@ record StoreBound(long bytesMax) {
     /** Returns half of the heap. The other half is for snapshots, the log's cache and garbage. */
     static StoreBound ofThisHeap() {
         return new StoreBound(Runtime.getRuntime().maxMemory() / 2);
+    }
+
+    /**
+     * Returns a third of the volume that holds a directory, or will hold it. The remainder is for the log, compactions
+     * and a copy for another member.
+     */
+    static StoreBound ofVolume(Path absoluteDirectory) throws IOException {
+        Path parent = absoluteDirectory.getParent();
+        if (parent != null && !Files.exists(absoluteDirectory)) {
+            return ofVolume(parent);
+        }
+        long volumeBytes = absoluteDirectory.toFile().getTotalSpace();
+        if (volumeBytes <= 0) {
+            throw new IOException(
+                    "the size of the volume of " + absoluteDirectory + " is unknown; set --store-bytes-max");
+        }
+        return new StoreBound(volumeBytes / 3);
     }
 
     boolean isReachedBy(long storeBytes) {

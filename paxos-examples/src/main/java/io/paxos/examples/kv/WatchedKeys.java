@@ -5,6 +5,8 @@ import io.paxos.Snapshot;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state of {@code WATCH}, which lets all nodes agree whether a transaction runs.
@@ -30,18 +32,44 @@ final class WatchedKeys {
     private final CapturableMap tickets = new CapturableMap();
     private long lastTicket = NO_TICKET;
     private long bytes;
+    private final BiConsumer<byte[], byte @Nullable []> listener;
+
+    WatchedKeys() {
+        this(NO_TICKET, (key, ticket) -> {});
+    }
+
+    /**
+     * Creates an empty table, to which {@link #load} adds the stored entries.
+     *
+     * @param listener receives each later change: the key, and its ticket or null
+     */
+    WatchedKeys(long lastTicket, BiConsumer<byte[], byte @Nullable []> listener) {
+        this.lastTicket = lastTicket;
+        this.listener = listener;
+    }
+
+    /** Adds an entry for a new key, and does not notify the listener. */
+    void load(byte[] key, byte[] ticket) {
+        tickets.put(key, ticket);
+        bytes += Keyspace.entryBytes(key, ticket.length);
+    }
+
+    long lastTicket() {
+        return lastTicket;
+    }
 
     /** Starts to watch the keys, and returns a new ticket. */
     long watch(List<byte[]> keys) {
         if (bytes >= BYTES_MAX) {
+            tickets.forEach((key, ticket) -> listener.accept(key, null));
             tickets.clear();
             bytes = 0;
         }
         byte[] ticket = KvCommand.bytesOf(++lastTicket);
         for (byte[] key : keys) {
             if (tickets.get(key) == null) {
-                tickets.put(key, ticket);
-                bytes += Keyspace.entryBytes(key, ticket);
+                load(key, ticket);
+                listener.accept(key, ticket);
             }
         }
         return lastTicket;
@@ -50,7 +78,8 @@ final class WatchedKeys {
     void onChange(byte[] key) {
         byte[] ticket = tickets.remove(key);
         if (ticket != null) {
-            bytes -= Keyspace.entryBytes(key, ticket);
+            bytes -= Keyspace.entryBytes(key, ticket.length);
+            listener.accept(key, null);
         }
     }
 
@@ -68,11 +97,13 @@ final class WatchedKeys {
         };
     }
 
-    static WatchedKeys read(DataInput in) throws IOException {
-        WatchedKeys watched = new WatchedKeys();
-        watched.lastTicket = in.readLong();
-        MapCodec.read(in, watched.tickets, Long.BYTES, Long.BYTES);
-        watched.tickets.forEach((key, ticket) -> watched.bytes += Keyspace.entryBytes(key, ticket));
-        return watched;
+    /** Fills an empty table from the output of {@link #capture}. */
+    void read(DataInput in) throws IOException {
+        lastTicket = in.readLong();
+        MapCodec.read(in, tickets, Long.BYTES, Long.BYTES);
+        tickets.forEach((key, ticket) -> {
+            bytes += Keyspace.entryBytes(key, ticket.length);
+            listener.accept(key, ticket);
+        });
     }
 }

@@ -8,6 +8,8 @@
  *   Keyspace ◀─ KvStore ◀─ KvStateMachine ◀─ PaxosNode ◀─ (OnceSessions) ◀─ NodeLog
  * </pre>
  *
+ * <p>The keyspace is on the heap, or in RocksDB with {@code --store disk}. Both execute the same command code.
+ *
  * <p>Writes go through the log. Reads do not, and are linearizable on every node unless the client sent
  * {@code READONLY}.
  *

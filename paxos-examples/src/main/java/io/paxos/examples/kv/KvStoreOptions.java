@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.storage.PathCheck;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** The options of {@code server} that choose and limit its store. */
+final class KvStoreOptions {
+
+    private static final long BYTES_LIMIT = 1L << 50;
+
+    /** Where a node keeps its keys and values. */
+    enum Medium {
+        MEMORY,
+        DISK;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    @Option(
+            names = "--store",
+            paramLabel = "KIND",
+            converter = MediumConverter.class,
+            description = "Where to keep keys and values: memory, or disk with RocksDB (default: disk if DIR/store"
+                    + " exists, otherwise memory). A node can change from memory to disk, but not back.")
+    private @Nullable Medium medium;
+
+    @Option(
+            names = "--store-bytes-max",
+            paramLabel = "N",
+            description = "Maximum size of all keys and values, in bytes. Above it, the server refuses commands that"
+                    + " may add data (default: half of the heap, or a third of the volume with --store disk). Use the"
+                    + " same value on every node.")
+    private @Nullable Long bytesMax;
+
+    @Option(
+            names = "--store-cache-bytes",
+            paramLabel = "N",
+            defaultValue = "268435456",
+            description = "Read cache of --store disk, in bytes outside the heap (default: ${DEFAULT-VALUE}).")
+    private long cacheBytes;
+
+    /** Checks the options, and returns the limit of the store. */
+    StoreBound bound(CommandLine command, Path data) throws IOException {
+        OptionRange.require(command, "--store-cache-bytes", cacheBytes, 8 << 20, BYTES_LIMIT);
+        if (bytesMax != null) {
+            OptionRange.require(command, "--store-bytes-max", bytesMax, 1, BYTES_LIMIT);
+            return new StoreBound(bytesMax);
+        }
+        return isOnDisk(data) ? StoreBound.ofVolume(storeIn(data)) : StoreBound.ofThisHeap();
+    }
+
+    /** Creates the state machine for a data directory. */
+    KvStateMachine createMachine(Path data) throws OperatorException {
+        if (isOnDisk(data)) {
+            RocksLibrary.load(data);
+            return new DiskKvStateMachine(cacheBytes);
+        }
+        if (Files.exists(storeIn(data).resolve("current"))) {
+            throw new OperatorException("--store memory: " + storeIn(data) + " holds this node's state on disk."
+                    + " Omit the option, or use --store disk");
+        }
+        return new KvStateMachine();
+    }
+
+    /** Checks the parent of {@code current}, because a node has no {@code current} while it replaces its store. */
+    private boolean isOnDisk(Path data) {
+        return medium == null ? Files.isDirectory(storeIn(data)) : medium == Medium.DISK;
+    }
+
+    private static Path storeIn(Path data) {
+        return PathCheck.locate(data).resolve("store");
+    }
+
+    static final class MediumConverter extends ServerCommand.Converter<Medium> {
+        @Override
+        Medium parse(String text) {
+            return switch (text) {
+                case "memory" -> Medium.MEMORY;
+                case "disk" -> Medium.DISK;
+                default -> throw new IllegalArgumentException("expected memory or disk, but got '" + text + "'");
+            };
+        }
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.PathCheck;
+import java.io.Closeable;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.rocksdb.NativeLibraryLoader;
+import org.rocksdb.RocksDB;
+
+/**
+ * Loads the native library of RocksDB, whose jar is optional.
+ *
+ * <p>By default, RocksDB unpacks the library into the temporary directory, and a killed process leaves it there. This
+ * class unpacks it into the data directory, and deletes it as soon as it is loaded. The temporary directory is the
+ * fallback, for a data volume that is full or mounted {@code noexec}.
+ */
+final class RocksLibrary {
+
+    /** Must equal {@code rocksdb.version} in the POM. */
+    static final String VERSION = "11.8.1";
+
+    private static final String SUBDIRECTORY = "native";
+    private static final String NODE_LOCK = "lock";
+
+    private static boolean loaded;
+
+    private RocksLibrary() {}
+
+    /** Loads the library unless it is loaded. Call this before the node locks its directory. */
+    static synchronized void load(Path dataDirectory) throws OperatorException {
+        if (loaded) {
+            return;
+        }
+        requireJar();
+        try {
+            loadThrough(dataDirectory);
+        } catch (IOException | RuntimeException | UnsatisfiedLinkError inData) {
+            try {
+                unpackAndLoad(Files.createTempDirectory("paxos-kv-"));
+            } catch (IOException | RuntimeException | UnsatisfiedLinkError inTemporary) {
+                throw new OperatorException("--store disk cannot load RocksDB through the data directory (" + inData
+                        + ") or the temporary directory (" + inTemporary + "). Set -Djava.io.tmpdir to a directory"
+                        + " that allows execution. Except on Linux with glibc, use rocksdbjni-" + VERSION + ".jar");
+            }
+        }
+        loaded = true;
+    }
+
+    private static void requireJar() throws OperatorException {
+        if (RocksLibrary.class.getResource("/org/rocksdb/RocksDB.class") == null) {
+            throw new OperatorException("--store disk needs RocksDB: download rocksdbjni-" + VERSION + ".jar"
+                    + " (org.rocksdb:rocksdbjni:" + VERSION + ") from Maven Central, and put it next to paxos-kv.jar."
+                    + " On Linux with glibc, the smaller rocksdbjni-" + VERSION + "-linux64.jar is enough");
+        }
+    }
+
+    /** The lock creates the directory as the node would, and excludes a second server. */
+    private static void loadThrough(Path dataDirectory) throws IOException {
+        Closeable lock = new FileStorage(dataDirectory).lock(NODE_LOCK);
+        try (lock) {
+            unpackAndLoad(
+                    Files.createDirectories(PathCheck.locate(dataDirectory).resolve(SUBDIRECTORY)));
+        }
+    }
+
+    private static void unpackAndLoad(Path directory) throws IOException {
+        try {
+            NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
+            RocksDB.loadLibrary();
+        } finally {
+            // Windows cannot delete a loaded library. The next start replaces the file.
+            for (File file : Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
+                if (file.getName().startsWith("librocksdbjni")) {
+                    file.delete();
+                }
+            }
+            directory.toFile().delete();
+        }
+    }
+}

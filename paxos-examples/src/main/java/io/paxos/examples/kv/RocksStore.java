@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.WriteBatchWithIndex;
+import org.rocksdb.WriteOptions;
+
+/**
+ * Sorted rows in RocksDB, with one open transaction. Reads see its writes. Each storage error is thrown, as an
+ * {@link UncheckedIOException} if the method declares no other.
+ *
+ * <p>There is no write-ahead log, because the node's log can repeat the commits after the last {@link #flush}. With a
+ * single column family, RocksDB writes whole commits to disk, in order. So a crash leaves the state of one commit.
+ *
+ * <p>{@link #flush} and {@link #checkpoint} may run on a second thread, but not during {@link #open} or {@link #close}.
+ */
+final class RocksStore {
+
+    /** A transaction keeps its native memory for the next one, unless it has exceeded this size. */
+    private static final long RETAINED_BYTES_MAX = 8 << 20;
+
+    /** The native objects of an open store. Using a closed one would crash the process. */
+    private record Handles(RocksSettings settings, RocksDB db, ReadOptions reads, WriteOptions writes) {}
+
+    private final long cacheBytes;
+    private volatile @Nullable Handles handles;
+    private @Nullable WriteBatchWithIndex transaction;
+    private long transactionBytes;
+
+    /** Creates a closed store. Load {@link RocksLibrary} before any other call. */
+    RocksStore(long cacheBytes) {
+        this.cacheBytes = cacheBytes;
+    }
+
+    /** Creates a store with one durable row, unless the directory holds any file. No other method creates a store. */
+    void createIfEmpty(Path directory, byte[] row, byte[] value) throws IOException {
+        if (!filesIn(directory).isEmpty()) {
+            return;
+        }
+        try (RocksSettings settings = new RocksSettings(cacheBytes);
+                RocksDB db = RocksDB.open(settings.options().setCreateIfMissing(true), directory.toString());
+                WriteOptions writes = new WriteOptions().setDisableWAL(true)) {
+            db.put(writes, row, value);
+            flush(db);
+        } catch (RocksDBException failed) {
+            throw failure(failed);
+        }
+    }
+
+    /**
+     * Reads a row of a closed store, and changes no file. {@link #open} would delete the files that it cannot place.
+     */
+    byte @Nullable [] peek(Path directory, byte[] row) throws IOException {
+        try (RocksSettings settings = new RocksSettings(cacheBytes);
+                RocksDB db = RocksDB.openReadOnly(settings.options(), directory.toString())) {
+            return db.get(row);
+        } catch (RocksDBException failed) {
+            throw failure(failed);
+        }
+    }
+
+    void open(Path directory) throws IOException {
+        if (handles != null) {
+            throw new IllegalStateException("the store is already open");
+        }
+        RocksSettings settings = new RocksSettings(cacheBytes);
+        try {
+            RocksDB db = RocksDB.open(settings.options(), directory.toString());
+            handles = new Handles(settings, db, new ReadOptions(), new WriteOptions().setDisableWAL(true));
+        } catch (RocksDBException failed) {
+            settings.close();
+            throw failure(failed);
+        }
+    }
+
+    private Handles handles() {
+        Handles current = handles;
+        if (current == null) {
+            throw new IllegalStateException("the store is closed");
+        }
+        return current;
+    }
+
+    private WriteBatchWithIndex transaction() {
+        if (transaction == null) {
+            handles();
+            transaction = new WriteBatchWithIndex(/* overwriteKey= */ true);
+        }
+        return transaction;
+    }
+
+    /** Returns the size of the keys and values that the open transaction has written. */
+    long transactionBytes() {
+        return transactionBytes;
+    }
+
+    byte @Nullable [] get(byte[] row) {
+        Handles open = handles();
+        try {
+            return transaction().getFromBatchAndDB(open.db, open.reads, row);
+        } catch (RocksDBException failed) {
+            throw uncheckedFailure(failed);
+        }
+    }
+
+    void put(byte[] row, byte[] value) {
+        try {
+            transaction().put(row, value);
+            transactionBytes += row.length + value.length;
+        } catch (RocksDBException failed) {
+            throw uncheckedFailure(failed);
+        }
+    }
+
+    void delete(byte[] row) {
+        try {
+            transaction().delete(row);
+            transactionBytes += row.length;
+        } catch (RocksDBException failed) {
+            throw uncheckedFailure(failed);
+        }
+    }
+
+    /**
+     * Visits the rows from {@code first} to just before {@code end}, until the visitor returns false. The visitor may
+     * write only outside this range.
+     *
+     * @return whether the visitor accepted all rows
+     */
+    boolean visitWhile(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
+        RocksDB db = handles().db;
+        // The bound stops RocksDB from skipping over the tombstones after the range.
+        try (Slice bound = new Slice(end);
+                ReadOptions reads = new ReadOptions().setIterateUpperBound(bound);
+                RocksIterator committed = db.newIterator(reads);
+                RocksIterator rows = transaction().newIteratorWithBase(committed, reads)) {
+            for (rows.seek(first); rows.isValid(); rows.next()) {
+                if (!visitor.test(rows.key(), rows.value())) {
+                    return false;
+                }
+            }
+            rows.status(); // an error also ends the loop
+            return true;
+        } catch (RocksDBException failed) {
+            throw uncheckedFailure(failed);
+        }
+    }
+
+    /** Applies the open transaction atomically, without making it durable. */
+    void commit() throws IOException {
+        Handles open = handles();
+        try {
+            open.db.write(open.writes, transaction());
+        } catch (RocksDBException failed) {
+            throw failure(failed);
+        }
+        if (transactionBytes > RETAINED_BYTES_MAX) {
+            releaseTransaction();
+        } else {
+            transaction().clear();
+            transactionBytes = 0;
+        }
+    }
+
+    private void releaseTransaction() {
+        if (transaction != null) {
+            transaction.close();
+            transaction = null;
+        }
+        transactionBytes = 0;
+    }
+
+    /** Makes all earlier commits durable. */
+    void flush() throws IOException {
+        try {
+            flush(handles().db);
+        } catch (RocksDBException failed) {
+            throw failure(failed);
+        }
+    }
+
+    private static void flush(RocksDB db) throws RocksDBException {
+        try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+            db.flush(options);
+        }
+    }
+
+    /** Flushes the store, and creates a copy from hard links. */
+    void checkpoint(Path emptyDirectory) throws IOException {
+        Path staging = emptyDirectory.resolve("staging"); // RocksDB insists on creating the directory
+        try (Checkpoint checkpoint = Checkpoint.create(handles().db)) {
+            checkpoint.createCheckpoint(staging.toString());
+        } catch (RocksDBException failed) {
+            throw failure(failed);
+        }
+        for (Path file : filesIn(staging)) {
+            Files.move(file, emptyDirectory.resolve(staging.relativize(file)));
+        }
+        Files.delete(staging);
+    }
+
+    /** Discards the open transaction. Has no effect on a closed store. */
+    void close() throws IOException {
+        Handles open = handles;
+        if (open == null) {
+            return;
+        }
+        handles = null;
+        releaseTransaction();
+        try {
+            open.db.closeE();
+        } catch (RocksDBException failed) {
+            throw failure(failed);
+        } finally {
+            open.reads.close();
+            open.writes.close();
+            open.settings.close();
+        }
+    }
+
+    private static List<Path> filesIn(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+
+    private static IOException failure(RocksDBException cause) {
+        return new IOException("RocksDB: " + cause.getMessage(), cause);
+    }
+
+    private static UncheckedIOException uncheckedFailure(RocksDBException cause) {
+        IOException failure = failure(cause);
+        return new UncheckedIOException(failure.getMessage(), failure);
+    }
+}
