@@ -5,12 +5,14 @@ import io.paxos.driver.JournalRead;
 import io.paxos.journal.Journal;
 import io.paxos.model.DurableRecord;
 import io.paxos.node.DriverInput;
+import io.paxos.node.FileTask;
 import io.paxos.node.JournalTasks;
 import io.paxos.node.JournalWrite;
 import io.paxos.simulation.trace.TraceEvent;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedJournalWriter implements JournalTasks.Observer {
 
     private static final int APPEND_DISK_CALLS_MAX = 6;
+    private static final long FAST_VERIFY_MICROS_MAX = 2_000;
+    private static final long SLOW_VERIFY_MICROS_MAX = 100_000;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final SimulatedProcess process;
@@ -40,6 +44,24 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
 
     void begin() {
         wakeWithin(Journal.OWNERSHIP_CHECK_MILLIS);
+        if (!tasks.isVerified()) {
+            cluster.snapshotCounters().deferredVerifications++;
+            SplittableRandom random = cluster.scheduler().independentRandom("verification at " + cluster.nowMicros());
+            scheduleVerification(random, random.nextBoolean() ? FAST_VERIFY_MICROS_MAX : SLOW_VERIFY_MICROS_MAX);
+        }
+    }
+
+    /** Verifies one old segment at a time, concurrently with appends and reads. */
+    private void scheduleVerification(SplittableRandom random, long microsMax) {
+        cluster.scheduler().after(random.nextLong(1, microsMax), () -> {
+            if (process.isDead()) {
+                return;
+            }
+            read(() -> tasks.verifyNextSegment(damage -> {}));
+            if (!tasks.isVerified()) {
+                scheduleVerification(random, microsMax);
+            }
+        });
     }
 
     void add(List<JournalWrite> writes) {
@@ -153,8 +175,12 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
 
     /** Reads a range of chosen (committed) values at once. */
     void read(JournalRead read) {
+        read(() -> tasks.read(read, lost -> {}));
+    }
+
+    private void read(FileTask read) {
         try {
-            tasks.read(read, lost -> {});
+            read.run();
         } catch (IOException failed) {
             process.fail(
                     "the journal cannot be read: " + failed.getMessage(),

@@ -13,6 +13,7 @@ import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
+import io.paxos.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -341,7 +342,7 @@ final class SimulatedNode {
     private void startNow() {
         pausedUntilMicros = 0;
         try {
-            SegmentedJournal journal = SegmentedJournal.open(disk, cluster.name(), id, cluster.journalOptions());
+            SegmentedJournal journal = openJournal();
             cluster.recorder().record(new TraceEvent.Started(cluster.nowMicros(), journal.recovered()));
             joined = journal.recovered().activated();
             configuredVoters = plan().voters();
@@ -355,12 +356,15 @@ final class SimulatedNode {
         }
     }
 
+    private SegmentedJournal openJournal() throws IOException {
+        return SegmentedJournal.open(disk, cluster.name(), id, cluster.journalOptions(), SnapshotStore.floorOf(disk));
+    }
+
     /** Runs journal recovery, and cuts the power at its n-th call that changes the disk. */
     void crashDuringStart(int callNumber) {
         disk.losePowerAtCall(callNumber);
         try {
-            SegmentedJournal.open(disk, cluster.name(), id, cluster.journalOptions())
-                    .close();
+            openJournal().close();
         } catch (IOException powerCut) {
             // The power cut scheduled above interrupted the recovery, as intended.
         }

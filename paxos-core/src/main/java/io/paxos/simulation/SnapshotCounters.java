@@ -11,4 +11,7 @@ final class SnapshotCounters {
     long resumedAfterRestart;
     long storeFailures;
     long damagedSnapshots;
+
+    /** Starts that left the verification of old segments to the background, because snapshots cover them. */
+    long deferredVerifications;
 }
