@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongToDoubleFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The gauges and counters of a node. This class and {@link TimerMetric} define everything that Micrometer and JMX
@@ -31,6 +33,13 @@ public final class NodeMetrics {
     private final PaxosNode node;
     private final RecentFigures recent;
 
+    /** The members, holds and transport counters that have their own metrics. */
+    private record Subjects(List<NodeId> members, Set<HoldName> holds, List<String> transportCounters) {}
+
+    private record Listing(Subjects subjects, List<Metric> metrics) {}
+
+    private volatile @Nullable Listing listing;
+
     NodeMetrics(PaxosNode node) {
         this.node = node;
         this.recent = new RecentFigures(node::counts);
@@ -39,14 +48,27 @@ public final class NodeMetrics {
 
     /** Returns all gauges and counters. The list changes with the members and with the holds. */
     public List<Metric> all() {
+        Subjects subjects = new Subjects(
+                membership().members().stream().map(MemberStatus::node).toList(),
+                log().holds().keySet(),
+                List.copyOf(node.transportCounters().keySet()));
+        Listing current = listing;
+        if (current == null || !current.subjects.equals(subjects)) {
+            current = new Listing(subjects, build(subjects));
+            listing = current;
+        }
+        return current.metrics;
+    }
+
+    private List<Metric> build(Subjects subjects) {
         return Stream.of(
                         healthMetrics(),
                         logMetrics(),
-                        readerMetrics(),
+                        readerMetrics(subjects.holds),
                         commandMetrics(),
                         storageMetrics(),
-                        memberMetrics(),
-                        networkMetrics(),
+                        memberMetrics(subjects.members),
+                        networkMetrics(subjects.transportCounters),
                         latencyMetrics(),
                         figures())
                 .flatMap(List::stream)
@@ -125,11 +147,11 @@ public final class NodeMetrics {
                 gauge("paxos.unknown.slots", "Slots that this node has lost to damage", this::unknownSlotCount));
     }
 
-    private List<Metric> readerMetrics() {
+    private List<Metric> readerMetrics(Set<HoldName> holds) {
         List<Metric> metrics = new ArrayList<>();
         metrics.add(gauge("paxos.log.first", "The first readable slot", () -> log().firstSlot()));
         metrics.add(counter("paxos.log.holds.dropped", "Holds that lost entries", () -> log().droppedHolds()));
-        for (HoldName name : log().holds().keySet()) {
+        for (HoldName name : holds) {
             metrics.add(gauge(
                             "paxos.log.hold.lag",
                             "Applied slots that the reader lacks",
@@ -176,12 +198,11 @@ public final class NodeMetrics {
                 seconds("paxos.snapshot.age", "Age of the newest snapshot", () -> orNaN(status().snapshotAgeMillis())));
     }
 
-    private List<Metric> memberMetrics() {
+    private List<Metric> memberMetrics(List<NodeId> members) {
         List<Metric> metrics = new ArrayList<>();
         metrics.add(gauge("paxos.membership.version", "Version of the membership", () -> membership()
                 .version()));
-        for (MemberStatus member : membership().members()) {
-            NodeId id = member.node();
+        for (NodeId id : members) {
             metrics.add(memberGauge(
                     "paxos.member.reachable",
                     "1 if this node reaches the member",
@@ -202,7 +223,7 @@ public final class NodeMetrics {
                 .withTag("member", id);
     }
 
-    private List<Metric> networkMetrics() {
+    private List<Metric> networkMetrics(List<String> transportCounters) {
         List<Metric> metrics = new ArrayList<>();
         metrics.add(seconds(
                 "paxos.certificate.expiry",
@@ -216,7 +237,7 @@ public final class NodeMetrics {
                             () -> status().droppedFrames().getOrDefault(tag, 0L))
                     .withTag("reason", tag));
         }
-        for (String name : node.transportCounters().keySet()) {
+        for (String name : transportCounters) {
             metrics.add(counter(
                     "paxos.transport." + name,
                     "Transport between members: " + name.replace('.', ' '),

@@ -5,12 +5,14 @@ import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paxos.micrometer.PaxosMetrics;
+import io.paxos.model.Position;
 import io.paxos.testing.TestCluster;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -58,6 +60,21 @@ class NodeMetricsTest {
 
             second.close();
             assertEquals(List.of(), registry.getMeters());
+        }
+    }
+
+    @Test
+    void theListIsBuiltAgainOnlyAfterAChange() {
+        try (var cluster = startSingleNode()) {
+            NodeMetrics metrics = cluster.leader().metrics();
+            List<Metric> before = metrics.all();
+            assertSame(before, metrics.all());
+            new PaxosMetrics(cluster.leader()).bindTo(registry);
+            cluster.leader().reader().hold("audit", Position.FIRST).join();
+            eventually(
+                    "the hold has a meter",
+                    () -> registry.find("paxos.log.hold.lag").gauge() != null);
+            assertEquals(before.size() + 2, metrics.all().size());
         }
     }
 

@@ -38,6 +38,7 @@ final class RegistryBinding implements NodeTimings {
     private final Map<String, BoundMetric> metersByKey = new HashMap<>();
     private final Map<TimerMetric, Timer> timers = new EnumMap<>(TimerMetric.class);
     private final List<Runnable> unsubscribeActions = new ArrayList<>();
+    private List<Metric> boundMetrics = List.of();
     private long refreshedNanos;
     private boolean closed;
 
@@ -101,11 +102,13 @@ final class RegistryBinding implements NodeTimings {
 
     /** Adds and removes meters as members join and leave. Without such a change, it builds no metrics. */
     private synchronized void refresh() {
-        if (closed) {
+        List<Metric> metrics = node.metrics().all();
+        if (closed || metrics.equals(boundMetrics)) {
             return;
         }
+        boundMetrics = metrics;
         Set<String> obsolete = new HashSet<>(metersByKey.keySet());
-        for (Metric metric : node.metrics().all()) {
+        for (Metric metric : metrics) {
             if (!obsolete.remove(metric.key())) {
                 metersByKey.put(metric.key(), new BoundMetric(metric, register(metric)));
             }
