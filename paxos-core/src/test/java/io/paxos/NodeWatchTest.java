@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.paxos.testing.TestCluster;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Sums;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -149,6 +150,24 @@ class NodeWatchTest {
             watches.get(0).close();
 
             assertFalse(successor.join().ended().isDone());
+        }
+    }
+
+    @Test
+    void theNodeKeepsNoReferenceToAClosedWatch() throws Exception {
+        try (var cluster = TestCluster.of(1, Sums::machine)) {
+            WeakReference<Watch> closed = openAndClose(cluster.leader());
+            cluster.await("the watch is unreachable", () -> {
+                System.gc();
+                return closed.get() == null;
+            });
+        }
+    }
+
+    private WeakReference<Watch> openAndClose(PaxosNode node) throws InterruptedException {
+        try (Watch watch = node.watch(Codec.STRING.encode("1"), answer -> answers.add(0L))) {
+            nextAnswer();
+            return new WeakReference<>(watch);
         }
     }
 }

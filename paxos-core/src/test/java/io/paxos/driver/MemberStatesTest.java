@@ -2,6 +2,7 @@
 package io.paxos.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
@@ -70,5 +71,24 @@ class MemberStatesTest {
 
         assertEquals(new MemberReleases(Map.of(SELF, 3), false), states.releases());
         assertEquals(OTHERS, asked);
+    }
+
+    @Test
+    void theFirstFrameOfANewProcessDiscardsTheReleaseOfTheOldOne() {
+        TurnedCluster cluster = new TurnedCluster(3);
+        TurnedNode leader = cluster.settle();
+        NodeId restarted = cluster.followers().get(0).self.node();
+        cluster.run(1_000);
+        assertEquals(3, releasesAt(leader).size());
+
+        cluster.lost = sent -> sent.frame().message() instanceof Message.MemberState;
+        cluster.restart(restarted.number(), 2);
+        cluster.run(1_000);
+        assertEquals(2, releasesAt(leader).size());
+        assertFalse(releasesAt(leader).containsKey(restarted));
+    }
+
+    private static Map<NodeId, Integer> releasesAt(TurnedNode node) {
+        return node.driver.status().cluster().members().releases().byNode();
     }
 }

@@ -94,6 +94,17 @@ class SnapshotStepsTest {
                 slots(7, 8), messageIn(asks.sendNow(), CatchUpRequest.class).slots());
     }
 
+    /** The mark must precede any late vote, which the journal would otherwise accept as the repair. */
+    @Test
+    void damagedSlotsInsideARestoredSnapshotAreMarkedAndRepairedInsteadOfTrimmed() {
+        Stepper a = Stepper.of(memory(A, members(3)).known(6, 0).unknown(slots(7, 9)));
+        assertEquals(
+                List.of(new DurableRecord.KnownChosen(8)),
+                a.step(new SnapshotInstalled(8, 0, null, true)).writes());
+        Promise page = promised(a, ballot(2, B), 1);
+        assertEquals(List.of(0L, 6L), List.of(page.floor(), page.knownChosen()));
+    }
+
     // ---- falling behind --------------------------------------------------------------------------------------
 
     private static Effects answered(Stepper a, long floor) {
