@@ -49,11 +49,13 @@ class NodeBuilderTest {
                         "openVotesMax: 4096 must be at least twice alpha, which is 4098"),
                 mistake(
                         builder -> builder.quorums(new QuorumSystem.FlexibleSizes(1, 2)),
-                        "quorum sizes: phase 1 of 1 plus phase 2 of 2 must exceed 3 voters, else a new leader may miss a"
+                        "quorum sizes: phase 1 of 1 plus phase 2 of 2 must exceed 3 voters, else a new leader may"
+                                + " miss a"
                                 + " chosen value"),
                 mistake(
                         builder -> builder.node("n9").learners("n4", "n5"),
-                        "node: n9 is not one of the founding voters [n1, n2, n3], nor of the founding learners [n4, n5]"),
+                        "node: n9 is not one of the founding voters [n1, n2, n3], nor of the founding learners [n4,"
+                                + " n5]"),
                 mistake(builder -> builder.learners("n4", "n4"), "founding learners: n4 is named twice, or is none"),
                 mistake(
                         builder -> builder.learners("n3"),
@@ -138,7 +140,8 @@ class NodeBuilderTest {
         NodeBuilder builder = valid().transport(new Narrow());
         assertNotNull(builder.batchBytesMax(1 << 20).pageBytesMax(2 << 20).build());
         assertEquals(
-                "pageBytesMax: 4194304 is outside the allowed range 1..4124672, since the transport carries frames of up to"
+                "pageBytesMax: 4194304 is outside the allowed range 1..4124672, since the transport carries frames of"
+                        + " up to"
                         + " 4194304 bytes (its frameBytesMax), and pageSlotsMax is 1024",
                 assertThrows(IllegalArgumentException.class, () -> builder.batchBytesMax(4 << 20)
                                 .pageBytesMax(4 << 20)
@@ -209,20 +212,26 @@ class NodeBuilderTest {
         String text = valid().build().toString();
         assertTrue(
                 text.startsWith(
-                        "cluster=orders, node=n1, voters=[n1, n2, n3], learners=[], quorums=majority, alpha=1024, directory="
+                        "cluster=orders, node=n1, voters=[n1, n2, n3], learners=[], quorums=majority, alpha=1024,"
+                                + " directory="
                                 + Path.of("data", "n1")
                                 + ", directWrites=true, formatIfEmpty=false, rejoin=false, transport="),
                 text);
         assertTrue(
-                text.endsWith(
-                        "submitTimeout=PT10S, heartbeat=PT0.05S, electionTimeoutMin=PT0.3S,"
-                                + " electionTimeoutMax=PT0.45S, retransmit=PT0.1S, inFlightSlotsMax=64, batchBytesMax=1048576,"
-                                + " batchCommandsMax=4096, leaderPendingBytesMax=33554432, pageBytesMax=2097152,"
-                                + " pageSlotsMax=1024, openVotesMax=8192, submittedCommandsMax=16384,"
-                                + " submittedBytesMax=16777216, readsMax=65536, leases=off, inboxBytesMax=67108864, applyBacklogBytesMax=16777216,"
-                                + " journalBacklogBytesMax=67108864, diskResignAfter=PT0.5S, diskWellAfter=PT1.8S, diskStopAfter=PT30S,"
-                                + " snapshotEveryBytes=67108864, snapshotEverySlots=0, snapshotRetainedBytesMax=1073741824, snapshotFetchBytesPerSecond=0, snapshotWritePercentMax=25,"
-                                + " logRetainedBytes=0, logRetainedAge=PT0S, logRetainedBytesMax=4294967296, preferredLeaders=[], preferredLeaderWait=PT10S"),
+                text.endsWith("submitTimeout=PT10S, heartbeat=PT0.05S, electionTimeoutMin=PT0.3S,"
+                        + " electionTimeoutMax=PT0.45S, retransmit=PT0.1S, inFlightSlotsMax=64,"
+                        + " batchBytesMax=1048576,"
+                        + " batchCommandsMax=4096, leaderPendingBytesMax=33554432, pageBytesMax=2097152,"
+                        + " pageSlotsMax=1024, openVotesMax=8192, submittedCommandsMax=16384,"
+                        + " submittedBytesMax=16777216, readsMax=65536, leases=off, inboxBytesMax=67108864,"
+                        + " applyBacklogBytesMax=16777216,"
+                        + " journalBacklogBytesMax=67108864, diskResignAfter=PT0.5S, diskWellAfter=PT1.8S,"
+                        + " diskStopAfter=PT30S,"
+                        + " snapshotEveryBytes=67108864, snapshotEverySlots=0,"
+                        + " snapshotRetainedBytesMax=1073741824, snapshotFetchBytesPerSecond=0,"
+                        + " snapshotWritePercentMax=25,"
+                        + " logRetainedBytes=0, logRetainedAge=PT0S, logRetainedBytesMax=4294967296,"
+                        + " preferredLeaders=[], preferredLeaderWait=PT10S"),
                 text);
     }
 

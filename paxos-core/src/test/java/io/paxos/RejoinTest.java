@@ -129,7 +129,9 @@ class RejoinTest {
             String reason = refused.health().reasons().get(0);
             assertTrue(
                     reason.matches(
-                            "this directory was wiped or replaced: n[12] reports that this node is not part of its founding, so its votes do not count; start it with rejoin to follow without a vote, then run `member replace n3`"),
+                            "this directory was wiped or replaced: n[12] reports that this node is not part of its"
+                                    + " founding, so its votes do not count; start it with rejoin to follow without a"
+                                    + " vote, then run `member replace n3`"),
                     reason);
             cluster.stop(cluster.node(3));
 

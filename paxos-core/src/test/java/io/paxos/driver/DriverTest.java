@@ -643,7 +643,8 @@ class DriverTest {
                 runs: HeartbeatAck ChosenNotice LeadershipOffer CatchUpRequest CatchUpPage SnapshotRequest
                 runs: SnapshotPiece ChosenValues Learned ReadRound ReadRoundAnswer ReadPointRequest ReadPointAnswer
                 runs: LeaseSurrender Forward ForwardRefused ClientRefused AppliedDigest StateHashes
-                runs: Receiving Addresses MemberState Admission ProgressRequest DurableProgress ChangeRequest ChangeAnswer
+                runs: Receiving Addresses MemberState Admission ProgressRequest DurableProgress ChangeRequest \
+                ChangeAnswer
                 """);
     }
 

@@ -126,7 +126,8 @@ class FrameFilterTest {
                 none: LeadershipOffer CatchUpRequest SnapshotRequest SnapshotPiece Learned ReadRound ReadRoundAnswer
                 none: ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused ClientRefused
                 none: AppliedDigest StateHashes Remembered
-                none: Receiving Addresses MemberState Admission ProgressRequest DurableProgress ChangeRequest ChangeAnswer
+                none: Receiving Addresses MemberState Admission ProgressRequest DurableProgress ChangeRequest \
+                ChangeAnswer
                 """);
     }
 

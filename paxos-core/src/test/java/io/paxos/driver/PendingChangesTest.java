@@ -241,7 +241,8 @@ class PendingChangesTest {
         assertEquals(
                 new Open(
                         Reason.UNREACHABLE,
-                        "n4 is not reachable: was it started with --join and this cluster's name, and is d:1 its address?"),
+                        "n4 is not reachable: was it started with --join and this cluster's name, and is d:1 its"
+                                + " address?"),
                 ask(1, ADD_N4));
         done(2, MembershipEdits.basedOn(2).demote(n(3)));
         assertEquals(

@@ -193,7 +193,8 @@ class ClientOracleTest {
                 new Observation.WriteAnswered(A1, 2),
                 new Observation.WriteInvoked(B1, "x"));
         assertViolation(
-                "real-time order: write 2/1 made version 1 of key x, but version 2 had been reported before it was sent",
+                "real-time order: write 2/1 made version 1 of key x, but version 2 had been reported before it was"
+                        + " sent",
                 List.of(new Observation.WriteAnswered(B1, 1)));
     }
 

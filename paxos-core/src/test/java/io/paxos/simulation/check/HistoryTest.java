@@ -124,7 +124,8 @@ class HistoryTest {
         builder.invoke(2, ADD, 0);
         refused(
                 IllegalStateException.class,
-                "client 1 invokes get() at 3 with 1 operations in flight, of 1 allowed; respond to one or leave it open first",
+                "client 1 invokes get() at 3 with 1 operations in flight, of 1 allowed; respond to one or leave it"
+                        + " open first",
                 () -> builder.invoke(1, GET, 3));
     }
 
@@ -142,7 +143,8 @@ class HistoryTest {
         int add = builder.invoke(1, ADD, 10);
         refused(
                 IllegalArgumentException.class,
-                "operation 0 (add(1) of client 1) is answered with 7 at 9, outside the allowed range 10 (its invocation).."
+                "operation 0 (add(1) of client 1) is answered with 7 at 9, outside the allowed range 10 (its"
+                        + " invocation).."
                         + (Long.MAX_VALUE - 1),
                 () -> builder.respond(add, 7L, 9));
         refused(
@@ -177,7 +179,8 @@ class HistoryTest {
     void anOpenOperationHasNoOutput() {
         refused(
                 IllegalArgumentException.class,
-                "operation output: 7 of add(1) of client 1 has no response time, but only an operation without output may be open",
+                "operation output: 7 of add(1) of client 1 has no response time, but only an operation without output"
+                        + " may be open",
                 () -> Operation.answered(1, ADD, 7L, 0, Operation.OPEN));
         assertThrows(IllegalArgumentException.class, () -> Operation.acknowledged(1, ADD, 0, Operation.OPEN));
         assertThrows(IllegalArgumentException.class, () -> Operation.open(1, ADD, Operation.OPEN));

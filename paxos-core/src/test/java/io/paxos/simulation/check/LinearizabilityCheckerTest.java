@@ -81,9 +81,9 @@ class LinearizabilityCheckerTest {
         assertTrue(
                 undecided(verdict)
                         .reason()
-                        .startsWith(
-                                "would have to remember more than 1000 configurations, the most allowed"
-                                        + " (configurationsMax); at most 0 of 1 responses were explained, after 1001 configurations"),
+                        .startsWith("would have to remember more than 1000 configurations, the most allowed"
+                                + " (configurationsMax); at most 0 of 1 responses were explained, after 1001"
+                                + " configurations"),
                 verdict::explanation);
     }
 

@@ -27,7 +27,8 @@ final class AcceptorMutants {
                                 "if (isRoundOutOfRange(ballot)) {")
                         .in(ACCEPTOR, """
                                         InvariantViolation.require(
-                                                !promised.isAbove(proposal.ballot()), "a vote below the promise", promised, proposal);
+                                                !promised.isAbove(proposal.ballot()), "a vote below the promise", \
+                                promised, proposal);
                                 """, ""),
                 Mutant.of("accept-raises-no-promise", "S4", "a vote does not raise the promise in memory")
                         .in(
@@ -57,7 +58,8 @@ final class AcceptorMutants {
                                 "if (confirmed.size() == mine.membership().voters().size() && !activated) {",
                                 "if (2 * confirmed.size() > mine.membership().voters().size() && !activated) {")
                         .caughtBy(
-                                "io.paxos.protocol.FoundingCounterExampleTest#aFounderThatIsWipedDoesNotFoundASecondMajority",
+                                "io.paxos.protocol.FoundingCounterExampleTest#"
+                                        + "aFounderThatIsWipedDoesNotFoundASecondMajority",
                                 "no run loses a directory before the founding is complete"),
                 Mutant.of("late-comer-believed", "S18", "a member confirms the activation to a wiped member")
                         .in(
@@ -70,7 +72,8 @@ final class AcceptorMutants {
                 Mutant.of("vote-without-membership", "S18", "messages of a non-voter count like those of a voter")
                         .in("protocol/VotingReplica", "if (memberships.isVoter(from)) {", "if (!from.isNone()) {")
                         .caughtBy(
-                                "io.paxos.protocol.NonVotingReplicaTest#voterIgnoresConsensusMessagesFromANonVotingReplica",
+                                "io.paxos.protocol.NonVotingReplicaTest#"
+                                        + "voterIgnoresConsensusMessagesFromANonVotingReplica",
                                 "a non-voter sends no such messages while the members are fixed"),
                 Mutant.of(
                                 "activation-of-a-follower-lost",
@@ -83,7 +86,8 @@ final class AcceptorMutants {
                         .in(
                                 "protocol/NonVotingReplica",
                                 "if (founding == null) { founding = theirs;",
-                                "boolean remembersNothing = founding == null; if (founding == null) { founding = theirs;")
+                                "boolean remembersNothing = founding == null; if (founding == null) { founding ="
+                                        + " theirs;")
                         .thatStalls(),
                 Mutant.of("vote-kept-by-rejoining", "S18", "a rejoining node continues as a voter")
                         .in(
@@ -124,7 +128,8 @@ final class AcceptorMutants {
                                 "a leader keeps leading although it lost a value that others need")
                         .in("protocol/LostValueRepair", "health.setBlocksOthers(true);", "")
                         .caughtBy(
-                                "io.paxos.protocol.LostValueRepairTest#leaderTransfersLeadershipWhenALaggingMemberNeedsItsLostValue",
+                                "io.paxos.protocol.LostValueRepairTest#"
+                                        + "leaderTransfersLeadershipWhenALaggingMemberNeedsItsLostValue",
                                 ONLY_ONE_KNEW),
                 Mutant.of("page-says-nothing-above", "P6", "the first page of a promise claims to cover all slots")
                         .in(ACCEPTOR, "last = lastReported;", "last = Slots.MAX;"),
@@ -152,7 +157,8 @@ final class AcceptorMutants {
                 Mutant.of("prefix-jumps-a-gap", "P3", "the known-chosen prefix skips a slot whose value is missing")
                         .in(LEARNER, "out.chosen(next); next = chosenAbovePrefix.remove(knownChosen + 1);", """
                                 out.chosen(next);
-                                next = chosenAbovePrefix.isEmpty() ? null : chosenAbovePrefix.pollFirstEntry().getValue();
+                                next = chosenAbovePrefix.isEmpty() ? null : \
+                                chosenAbovePrefix.pollFirstEntry().getValue();
                                 """),
                 Mutant.of("catch-up-serves-votes", "P5", "catch-up is answered with votes that are not known chosen")
                         .in(
@@ -161,7 +167,8 @@ final class AcceptorMutants {
                                 "long last = slots.last();")
                         .in(
                                 "protocol/CatchUp",
-                                "long last = Math.min(first + limits.pageSlotsMax() - 1, peerPrefixes.getOrDefault(from, first));",
+                                "long last = Math.min(first + limits.pageSlotsMax() - 1,"
+                                        + " peerPrefixes.getOrDefault(from, first));",
                                 "long last = first + limits.pageSlotsMax() - 1;")
                         .in(
                                 "journal/JournalReadView",

@@ -29,7 +29,8 @@ final class ClientSessionMutants {
                 Mutant.of("client-refuses-sent", "C4", "a command in flight is reported as refused at its deadline")
                         .in(
                                 COMMANDS,
-                                "sent.completeAsUnknown(\"the command was sent, and no result arrived before the deadline\");",
+                                "sent.completeAsUnknown(\"the command was sent, and no result arrived before the"
+                                        + " deadline\");",
                                 "sent.complete(refusal);"),
                 Mutant.of("client-refuses-expired", "C4", "all commands of an expired session are reported as refused")
                         .in(

@@ -79,7 +79,8 @@ final class DriverMutants {
                                 "S1",
                                 "the second of two equal prepares is answered before the first one's promise is forced")
                         .in(STEPS, "releaseQueue.hold(effects.sendAfterWrites());", """
-                                boolean promises = effects.sendAfterWrites().get(0).message() instanceof Message.Promise;
+                                boolean promises = effects.sendAfterWrites().get(0).message() instanceof \
+                                Message.Promise;
                                 if (effects.writes().isEmpty() && promises) {
                                     effects.sendAfterWrites().forEach(this::dispatch);
                                 } else {
@@ -129,7 +130,8 @@ final class DriverMutants {
                 Mutant.of("gap-taken", "C6", "a command is applied though an earlier one of its session is missing")
                         .in(
                                 TABLE,
-                                "if (command.sequence() > session.last + 1) {\n            return Verdict.GAP;\n        }\n        session.last++;",
+                                "if (command.sequence() > session.last + 1) {\n            return Verdict.GAP;\n      "
+                                        + "  }\n        session.last++;",
                                 "session.last = command.sequence();"),
                 Mutant.of(
                                 "closed-session-served",
@@ -137,8 +139,10 @@ final class DriverMutants {
                                 "commands of an earlier boot take effect after the next one opened")
                         .in(
                                 TABLE,
-                                "if (command.boot() < session.boot) {\n            return Verdict.CLOSED;\n        }\n        session.activeMillis = agreedMillis;",
-                                "if (command.boot() < session.boot) {\n            return Verdict.APPLY;\n        }\n        session.activeMillis = agreedMillis;")
+                                "if (command.boot() < session.boot) {\n            return Verdict.CLOSED;\n        }\n"
+                                        + "        session.activeMillis = agreedMillis;",
+                                "if (command.boot() < session.boot) {\n            return Verdict.APPLY;\n        }\n "
+                                        + "       session.activeMillis = agreedMillis;")
                         .caughtBy(
                                 "io.paxos.session.SessionTableTest#aCommandOfAnEarlierBootIsRefused",
                                 "a command rarely stays in flight until its node has restarted"),
@@ -153,7 +157,8 @@ final class DriverMutants {
                 Mutant.of("results-of-another-boot", "C5", "callers receive the results of an earlier boot's commands")
                         .in(
                                 "apply/LogApplier",
-                                "if (local != null && local.boot() == command.boot()) {\n                attached.result(local, result);",
+                                "if (local != null && local.boot() == command.boot()) {\n               "
+                                        + " attached.result(local, result);",
                                 "if (local != null) {\n                attached.result(local, result);"),
                 Mutant.of("unknown-called-refused", "C4", "a sent command is reported as refused at its deadline")
                         .in(

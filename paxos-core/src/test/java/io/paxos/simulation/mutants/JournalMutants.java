@@ -41,7 +41,8 @@ final class JournalMutants {
                                 "boolean early = currentBytes < spareThresholdBytes && !space.isShort();",
                                 "boolean early = currentBytes < spareThresholdBytes;")
                         .caughtBy(
-                                "io.paxos.journal.JournalSpaceTest#whatCouldNotBeHadOnceIsTriedAgainThoughTheSegmentIsYoungNow",
+                                "io.paxos.journal.JournalSpaceTest#"
+                                        + "whatCouldNotBeHadOnceIsTriedAgainThoughTheSegmentIsYoungNow",
                                 "preallocation must fail just before the segment fills: one run in tens of thousands"),
                 Mutant.of("damage-trimmed-away", "S8", "trimming deletes the only evidence of an unknown slot")
                         .in(
@@ -49,7 +50,8 @@ final class JournalMutants {
                                 "if (!unknownSlots.isEmpty()) {",
                                 "if (unknownSlots.contains(-1)) {")
                         .caughtBy(
-                                "io.paxos.journal.JournalDamageTest#whatIsUnknownAboveTheFloorStaysUnknownWhenTheLogIsTrimmed",
+                                "io.paxos.journal.JournalDamageTest#"
+                                        + "whatIsUnknownAboveTheFloorStaysUnknownWhenTheLogIsTrimmed",
                                 "the highest vote of a segment must be damaged, the floor must rise to just below it,"
                                         + " and the node must restart"),
                 Mutant.of("page-cache-believed", "S12", "startup does not rewrite the tail that may be unforced")
@@ -100,7 +102,8 @@ final class JournalMutants {
                                 "if (place == Place.LAST) {",
                                 "if (place == Place.LAST && state == SegmentState.HEADER_DAMAGED) {")
                         .caughtBy(
-                                "io.paxos.journal.JournalDamageTest#aLastSegmentOfWhichNoRecordCanBeReadMakesTheNodeAWipedOne",
+                                "io.paxos.journal.JournalDamageTest#"
+                                        + "aLastSegmentOfWhichNoRecordCanBeReadMakesTheNodeAWipedOne",
                                 "damage must destroy all records of the last segment, including a promise, but not"
                                         + " its header"),
                 Mutant.of("leftover-record-trusted", "S3", "after damage, recovery continues at a leftover record")
@@ -116,7 +119,8 @@ final class JournalMutants {
                 Mutant.of("length-not-forced", "S16", "a direct write that extends its file is not forced")
                         .in("storage/DirectFile", "            isLonger = true;\n", "")
                         .caughtBy(
-                                "io.paxos.journal.JournalCrashTest#whatMadeItsSegmentLongerIsThereAfterAPowerLossThoughEachWriteWasDurable",
+                                "io.paxos.journal.JournalCrashTest#"
+                                        + "whatMadeItsSegmentLongerIsThereAfterAPowerLossThoughEachWriteWasDurable",
                                 "the simulated disk has no direct writes"),
                 Mutant.of("directory-not-forced", "S16", "the directory is not forced after a rename")
                         .in("journal/JournalDirectory", "            storage.force();\n", ""),
@@ -161,17 +165,20 @@ final class JournalMutants {
                 Mutant.of("vote-for-any-incarnation", "S18", "any membership change gives a new directory a vote")
                         .in("journal/Identity", "voteless && !updated.hasVoter(self)", "false")
                         .caughtBy(
-                                "io.paxos.journal.JournalMembershipTest#onlyTheNamedIncarnationGetsAVoteAndKeepsItWhenStartedWithRejoin",
+                                "io.paxos.journal.JournalMembershipTest#"
+                                        + "onlyTheNamedIncarnationGetsAVoteAndKeepsItWhenStartedWithRejoin",
                                 "the protocol checks the incarnation too"),
                 Mutant.of("restored-snapshot-not-forced", "S16", "a restore completes before its snapshot is on disk")
                         .in("storage/StorageOutputStream", "file.force();", "")
                         .caughtBy(
-                                "io.paxos.simulation.RestoreSimulationTest#powerLossAtEachWriteLeavesADirectoryThatIsCompleteOrRefused",
+                                "io.paxos.simulation.RestoreSimulationTest#"
+                                        + "powerLossAtEachWriteLeavesADirectoryThatIsCompleteOrRefused",
                                 "in a run, the operator repeats an interrupted restore before any start"),
                 Mutant.of("incomplete-restore-accepted", "R5", "a node starts on a partly restored directory")
                         .in("journal/RestoreDirectory", "if (files.contains(MARKER))", "if (false)")
                         .caughtBy(
-                                "io.paxos.simulation.RestoreSimulationTest#powerLossAtEachWriteLeavesADirectoryThatIsCompleteOrRefused",
+                                "io.paxos.simulation.RestoreSimulationTest#"
+                                        + "powerLossAtEachWriteLeavesADirectoryThatIsCompleteOrRefused",
                                 "in a run, the operator repeats an interrupted restore before any start"),
                 Mutant.of("restore-repeats-positions", "S23", "two restores of one backup use the same slots")
                         .in("backup/RestoreWriter", "return epochMicros;", "return highestKnown + FALLBACK_GAP_SLOTS;")
@@ -193,12 +200,14 @@ final class JournalMutants {
                 Mutant.of("skipped-change-forgotten", "M8", "an upgraded node ignores changes below its mark")
                         .in("journal/DurableStateBuilder", "skippedChanges.note(proposal);", "")
                         .caughtBy(
-                                "io.paxos.journal.JournalMembershipTest#changeThatAnOlderReleaseMarkedAsChosenIsRecovered",
+                                "io.paxos.journal.JournalMembershipTest#"
+                                        + "changeThatAnOlderReleaseMarkedAsChosenIsRecovered",
                                 "the simulator does not run the first release"),
                 Mutant.of("space-not-reserved", "S13", "a record is written to a file that cannot grow")
                         .in("journal/SegmentAllocator", "current.preallocate(end, fullFileBytes);", "")
                         .caughtBy(
-                                "io.paxos.journal.JournalShortageTest#firstSegmentThatCannotGrowContinuesInTheSpareFile",
+                                "io.paxos.journal.JournalShortageTest#"
+                                        + "firstSegmentThatCannotGrowContinuesInTheSpareFile",
                                 "the simulator lets a node stop after any disk error"),
                 Mutant.of(
                                 "garbled-directory-used",
@@ -212,6 +221,7 @@ final class JournalMutants {
                         .in(
                                 JOURNAL,
                                 "identity.withBoot(identity.boot() + 1, summary.watermarkAt(log.provenRecord()))",
-                                "identity.withBoot(Math.max(1, identity.boot()), summary.watermarkAt(log.provenRecord()))"));
+                                "identity.withBoot(Math.max(1, identity.boot()),"
+                                        + " summary.watermarkAt(log.provenRecord()))"));
     }
 }

@@ -30,7 +30,8 @@ final class LearnerMutants {
 
                                 if (proposer.isElected()) {
                                     var all = new io.paxos.model.SlotRange(1, io.paxos.model.Slots.MAX);
-                                    proposer.onAccepted(from, new Accepted(proposer.ballot(), all, proposer.ballot(), 0), out);
+                                    proposer.onAccepted(from, new Accepted(proposer.ballot(), all, \
+                                proposer.ballot(), 0), out);
                                 }
                                 """)
                         .in(
@@ -52,7 +53,8 @@ final class LearnerMutants {
                                 """)
                         .in(FOLLOWER, "} else if (message instanceof CatchUpPage page) {", """
                                 } else if (message instanceof Message.Prepare prepare) {
-                                    var covered = new io.paxos.model.SlotRange(prepare.from(), io.paxos.model.Slots.MAX);
+                                    var covered = new io.paxos.model.SlotRange(prepare.from(), \
+                                io.paxos.model.Slots.MAX);
                                     out.sendAfterWrites(from.node(), new Message.Promise(
                                             prepare.ballot(), prepare.attempt(), covered, 0, learner.knownChosen(),
                                             List.of(), List.of(), List.of()));
@@ -71,10 +73,12 @@ final class LearnerMutants {
                 Mutant.of("learner-waited-for", "M5", "a lagging learner stops the leader from opening slots")
                         .in(WINDOW, "&& scope.covers(slot);", """
                                 && scope.covers(slot)
-                                        && replication.progress(0).stream().allMatch(each -> slot <= each.knownChosen() + 8);
+                                        && replication.progress(0).stream().allMatch(each -> slot <= \
+                                each.knownChosen() + 8);
                                 """)
                         .caughtBy(
-                                "io.paxos.protocol.LearnerReplicationTest#aLearnerThatIsSilentIsSentNothingAndNotWaitedFor",
+                                "io.paxos.protocol.LearnerReplicationTest#"
+                                        + "aLearnerThatIsSilentIsSentNothingAndNotWaitedFor",
                                 "all surviving learners are running when a run checks progress"),
                 Mutant.of("founding-waits-for-learners", "M5", "the founder also waits for the learners")
                         .in(

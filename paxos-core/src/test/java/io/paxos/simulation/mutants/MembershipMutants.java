@@ -52,7 +52,8 @@ final class MembershipMutants {
                         .in(
                                 "protocol/Memberships",
                                 "unwritten = false;",
-                                "unwritten = false; out.write(new DurableRecord.KnownChosen(history().lastChangeSlot()));")
+                                "unwritten = false; out.write(new"
+                                        + " DurableRecord.KnownChosen(history().lastChangeSlot()));")
                         .inRunsWithChanges(),
                 Mutant.of(
                                 "snapshot-compared-by-version",

@@ -27,7 +27,8 @@ final class ProposerMutants {
                 Mutant.of("prepare-before-own-promise", "S5", "prepares leave before the round is durable")
                         .in(
                                 PROPOSER,
-                                "out.sendAfterWrites(voter.node(), new Prepare(ballot, attempt, pages.nextPageSlot(voter)));",
+                                "out.sendAfterWrites(voter.node(), new Prepare(ballot, attempt,"
+                                        + " pages.nextPageSlot(voter)));",
                                 "out.sendNow(voter.node(), new Prepare(ballot, attempt, pages.nextPageSlot(voter)));"),
                 Mutant.of("first-reply-preferred", "P1", "the value of the first reply wins, whatever its ballot")
                         .in(TALLY, "return b.ballot().isAbove(a.ballot()) ? b : a;", "return a;")
@@ -64,7 +65,8 @@ final class ProposerMutants {
                         .in(
                                 TALLY,
                                 "return nextPageSlot.getOrDefault(member, from);",
-                                "return nextPageSlot.isEmpty() ? from : java.util.Collections.max(nextPageSlot.values());")
+                                "return nextPageSlot.isEmpty() ? from :"
+                                        + " java.util.Collections.max(nextPageSlot.values());")
                         .caughtBy(
                                 "io.paxos.protocol.PromiseTallyTest#randomPagesGiveTheSameResultAsTheReference", RARE),
                 Mutant.of("first-page-is-enough", "P6", "a member's first page counts as its whole report")
@@ -99,7 +101,8 @@ final class ProposerMutants {
                                 "if (ack.ballot().equals(ballot) && ack.promised().equals(ballot) && sent != null) {",
                                 "if (ack.ballot().equals(ballot) && sent != null) {")
                         .caughtBy(
-                                "io.paxos.protocol.HeartbeatsTest#acknowledgementsWithAnotherPromiseDoNotSustainALeader",
+                                "io.paxos.protocol.HeartbeatsTest#"
+                                        + "acknowledgementsWithAnotherPromiseDoNotSustainALeader",
                                 "the next accept is rejected, which reveals the higher promise"),
                 Mutant.of("half-is-a-quorum", "P24", "exactly half of the voters form a quorum in both phases")
                         .in(QUORUMS, """
@@ -128,9 +131,12 @@ final class ProposerMutants {
                         .in(
                                 "protocol/FoundingAgreement",
                                 "out.write(new DurableRecord.FoundingActivated(founding.id()));",
-                                "out.write(new DurableRecord.FoundingActivated(founding.id())); isActivationDurable = true;")
+                                "out.write(new DurableRecord.FoundingActivated(founding.id())); isActivationDurable ="
+                                        + " true;")
                         .caughtBy(
-                                "io.paxos.protocol.FoundingAgreementTest#activationFromAnyMemberTakesEffectAfterTheForce",
-                                "the driver holds back every answer until all earlier writes are forced, this one too"));
+                                "io.paxos.protocol.FoundingAgreementTest#"
+                                        + "activationFromAnyMemberTakesEffectAfterTheForce",
+                                "the driver holds back every answer until all earlier writes are forced, this one"
+                                        + " too"));
     }
 }

@@ -50,7 +50,8 @@ final class ReadMutants {
                                 "a member confirms a read despite a higher promise")
                         .in(
                                 ROUNDS,
-                                "if (!round.ballot().owner().equals(from) || acceptor.promised().isAbove(round.ballot())) {",
+                                "if (!round.ballot().owner().equals(from) ||"
+                                        + " acceptor.promised().isAbove(round.ballot())) {",
                                 "if (!round.ballot().owner().equals(from)) {")
                         .caughtBy(
                                 READ_STEPS + "memberConfirmsARoundUnlessItPromisedAHigherBallot",
@@ -67,7 +68,8 @@ final class ReadMutants {
                 Mutant.of("read-before-the-point-is-applied", "P21", "a read runs before its read point is applied")
                         .in(
                                 "driver/ReadScheduler",
-                                "if (parked.isEmpty() || parked.firstKey() > fedSlot || dispatched.size() >= DISPATCHED_MAX) {",
+                                "if (parked.isEmpty() || parked.firstKey() > fedSlot || dispatched.size() >="
+                                        + " DISPATCHED_MAX) {",
                                 "if (parked.isEmpty()) {")
                         .in(
                                 "driver/ReadScheduler",

@@ -56,7 +56,8 @@ final class SessionMutants {
                 Mutant.of("thrown-is-skipped", "C1", "a command is skipped if the state machine throws")
                         .in(APPLY, "throw new ApplyFailedException(position, thrown);", "return NO_RESULT;")
                         .caughtBy(
-                                "io.paxos.apply.LogApplierTest#stateMachineExceptionStopsApplyingAndKeepsTheAppliedSlot",
+                                "io.paxos.apply.LogApplierTest#"
+                                        + "stateMachineExceptionStopsApplyingAndKeepsTheAppliedSlot",
                                 "the supplied state machines do not throw"),
                 Mutant.of("releases-compared", "C2", "results of different releases are compared")
                         .in("driver/HashComparison", "other.release() == own.release()", "true")
@@ -116,7 +117,8 @@ final class SessionMutants {
                 Mutant.of("backoff-outlives-snapshot", "V4", "a node resends late after it has waited for a snapshot")
                         .in("driver/NodeSession", "lastResentGap = 0; restartRetries(nowMillis);", "lastResentGap = 0;")
                         .caughtBy(
-                                "io.paxos.driver.NodeSessionTest#afterASnapshotTheRemainingCommandsAreResentWithTheShortestDelay",
+                                "io.paxos.driver.NodeSessionTest#"
+                                        + "afterASnapshotTheRemainingCommandsAreResentWithTheShortestDelay",
                                 "the delay exceeds the limit in one run of 30,000"),
                 Mutant.of("copy-not-marked", "S20", "a node that stopped as a copy can be started again")
                         .in("driver/EffectExecutor", "workers.markAsCopy();", "")

@@ -24,7 +24,8 @@ final class SnapshotMutants {
                         .in("driver/SnapshotCoordinator", "if (knowsMore || knowsTheTime) {", "if (knowsMore) {")
                         .caughtBy(
                                 "io.paxos.driver.RestoredStartTest#leaderWithAnEmptyLogContinuesFromTheSnapshotTime",
-                                "a member must be sent a snapshot of the very last slot, restart and lead before anything"
+                                "a member must be sent a snapshot of the very last slot, restart and lead before"
+                                        + " anything"
                                         + " else is chosen"),
                 Mutant.of("install-races-with-apply", "R1", "slots are applied while a snapshot is being installed")
                         .in("driver/ApplyFeed", "suspended = true;", "suspended = false;")
@@ -50,7 +51,8 @@ final class SnapshotMutants {
                         .in(
                                 LEARNER,
                                 "advance(out); // the snapshot may have closed",
-                                "votes.from(slot + 1).values().forEach(vote -> chosenAbovePrefix.put(vote.slot(), vote));"
+                                "votes.from(slot + 1).values().forEach(vote -> chosenAbovePrefix.put(vote.slot(),"
+                                        + " vote));"
                                         + " advance(out); // the snapshot may have closed"),
                 Mutant.of("gap-closed-unseen", "R2", "chosen values above an installed snapshot are not delivered")
                         .in(LEARNER, "advance(out); // the snapshot may have closed", "// the snapshot may have closed")
@@ -87,7 +89,8 @@ final class SnapshotMutants {
                                 "if (!piece.id().equals(id) || piece.piece().length() == 0) {",
                                 "if (piece.piece().length() == 0) {")
                         .caughtBy(
-                                "io.paxos.driver.SnapshotFetchTest#aPieceOfAnotherSnapshotEndsTheTransferFromThatMember",
+                                "io.paxos.driver.SnapshotFetchTest#"
+                                        + "aPieceOfAnotherSnapshotEndsTheTransferFromThatMember",
                                 "a member sends only the requested snapshot, or reports that it is deleted"),
                 Mutant.of("previous-deleted-first", "R5", "older snapshots are deleted before the newest is verified")
                         .in(
@@ -103,7 +106,8 @@ final class SnapshotMutants {
                                 "SnapshotId found = verify(name, id.slot(), throttle);",
                                 "SnapshotId found = id;")
                         .caughtBy(
-                                "io.paxos.snapshot.SnapshotCrashTest#aFileThatReadsBackOtherwiseThanItWasWrittenIsNoSnapshot",
+                                "io.paxos.snapshot.SnapshotCrashTest#"
+                                        + "aFileThatReadsBackOtherwiseThanItWasWrittenIsNoSnapshot",
                                 "the disk must lose data immediately after forcing it"),
                 Mutant.of("hole-below-the-log", "R5", "startup accepts a snapshot below the floor of the log")
                         .in(
@@ -143,7 +147,9 @@ final class SnapshotMutants {
                         .in(
                                 "apply/SnapshotFiles",
                                 "founding.id(), inForce, capture.slot()",
-                                "founding.id(), new io.paxos.model.Membership(1, founding.membership().voters().subList(0, 1), List.of(), new io.paxos.model.QuorumSystem.Majority(), 8), capture.slot()")
+                                "founding.id(), new io.paxos.model.Membership(1,"
+                                        + " founding.membership().voters().subList(0, 1), List.of(), new"
+                                        + " io.paxos.model.QuorumSystem.Majority(), 8), capture.slot()")
                         .caughtBy(
                                 "io.paxos.apply.SnapshotFilesTest#aSnapshotHoldsTheMembershipInForceAndItsFounding",
                                 "the membership is fixed, so no node reads it from a snapshot"),

@@ -97,7 +97,8 @@ final class TransferMutants {
                         .in(
                                 DISK_WATCH,
                                 "health.observe(unforced.oldestAgeMillis(clock.coreMillis()), clock.coreMillis());",
-                                "health.observe(unforced.oldestAgeMillis(clock.iterationMillis()), clock.iterationMillis());")
+                                "health.observe(unforced.oldestAgeMillis(clock.iterationMillis()),"
+                                        + " clock.iterationMillis());")
                         .caughtBy(
                                 DISKS + "aPauseOfTheNodeIsNotTakenForASlowDisk",
                                 "it causes only an unnecessary leader change"),

@@ -56,7 +56,8 @@ class ClientsSeeOneOrderTest {
         written(1, 2, 6);
         assertNull(read(2, 3, Optional.of(2L)));
         assertEquals(
-                "real-time order: client 3 read version 83886081 of key x, but version 100663297 had been reported before it"
+                "real-time order: client 3 read version 83886081 of key x, but version 100663297 had been reported"
+                        + " before it"
                         + " asked",
                 read(3, 4, Optional.of(1L)));
     }

@@ -143,7 +143,8 @@ class BenchFlagsTest {
                 BenchCommand.announcement(all, LoadPlan.of(all), 1_000));
         BenchOptions filled = options("--prefill", "10,20", "--rounds", "2", "--size", "16", "--outstanding", "1");
         assertEquals(
-                "2 loads of 8 s in 2 rounds, after a warm-up of at most 60 s: 2 min 57 s at most, and the time to write 20"
+                "2 loads of 8 s in 2 rounds, after a warm-up of at most 60 s: 2 min 57 s at most, and the time to"
+                        + " write 20"
                         + " commands a round",
                 BenchCommand.announcement(filled, LoadPlan.of(filled), 1_000));
         BenchOptions kills = options("--kills", "1");

@@ -38,17 +38,21 @@ class ResultsTest {
     void tableHasTheMedianOfTheRoundsAndTheRatiosToTheLimits() {
         String table = String.join("\n", ResultTable.lines(rounds(), 3, Samples.limits()));
         assertEquals("""
-                op     size  load   ops/s    p50    p99  p99.9    max  leader  follower  client     all  written x  RSS  x limit  per force
+                op     size  load   ops/s    p50    p99  p99.9    max  leader  follower  client     all  written x  \
+                RSS  x limit  per force
                                               us     us     us     us  cpu us    cpu us  cpu us  cpu us             MiB
-                write   256     1   2,000    380    380    380    380    10.0       5.0     2.0    22.0       1.25  100     2.00       0.33
-                write   256    64  20,000  3,000  3,000  3,000  3,000    10.0       5.0     2.0    22.0       1.25  100        -       3.33
+                write   256     1   2,000    380    380    380    380    10.0       5.0     2.0    22.0       1.25  \
+                100     2.00       0.33
+                write   256    64  20,000  3,000  3,000  3,000  3,000    10.0       5.0     2.0    22.0       1.25  \
+                100        -       3.33
 
                 raw limits, of this run, at the median (p99):
                   TCP round trip of 256 B   20.0 us (20.0)
                   force of 256 B            100 us (100), 10,000/s
                   3 files at once           150 us (150), 6,000/s each
                   CRC32C of 4 KiB           20.0 GB/s
-                write 256 B 1 outstanding: p50 380 us = 2.00 x (2 round trips + 1 force by 3 files at once = 190 us)""", table);
+                write 256 B 1 outstanding: p50 380 us = 2.00 x (2 round trips + 1 force by 3 files at once = 190 \
+                us)""", table);
     }
 
     @Test
@@ -110,8 +114,8 @@ class ResultsTest {
         kills.setKillResults(all, FailOverRun.summary(all));
         assertEquals(2, parse(kills.html()).getElementsByTagName("rect").getLength());
         assertEquals(
-                List.of(
-                        "fail-over, 2 kills: from kill -9 of the leader to the first answer, median 450 ms, worst 500 ms"),
+                List.of("fail-over, 2 kills: from kill -9 of the leader to the first answer, median 450 ms, worst"
+                        + " 500 ms"),
                 FailOverRun.summary(all));
 
         ResultPage soak = new ResultPage(List.of(), Samples.limits());
@@ -156,8 +160,8 @@ class ResultsTest {
                 190,
                 6_000);
         assertEquals(
-                List.of(
-                        "write 256 B 64 outstanding: with 10,000,123 commands in the log 97.0 % of the throughput with 1,000"),
+                List.of("write 256 B 64 outstanding: with 10,000,123 commands in the log 97.0 % of the throughput with"
+                        + " 1,000"),
                 ResultTable.describeLogGrowth(Medians.groups(List.of(few, other, many))));
     }
 

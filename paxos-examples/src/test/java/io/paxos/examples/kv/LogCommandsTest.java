@@ -145,10 +145,13 @@ class LogCommandsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             --log-reads                                       | --log-reads: readers connect to --client-port
-            --log-retained-bytes -1                           | --log-retained-bytes: -1 is outside the allowed range 0..
-            --log-retained-bytes 9 --log-retained-bytes-max 8 | --log-retained-bytes-max: 8 is outside the allowed range 9..
+            --log-retained-bytes -1                           | --log-retained-bytes: -1 is outside the allowed \
+            range 0..
+            --log-retained-bytes 9 --log-retained-bytes-max 8 | --log-retained-bytes-max: 8 is outside the allowed \
+            range 9..
             --log-retained-age 7                              | --log-retained-age: '7' is not a time
-            --log-retained-age 99999d                         | --log-retained-age: 99999d is outside the allowed range 0s..
+            --log-retained-age 99999d                         | --log-retained-age: 99999d is outside the allowed \
+            range 0s..
             """)
     void invalidServerOptionsAreUsageErrors(String options, String message) {
         CommandRun.of(("server " + serverOptions() + " " + options).split(" ", -1))

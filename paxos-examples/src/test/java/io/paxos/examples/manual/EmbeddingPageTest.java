@@ -29,7 +29,8 @@ class EmbeddingPageTest {
                         <T> T readValue(byte[] bytes, Class<T> type) throws Exception;
                     }
                     void publish(long token) {}
-                    void run(PaxosNode node, Json json, ScheduledExecutorService scheduler, Supplier<StateMachine> machines)
+                    void run(PaxosNode node, Json json, ScheduledExecutorService scheduler, Supplier<StateMachine> \
+                machines)
                             throws Exception {
                         %s
                     }

@@ -34,7 +34,8 @@ class SpringBootPageIT {
             SnippetCompiler.CLASS_PATH,
             SnippetCompiler.classPath(
                     "(?!.*(redis|spring-data|spring-boot-(data|health|netty))).*/(spring|tomcat|jackson|jakarta|"
-                            + "jspecify|commons-logging|micrometer-(observation|commons)|logback|junit-jupiter-api|apiguardian|opentest4j)[^/]*\\.jar"));
+                            + "jspecify|commons-logging|micrometer-(observation|commons)|logback|junit-jupiter-api|"
+                            + "apiguardian|opentest4j)[^/]*\\.jar"));
 
     @TempDir
     static Path project;

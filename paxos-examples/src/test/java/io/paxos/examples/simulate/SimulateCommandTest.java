@@ -107,7 +107,8 @@ class SimulateCommandTest {
         assertTrue(
                 line.matches(
                         "seed 1 violates Fails \\| replay: java -jar paxos-kv\\.jar simulate --seed 1 --nodes 1-7 .*"
-                                + " \\| reduced: java -jar paxos-kv\\.jar simulate --seed \\d+ --nodes 1 .* --faults none"
+                                + " \\| reduced: java -jar paxos-kv\\.jar simulate --seed \\d+ --nodes 1 .* --faults"
+                                + " none"
                                 + " \\| report: .*failure\\.html\\R"),
                 line);
         assertTrue(Files.readString(report).contains("violates Fails"));

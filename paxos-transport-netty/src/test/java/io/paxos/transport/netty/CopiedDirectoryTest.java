@@ -91,7 +91,8 @@ class CopiedDirectoryTest {
         assertTrue(
                 reason.matches(
                         "this process runs on an older copy of its directory\\. n[12] refuses this one: n3/\\w+ is"
-                                + " at /127\\.0\\.0\\.1:\\d+ with boot 1, but was seen at /127\\.0\\.0\\.1:\\d+ with boot 2\\."
+                                + " at /127\\.0\\.0\\.1:\\d+ with boot 1, but was seen at /127\\.0\\.0\\.1:\\d+ with"
+                                + " boot 2\\."
                                 + " Do not start this directory again.*"),
                 reason);
         assertFalse(older.health().isLive());

@@ -147,7 +147,8 @@ class PeerRegistryTest {
         assertNull(registry.admit(from(member(2), 4, RUN), first));
         assertRefused(
                 Reason.OTHER_INCARNATION,
-                "n2/9999 comes from /10.0.0.2:4711 while n2/2222 is connected from /10.0.0.2:4711: two processes run as n2",
+                "n2/9999 comes from /10.0.0.2:4711 while n2/2222 is connected from /10.0.0.2:4711: two processes run"
+                        + " as n2",
                 from(wiped, 1, OTHER_RUN));
         first.alive = false;
         assertNull(registry.admit(from(wiped, 1, OTHER_RUN), new Connection()));
