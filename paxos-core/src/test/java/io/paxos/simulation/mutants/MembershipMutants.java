@@ -177,7 +177,7 @@ final class MembershipMutants {
                         .in("protocol/SharedState", "snapshotLost ? 0 :", "")
                         .caughtBy(STEPS + "aVoterWithoutAnIntactSnapshotReportsNoProgress", SCRIPTED),
                 Mutant.of("progress-before-fsync", "M4", "a progress report includes a prefix that is not durable")
-                        .in("protocol/SharedState", "learner.writeMark(out);", "")
+                        .in("protocol/SharedState", "learner.writeMark(out); long storedPrefix", "long storedPrefix")
                         .inRunsWithChanges(),
                 Mutant.of("promoted-without-catching-up", "M4", "a lagging learner becomes a voter")
                         .in("protocol/Reconfiguration", "< polls.recentPrefix()", "< 0")
