@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.client;
 
 import io.paxos.ClientGateway;
+import io.paxos.LogReader;
 import io.paxos.ReadLevel;
 import io.paxos.ReadReceiver;
 import io.paxos.ReadRefusal;
@@ -104,6 +105,8 @@ final class FakeCluster implements AutoCloseable {
         volatile SessionReceiver.Refusal refuses;
         volatile ReadRefusal refusesReads;
         volatile boolean silentAboutReads;
+        volatile LogReader logReader;
+
         final AtomicInteger attached = new AtomicInteger();
         final AtomicInteger submitted = new AtomicInteger();
         final AtomicInteger submissions = new AtomicInteger();
@@ -166,6 +169,11 @@ final class FakeCluster implements AutoCloseable {
                 }
             });
             return true;
+        }
+
+        @Override
+        public Optional<LogReader> logReader() {
+            return Optional.ofNullable(logReader);
         }
 
         @Override

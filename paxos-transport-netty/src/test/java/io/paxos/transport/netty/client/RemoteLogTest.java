@@ -12,6 +12,7 @@ import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
 import io.paxos.NodeClosedException;
 import io.paxos.Outcome;
+import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -286,6 +288,27 @@ class RemoteLogTest {
         for (int number = 1; number <= 3; number++) {
             assertTrue(trim(number).compareTo(firstOfTwo) > 0);
         }
+    }
+
+    @Test
+    void failedReleaseIsRepeatedInsteadOfTheHold() throws Exception {
+        start(true, false, false);
+        Position from = write(1, 4);
+        LogReader reader =
+                connect(builder -> builder.timeout(Duration.ofMillis(500))).reader();
+        awaitSuccess(() -> reader.hold("billing", from));
+        endpoints.get(1).close();
+        failureOf(PaxosException.class, reader.release("billing"));
+
+        serve(1, true);
+        awaitSuccess(reader::end); // only n1 can answer, and it gets the release first
+        assertTrue(trim(1).compareTo(from) > 0);
+    }
+
+    private void awaitSuccess(Supplier<CompletableFuture<?>> call) {
+        cluster.await(
+                "a call to succeed",
+                () -> call.get().handle((result, thrown) -> thrown == null).join());
     }
 
     /** Returns once the client has sent its holds to n3 again. */
