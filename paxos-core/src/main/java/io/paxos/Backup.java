@@ -13,6 +13,7 @@ import io.paxos.runtime.WallClock;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotSource;
+import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.FileStorage;
 import io.paxos.storage.PathCheck;
 import java.io.IOException;
@@ -160,7 +161,8 @@ public final class Backup {
                 WallClock.epochMicros(),
                 new ListenerObserver(listener));
         if (Files.isDirectory(PathCheck.resolve(source))) {
-            return reportOf(writer.restoreDirectory(new FileStorage(source)));
+            DirectoryTree stores = DirectoryProbes.hasStore(source) ? DirectoryProbes.storesIn(source) : null;
+            return reportOf(writer.restoreDirectory(new FileStorage(source), stores));
         }
         try (SnapshotSource backup = BackupFile.open(source)) {
             return reportOf(writer.restoreBackup(backup));

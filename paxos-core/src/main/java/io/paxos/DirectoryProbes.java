@@ -2,7 +2,11 @@
 package io.paxos;
 
 import io.paxos.journal.SegmentedJournal;
+import io.paxos.snapshot.StoreArchive;
+import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.FileStorage;
+import io.paxos.storage.FileTree;
+import io.paxos.storage.PathCheck;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -16,6 +20,16 @@ import java.util.function.Supplier;
 final class DirectoryProbes {
 
     private DirectoryProbes() {}
+
+    /** Returns the place of a node's stores, which need not exist. */
+    static FileTree storesIn(Path directory) {
+        return new FileTree(PathCheck.locate(directory).resolve(StoreArchive.STORE_DIRECTORY));
+    }
+
+    static boolean hasStore(Path directory) throws IOException {
+        return Files.isDirectory(storesIn(directory).resolve(DirectoryTree.ROOT))
+                && storesIn(directory).exists(StoreArchive.CURRENT);
+    }
 
     /** Returns a function that measures the usable space with one system call. */
     static Supplier<OptionalLong> freeBytes(Path directory) {

@@ -79,13 +79,17 @@ public final class NodeBuilder {
     long journalBacklogBytesMax = 64L << 20;
     Duration diskStopAfter = Duration.ofSeconds(30);
 
-    long snapshotEveryBytes = SnapshotOptions.DEFAULT.everyBytes();
+    @Nullable
+    Long snapshotEveryBytes;
+
     long snapshotEverySlots = SnapshotOptions.DEFAULT.everySlots();
     long snapshotRetainedBytesMax = SnapshotOptions.DEFAULT.retainedBytesMax();
     int snapshotWritePercentMax = 25;
     long snapshotFetchBytesPerSecond = SnapshotOptions.DEFAULT.bytesPerSecond();
 
-    long logRetainedBytes;
+    @Nullable
+    Long logRetainedBytes;
+
     Duration logRetainedAge = Duration.ZERO;
 
     @Nullable
@@ -431,7 +435,8 @@ public final class NodeBuilder {
 
     /**
      * Sets the number of log bytes between snapshots. The node varies it by up to a quarter, so that members take
-     * snapshots at different times. It keeps two snapshots and the log after the older one. Default: 64 MiB. Range: 0
+     * snapshots at different times. It keeps two snapshots and the log after the older one. With a
+     * {@link DiskStateMachine}, it flushes the store instead. Default: 64 MiB, or 16 MiB with a store. Range: 0
      * (off) to 1 PiB.
      */
     public NodeBuilder snapshotEveryBytes(long bytes) {
@@ -456,7 +461,9 @@ public final class NodeBuilder {
 
     /**
      * Keeps at least this many bytes of log for readers, although snapshots cover them. The node trims only at
-     * snapshots, so it keeps up to two more intervals of {@link #snapshotEveryBytes}. Default: 0.
+     * snapshots, so it keeps up to two more intervals of {@link #snapshotEveryBytes}. Default: 0. With a
+     * {@link DiskStateMachine} it is 1 GiB, within {@link #logRetainedBytesMax}, so that a member that was briefly down
+     * needs no copy of the state.
      */
     public NodeBuilder logRetainedBytes(long bytes) {
         this.logRetainedBytes = bytes;

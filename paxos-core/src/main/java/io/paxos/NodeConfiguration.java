@@ -23,11 +23,16 @@ import io.paxos.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The validated, immutable settings of a node. {@link #toString()} prints all of them. */
 public final class NodeConfiguration {
+    /** A restart may have to apply this much log again, so a store is flushed more often than a snapshot is taken. */
+    private static final long FLUSH_EVERY_BYTES = 16 << 20;
+
+    private static final long STORE_LOG_RETAINED_BYTES = 1L << 30;
 
     /**
      * Upper bound of the bytes that a frame adds to a page, which is one message with the values of several slots. Each
@@ -123,8 +128,13 @@ public final class NodeConfiguration {
 
     private static SnapshotOptions snapshots(NodeBuilder builder, ProtocolLimits limits) {
         long snapshotLimit = 1L << 50;
+        long everyBytes = Objects.requireNonNullElse(
+                builder.snapshotEveryBytes,
+                builder.stateMachine instanceof DiskStateMachine
+                        ? FLUSH_EVERY_BYTES
+                        : SnapshotOptions.DEFAULT.everyBytes());
         return new SnapshotOptions(
-                AllowedRange.require("snapshotEveryBytes", builder.snapshotEveryBytes, 0, snapshotLimit),
+                AllowedRange.require("snapshotEveryBytes", everyBytes, 0, snapshotLimit),
                 AllowedRange.require("snapshotEverySlots", builder.snapshotEverySlots, 0, snapshotLimit),
                 AllowedRange.require("snapshotRetainedBytesMax", builder.snapshotRetainedBytesMax, 0, snapshotLimit),
                 // Snapshots are sent in pieces. A piece no larger than a page is certain to fit into a frame.
@@ -134,23 +144,27 @@ public final class NodeConfiguration {
                         "snapshotFetchBytesPerSecond", builder.snapshotFetchBytesPerSecond, 0, snapshotLimit));
     }
 
-    /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */
     private static LogRetention retention(NodeBuilder builder) {
         Duration age = builder.logRetainedAge;
         Long bytesMax = builder.logRetainedBytesMax;
+        long defaultBytes = builder.stateMachine instanceof DiskStateMachine ? STORE_LOG_RETAINED_BYTES : 0;
+        long bytes = Objects.requireNonNullElse(
+                builder.logRetainedBytes,
+                bytesMax == null ? defaultBytes : Math.max(0, Math.min(defaultBytes, bytesMax)));
         if (bytesMax != null) {
-            requireAtLeast("logRetainedBytesMax", bytesMax, "logRetainedBytes", builder.logRetainedBytes);
+            requireAtLeast("logRetainedBytesMax", bytesMax, "logRetainedBytes", bytes);
         }
         return new LogRetention(
-                builder.logRetainedBytes,
+                bytes,
                 age.isZero()
                         ? 0
                         : requireInRange("logRetainedAge", age, Duration.ofDays(36_500))
                                 .toMillis(),
-                bytesMax != null ? bytesMax : Math.max(builder.logRetainedBytes, LogRetention.DEFAULT.bytesMax()),
+                bytesMax != null ? bytesMax : Math.max(bytes, LogRetention.DEFAULT.bytesMax()),
                 builder.stateMachine == StateMachine.NONE);
     }
 
+    /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */
     private static Timing timing(NodeBuilder builder) {
         long heartbeat =
                 requireInRange("heartbeat", builder.heartbeat, INTERVAL_MAX).toMillis();

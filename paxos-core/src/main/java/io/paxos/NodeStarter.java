@@ -12,9 +12,9 @@ import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
+import io.paxos.node.NodeWorkers;
 import io.paxos.runtime.NodeComponents;
 import io.paxos.runtime.NodeRuntime;
-import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -89,7 +89,7 @@ final class NodeStarter {
                 journal,
                 new FileStorage(configuration.directory()),
                 configuration.transport(),
-                new StateMachineAdapter(configuration.stateMachine()),
+                StateMachineAdapter.of(configuration.stateMachine(), configuration.directory()),
                 configuration.completionExecutor(),
                 new ListenerAdapter(configuration.listener(), configuration.transport()),
                 DirectoryProbes.freeBytes(configuration.directory())));
@@ -109,6 +109,14 @@ final class NodeStarter {
         FileStorage storage = new FileStorage(directory, configuration.directWrites());
         try {
             boolean formatted = SegmentedJournal.isFormatted(storage);
+            boolean hasStore = DirectoryProbes.hasStore(directory);
+            if (hasStore && !(configuration.stateMachine() instanceof DiskStateMachine)) {
+                throw new NodeStartException("directory " + directory + " holds a store, but the state machine is in"
+                        + " memory; use a DiskStateMachine, or move the store away");
+            }
+            if (!formatted) {
+                requireNoStore(directory);
+            }
             boolean withoutVote = configuration.settings().joining() || configuration.rejoin();
             if (withoutVote && formatted) {
                 renounceVote(storage, configuration);
@@ -130,7 +138,7 @@ final class NodeStarter {
                     configuration.cluster(),
                     configuration.node(),
                     JournalOptions.DEFAULT,
-                    SnapshotStore.floorOf(storage));
+                    NodeWorkers.coveredSlotOf(storage, hasStore));
             for (JournalDamage each : journal.damage()) {
                 LoggerFactory.getLogger(PaxosNode.class).warn("damage in {}: {}", directory, each);
             }
@@ -164,12 +172,23 @@ final class NodeStarter {
     static void format(Path directory, ClusterId cluster, NodeId node) {
         FileStorage storage = new FileStorage(directory);
         try {
+            if (!SegmentedJournal.isFormatted(storage)) {
+                requireNoStore(directory);
+            }
             SegmentedJournal.format(storage, cluster, node, freshIncarnation());
         } catch (IOException failed) {
             throw new NodeStartException(
                     "directory " + directory + " cannot be formatted: " + messageOf(failed), failed);
         }
         logFormatted(storage, cluster, node);
+    }
+
+    /** The store may be on another disk than the log. Formatting would then hide that the log's disk is missing. */
+    private static void requireNoStore(Path directory) throws IOException {
+        if (DirectoryProbes.hasStore(directory)) {
+            throw new NodeStartException("directory " + directory + " holds a store, but no log; mount the log's disk,"
+                    + " or move the store away");
+        }
     }
 
     private static void logFormatted(FileStorage storage, ClusterId cluster, NodeId node) {

@@ -192,9 +192,14 @@ public final class NodeStatus {
         return status.floor();
     }
 
-    /** Returns the slot of this node's newest snapshot, or 0. */
+    /** Returns the slot of this node's newest snapshot, or 0. A node with a store keeps one only after a request. */
     public long snapshotSlot() {
         return status.snapshots().slot();
+    }
+
+    /** Returns the slot up to which the store of a {@link DiskStateMachine} is flushed, or 0 without a store. */
+    public long flushedSlot() {
+        return status.snapshots().flushedSlot();
     }
 
     /** Returns the size of the newest snapshot. */

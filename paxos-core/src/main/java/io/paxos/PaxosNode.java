@@ -411,7 +411,8 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
     }
 
     /**
-     * Takes a snapshot, or joins the one in progress. The node then trims the log up to the previous snapshot.
+     * Takes a snapshot, or joins the one in progress. The node then trims the log up to the previous snapshot. A node
+     * with a {@link DiskStateMachine} packs a copy of its store, and deletes it ten minutes after its last use.
      *
      * @return the snapshot's slot, once the snapshot is durable and verified, and {@link #status()} shows it. The
      *     future can fail with an exception of the state machine, or an {@link IOException} of the disk. The node

@@ -19,7 +19,8 @@ import java.util.OptionalLong;
  * day. If the state needs a date, the client puts the date into the command. The state machine sees this clock advance
  * only with commands, so a {@link #query} can show a lease that has expired.
  *
- * <p><b>Restart.</b> The state lives in memory. After a restart, the node restores its newest snapshot and applies the
+ * <p><b>Restart.</b> A {@link DiskStateMachine} keeps its state on disk. Otherwise the state lives in memory. After a
+ * restart, the node restores its newest snapshot and applies the
  * remaining log. Without a snapshot, it applies the whole log to a new instance. See {@link #release} for upgrades.
  *
  * <p><b>Exceptions.</b> {@link #apply} must not throw. Return a business failure as data in the result.

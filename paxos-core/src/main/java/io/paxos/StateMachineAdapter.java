@@ -7,18 +7,26 @@ import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Adapts the application's {@link StateMachine} to the driver. */
-final class StateMachineAdapter implements Application {
+sealed class StateMachineAdapter implements Application permits DiskMachineAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
 
     private final StateMachine machine;
     private long digestFailures;
+
+    /** @param directory the node's directory */
+    static StateMachineAdapter of(StateMachine machine, Path directory) {
+        return machine instanceof DiskStateMachine onDisk
+                ? new DiskMachineAdapter(onDisk, DirectoryProbes.storesIn(directory))
+                : new StateMachineAdapter(machine);
+    }
 
     StateMachineAdapter(StateMachine machine) {
         this.machine = machine;

@@ -19,6 +19,6 @@ public final class SeededRestore {
             throws IOException {
         return Backup.reportOf(
                 new RestoreWriter(to, cluster, new NodeId(1), new Random(epochMicros), epochMicros, warnings::accept)
-                        .restoreDirectory(from));
+                        .restoreDirectory(from, null));
     }
 }

@@ -29,6 +29,29 @@ public sealed interface ApplyTask {
     record Take(Founding founding, long floor) implements ApplyTask {}
 
     /**
+     * Begins a flush of the store, which takes the place of a snapshot.
+     *
+     * @param founding the id and initial membership of the cluster
+     * @param floor the last slot that is trimmed from the journal
+     * @param copy whether to pack the store into a snapshot afterwards
+     * @param orderedSlot for {@link Copy#ORDERED}, an intact snapshot of this slot or a later one replaces a new copy
+     * @param isThrottled whether packing pauses as writing a snapshot does
+     */
+    record Flush(Founding founding, long floor, Copy copy, long orderedSlot, boolean isThrottled) implements ApplyTask {
+        /** The reason for a copy. */
+        public enum Copy {
+            NONE,
+            /** The application has called for a snapshot. */
+            REQUESTED,
+            /** Another member needs the state. */
+            ORDERED
+        }
+    }
+
+    /** Commits the base of a flush, when the journal has recorded its slot as chosen. */
+    record CommitBase(StoreFlush flush) implements ApplyTask {}
+
+    /**
      * Replaces the state with a snapshot.
      *
      * @param id a durable and verified snapshot

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Entry;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipCommands;
 import io.paxos.model.MembershipHistory;
@@ -18,17 +21,13 @@ import io.paxos.session.SessionResult;
 import io.paxos.session.SessionResult.Status;
 import io.paxos.session.SessionTable;
 import io.paxos.snapshot.SnapshotReader;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,12 +38,18 @@ import org.jspecify.annotations.Nullable;
  * node's own session is always attached, and its results go to the driver. Client results go directly to their
  * receivers.
  *
+ * <p>With a store, each call of {@link #apply} ends with a commit. Slots that the store includes update only the
+ * tables, with the results from {@link ResultBatches}.
+ *
  * <p>Only one thread may use this object at a time. Any exception stops the node and leaves the failed slot unapplied.
  * Nothing may be applied afterwards.
  */
 public final class LogApplier {
 
     private static final byte[] NO_RESULT = new byte[0];
+
+    /** Stands in where a slot comes without its ballot, which applying ignores. */
+    private static final Ballot ANY_BALLOT = new Ballot(1, new MemberId(new NodeId(1), new Incarnation(1)));
 
     private final Application application;
     private final SessionId ownSession;
@@ -53,18 +58,22 @@ public final class LogApplier {
     private final long digestEverySlots;
     private final AttachedSession ownAttachment;
     private final AttachedSessions attached;
-    private SessionTable sessions = new SessionTable();
-    private NodeProcesses processes = new NodeProcesses();
+    private ReplicatedTables tables = new ReplicatedTables();
     private StateHashChain chain = new StateHashChain(0, true);
 
-    /**
-     * Null until the log enables membership changes. Until then, snapshots omit the table and keep their old format.
-     */
-    private @Nullable MemberTable members;
+    /** Null unless the state lives in a store. */
+    private @Nullable ResultBatches stored;
+
+    /** Whether the commands of the current slot hold stored results in place of their payloads. */
+    private boolean isReplaying;
 
     private volatile @Nullable Membership foundingMembership;
     private long applied;
     private long appliedCommands;
+
+    /** Counts the replayed commands too. */
+    private long executedCommands;
+
     private long agreedTimeMillis;
 
     /** Set while the state changes. It stays set after an exception, so that nothing more is applied. */
@@ -107,14 +116,15 @@ public final class LogApplier {
      * @throws ApplyFailedException if the state machine throws
      */
     public AppliedReport apply(List<Proposal> chosen) {
-        if (broken) {
-            throw new IllegalStateException("apply stopped permanently at slot " + (applied + 1));
-        }
+        requireIntact();
         broken = true;
         long bytes = 0;
         for (Proposal proposal : chosen) {
             applySlot(proposal);
             bytes += proposal.value().length();
+        }
+        if (stored != null) {
+            stored.commit();
         }
         broken = false;
         AppliedReport report = new AppliedReport(
@@ -123,19 +133,25 @@ public final class LogApplier {
                 ownAttachment.takeResults(),
                 ownAttachment.takeGap(),
                 superseded,
-                processes.processOf(ownSession, ownBoot),
+                tables.processes.processOf(ownSession, ownBoot),
                 agreedTimeMillis,
-                sessions.nothingExpiresBeforeMillis(),
+                tables.sessions.nothingExpiresBeforeMillis(),
                 takeDigests(),
-                members,
+                tables.members,
                 hasOwnSession(),
                 logIndex.build());
         attached.notifyReceivers();
         return report;
     }
 
+    private void requireIntact() {
+        if (broken) {
+            throw new IllegalStateException("apply stopped permanently at slot " + (applied + 1));
+        }
+    }
+
     private boolean hasOwnSession() {
-        return sessions.bootOf(ownSession) > 0;
+        return tables.sessions.bootOf(ownSession) > 0;
     }
 
     /** Returns the digests since the last call. The list is never modified again, because another thread reads it. */
@@ -153,7 +169,21 @@ public final class LogApplier {
         if (slot != applied + 1) {
             throw new IllegalStateException("slot " + slot + " was passed to apply after slot " + applied);
         }
+        if (stored != null && slot <= stored.storeSlot()) {
+            applyBatch(proposal, stored.readResultsOf(proposal), true);
+            return;
+        }
         Batch batch = Batch.decode(proposal.value());
+        applyBatch(proposal, batch, false);
+        if (stored != null) {
+            stored.endSlot(proposal, batch);
+        }
+    }
+
+    /** @param holdsResults whether the batch comes from a {@link StoredSlot}, so that the state includes it already */
+    private void applyBatch(Proposal proposal, Batch batch, boolean holdsResults) {
+        long slot = proposal.slot();
+        isReplaying = holdsResults;
         if (batch.group() != 0 || batch.featureLevel() > MembershipHistory.FEATURE_LEVEL) {
             throw new IllegalStateException("slot " + slot + ": group " + batch.group() + " at feature level "
                     + batch.featureLevel() + " is unknown to this version");
@@ -162,10 +192,10 @@ public final class LogApplier {
         // proposes time 500 in slot 11 and crashes. C finds both votes and must propose them unchanged. Every replica
         // takes the same maximum, so the cluster's clock (agreed time) never decreases.
         agreedTimeMillis = Math.max(agreedTimeMillis, batch.agreedTimeMillis());
-        sessions.timeIs(agreedTimeMillis);
+        tables.sessions.timeIs(agreedTimeMillis);
         List<Command> commands = batch.commands();
         boolean nodeReturned = false;
-        long appliedBefore = appliedCommands;
+        long executedBefore = executedCommands;
         for (int index = 0; index < commands.size(); index++) {
             applyCommand(new Position(slot, index), commands.get(index));
             nodeReturned |= isOpeningAfterRestart(commands.get(index));
@@ -173,12 +203,15 @@ public final class LogApplier {
         logIndex.endSlot(
                 proposal,
                 agreedTimeMillis,
-                appliedCommands > appliedBefore && batch.agreedTimeMillis() < agreedTimeMillis);
+                executedCommands > executedBefore && batch.agreedTimeMillis() < agreedTimeMillis);
+        if (holdsResults) {
+            chain.omitResults(); // another release may have computed them
+        }
         chain.endSlot(slot, proposal.value().checksum());
         applied = slot;
         boolean intervalEnds = slot % digestEverySlots == 0;
         if (intervalEnds || nodeReturned) {
-            digests.add(chain.digest(slot, release, application.digest()));
+            digests.add(chain.digest(slot, release, holdsResults ? OptionalLong.empty() : application.digest()));
         }
         if (intervalEnds) {
             chain.beginInterval();
@@ -197,38 +230,19 @@ public final class LogApplier {
         switch (command.kind()) {
             case NO_OP, TICK -> {}
             case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS -> applySessionCommand(position, command);
-            case MEMBERSHIP, MEMBERSHIP_COMPLETE, FEATURE_LEVEL -> changeMembers(position.slot(), command);
-        }
-    }
-
-    private void changeMembers(long slot, Command command) {
-        MemberTable before = members != null
-                ? members
-                : MemberTable.founded(
-                        Objects.requireNonNull(foundingMembership, "the founding membership was not set"));
-        MemberTable after = before.after(slot, command);
-        MembershipHistory history = after.history();
-        if (history.featureLevel() > MembershipHistory.FEATURE_LEVEL) {
-            throw new IllegalStateException(
-                    "slot " + slot + ": feature level " + history.featureLevel() + " is unknown to this version");
-        }
-        if (history.lastChangeSlot() != slot) {
-            return;
-        }
-        members = after;
-        if (history.isComplete() && command.kind() != Command.Kind.FEATURE_LEVEL) {
-            sessions.dropResults(after::isOfRemovedMember);
+            case MEMBERSHIP, MEMBERSHIP_COMPLETE, FEATURE_LEVEL ->
+                tables.changeMembers(position.slot(), command, foundingMembership);
         }
     }
 
     private void applySessionCommand(Position position, Command command) {
-        SessionTable.Verdict verdict = sessions.judge(command, agreedTimeMillis);
+        SessionTable.Verdict verdict = tables.sessions.judge(command, agreedTimeMillis);
         chain.addVerdict(verdict);
         if (verdict != SessionTable.Verdict.APPLY && command.kind() == Command.Kind.COMMAND) {
             logIndex.onSkipped(position, agreedTimeMillis);
         }
         if (command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() != 0) {
-            processes.onOpening(command);
+            tables.processes.onOpening(command);
         }
         AttachedSession local = attached.find(command.session());
         if (verdict == SessionTable.Verdict.APPLY) {
@@ -243,7 +257,7 @@ public final class LogApplier {
             if (refused != null) {
                 attached.result(local, refused);
             } else if (verdict == SessionTable.Verdict.GAP || verdict == SessionTable.Verdict.NOT_OPEN) {
-                attached.onGap(local, sessions.nextSequence(command.session(), command.boot()));
+                attached.onGap(local, tables.sessions.nextSequence(command.session(), command.boot()));
             }
         }
     }
@@ -254,15 +268,21 @@ public final class LogApplier {
             if (command.session().owner() != 0) {
                 throw new IllegalStateException("position " + position + ": this version cannot apply " + command);
             }
-            return sessions.closed(position, agreedTimeMillis);
+            return tables.sessions.closed(position, agreedTimeMillis);
         }
-        if (command.kind() == Command.Kind.NODE_ADDRESS && members != null) {
-            Map.Entry<NodeId, NodeAddress> entry = MemberTableCodec.decodeAddress(ByteBuffer.wrap(command.payload()));
-            members = members.withAddress(entry.getKey(), entry.getValue());
+        if (command.kind() == Command.Kind.NODE_ADDRESS) {
+            tables.changeAddress(command);
         }
-        byte[] result = command.kind() == Command.Kind.COMMAND ? callStateMachine(position, command) : NO_RESULT;
+        byte[] result = NO_RESULT;
+        if (command.kind() == Command.Kind.COMMAND) {
+            executedCommands++;
+            result = isReplaying ? StoredSlot.resultOf(command) : callStateMachine(position, command);
+        }
+        if (result == null) {
+            return tables.sessions.appliedWithoutResult(position);
+        }
         chain.addResult(result);
-        return sessions.applied(position, result);
+        return tables.sessions.applied(position, result);
     }
 
     /**
@@ -297,6 +317,9 @@ public final class LogApplier {
             throw new IllegalStateException("position " + position + ": the state machine returned null");
         }
         appliedCommands++;
+        if (stored != null) {
+            stored.addResult(position.index(), result);
+        }
         return result;
     }
 
@@ -316,16 +339,17 @@ public final class LogApplier {
 
     private void reportSessionState(AttachedSession session, SessionReceiver receiver) {
         receiver.attached(
-                sessions.nextSequence(session.id(), session.boot()), sessions.resultsOf(session.id(), session.boot()));
+                tables.sessions.nextSequence(session.id(), session.boot()),
+                tables.sessions.resultsOf(session.id(), session.boot()));
     }
 
     /** Returns the status of a command as of the last applied slot. */
     public CommandStatus statusOf(SessionId session, long boot, long sequence) {
-        SessionTable.Fate fate = sessions.fateOf(session, boot, sequence);
+        SessionTable.Fate fate = tables.sessions.fateOf(session, boot, sequence);
         if (fate != SessionTable.Fate.TOOK_EFFECT) {
             return new CommandStatus(fate, null);
         }
-        for (SessionResult result : sessions.resultsOf(session, boot)) {
+        for (SessionResult result : tables.sessions.resultsOf(session, boot)) {
             if (result.sequence() == sequence) {
                 return new CommandStatus(fate, result);
             }
@@ -341,26 +365,34 @@ public final class LogApplier {
      * @throws UnsupportedOperationException if the application does not support snapshots
      */
     public SnapshotContent capture() {
-        ByteArrayOutputStream table = new ByteArrayOutputStream();
-        try {
-            if (members != null) {
-                MemberTableCodec.write(members, new DataOutputStream(table));
-            }
-            sessions.writeTo(new DataOutputStream(table));
-            processes.writeTo(new DataOutputStream(table));
-        } catch (IOException impossible) {
-            throw new IllegalStateException("a table in memory could not be written", impossible);
-        }
+        byte[] encoded = tables.encode();
         CapturedState state = application.capture();
-        logIndex.sample(applied, agreedTimeMillis);
         return new SnapshotContent(
+                applied, agreedTimeMillis, chain.value(), encoded, state, history(), sampleLogIndex());
+    }
+
+    /** Captures the tables after the last applied slot, for a store. */
+    StoreBase captureBase() {
+        return new StoreBase(
                 applied,
                 agreedTimeMillis,
-                chain.value(),
-                table.toByteArray(),
-                state,
-                members == null ? null : members.history(),
-                logIndex.build());
+                tables.encode(),
+                Objects.requireNonNull(stored).batchOfNextSlot());
+    }
+
+    byte[] encodeTables() {
+        return tables.encode();
+    }
+
+    @Nullable
+    MembershipHistory history() {
+        return tables.members == null ? null : tables.members.history();
+    }
+
+    /** Marks the last applied slot as a possible floor, and returns the index. */
+    LogIndex sampleLogIndex() {
+        logIndex.sample(applied, agreedTimeMillis);
+        return logIndex.build();
     }
 
     /** Returns the index of the applied slots. */
@@ -387,83 +419,133 @@ public final class LogApplier {
      */
     public InstallResult restore(SnapshotId id, long slotTimeMillis, long snapshotChain, byte[] table, DataInput state)
             throws IOException {
-        if (broken) {
-            throw new IllegalStateException("apply stopped permanently at slot " + (applied + 1));
-        }
+        requireIntact();
         boolean older = id.slot() <= applied;
         if (!older) {
             broken = true;
-            members = MemberTableCodec.read(table);
-            readSessions(table);
+            tables = ReplicatedTables.decode(table);
             application.restore(state);
-            applied = id.slot();
             agreedTimeMillis = slotTimeMillis;
-            continueAfterSnapshot(snapshotChain);
-            broken = false;
-            attached.forEachReceiver(this::reportSessionState);
+            continueAfter(id.slot(), snapshotChain);
+            reportSessions();
         }
         return installResult(id, older);
     }
 
-    /**
-     * Like {@link #restore}, for the first snapshot of a cluster that was restored from another cluster's data. Loads
-     * the old cluster's state, applies its log at the old positions, and continues after the snapshot's slot. The old
-     * cluster's members are left out.
-     */
-    InstallResult restoreOldCluster(SnapshotReader reader) throws IOException {
-        if (broken) {
-            throw new IllegalStateException("apply stopped permanently at slot " + (applied + 1));
-        }
+    /** Replaces the tables with the base of a store. The slots up to the store's are then replayed from its results. */
+    void continueAt(StoreBase base, ResultBatches results) throws IOException {
         broken = true;
-        if (reader.meta().stateSlot() > 0) {
-            readSessions(reader.sessions());
-            application.restore(reader.state());
-        }
-        SnapshotFiles.requireFullyRead(reader.id(), reader.readToEnd());
-        agreedTimeMillis = reader.meta().agreedTimeMillis();
-        try {
-            reader.readLog(this::applyOldSlot);
-        } catch (ApplyFailedException failed) {
-            throw new IOException("the log of the old cluster cannot be applied: " + failed.getMessage(), failed);
-        }
-        applied = reader.id().slot();
-        continueAfterSnapshot(reader.meta().chain());
-        broken = false;
-        attached.forEachReceiver(this::reportSessionState);
-        return installResult(reader.id(), false);
+        tables = base.slot() == 0 ? new ReplicatedTables() : ReplicatedTables.decode(base.tables());
+        agreedTimeMillis = base.agreedTimeMillis();
+        stored = results;
+        continueAfter(base.slot(), 0); // only snapshots of a state in memory need the chain
     }
 
-    private void continueAfterSnapshot(long snapshotChain) {
-        chain = new StateHashChain(snapshotChain, applied % digestEverySlots == 0);
-        logIndex = new LogIndexBuilder(LogIndex.startingAfter(applied, agreedTimeMillis));
+    /** Replays the store's results up to the slot without the log, as if a snapshot had replaced these slots. */
+    void replayStored(long lastSlot) {
+        requireIntact();
+        broken = true;
+        while (applied < lastSlot) {
+            replayUnreported(Objects.requireNonNull(stored).read(applied + 1).results(), applied + 1, true);
+        }
+        continueAfter(lastSlot, 0);
     }
 
-    private void applyOldSlot(Proposal old) {
-        applied = old.slot() - 1; // if the old cluster was itself restored, its slot numbers have gaps
-        Value value = MembershipCommands.find(old.value()) == null
-                ? old.value()
-                : Batch.noOp(Batch.agreedTimeMillisOf(old.value())).encode();
-        applySlot(new Proposal(old.slot(), old.ballot(), value));
+    /** Applies a slot of which the driver gets no report. */
+    private void replayUnreported(Value value, long slot, boolean holdsResults) {
+        applyBatch(new Proposal(slot, ANY_BALLOT, value), Batch.decode(value), holdsResults);
         digests.clear();
+        ownAttachment.takeResults();
+        ownAttachment.takeGap();
         attached.notifyReceivers();
     }
 
-    private void readSessions(byte[] table) throws IOException {
-        DataInputStream tables = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(table)));
-        sessions = SessionTable.readFrom(tables);
-        processes = NodeProcesses.readFrom(tables);
+    private void continueAfter(long slot, long snapshotChain) {
+        applied = slot;
+        chain = new StateHashChain(snapshotChain, slot % digestEverySlots == 0);
+        logIndex = new LogIndexBuilder(LogIndex.startingAfter(slot, agreedTimeMillis));
+        broken = false;
     }
 
-    private InstallResult installResult(SnapshotId id, boolean skipped) {
+    /** Sends each receiver the state of its session, after the tables were replaced. */
+    void reportSessions() {
+        attached.forEachReceiver(this::reportSessionState);
+    }
+
+    InstallResult installResult(SnapshotId id, boolean skipped) {
         return new InstallResult(
                 id,
                 skipped,
-                new RestorePoint(applied, agreedTimeMillis, id.bytes(), members, hasOwnSession()),
-                sessions.nextSequence(ownSession, ownBoot),
-                sessions.resultsOf(ownSession, ownBoot),
-                sessions.nothingExpiresBeforeMillis(),
-                sessions.bootOf(ownSession) > ownBoot,
-                processes.processOf(ownSession, ownBoot));
+                restorePoint(id.bytes()),
+                tables.sessions.nextSequence(ownSession, ownBoot),
+                tables.sessions.resultsOf(ownSession, ownBoot),
+                tables.sessions.nothingExpiresBeforeMillis(),
+                tables.sessions.bootOf(ownSession) > ownBoot,
+                tables.processes.processOf(ownSession, ownBoot));
+    }
+
+    RestorePoint restorePoint(long snapshotBytes) {
+        return new RestorePoint(applied, agreedTimeMillis, snapshotBytes, tables.members, hasOwnSession());
+    }
+
+    // ---- the data of an old cluster -------------------------------------------------------------------------
+
+    /**
+     * Like {@link #restore}, for the first snapshot of a cluster that was restored from another cluster's data. Loads
+     * the old cluster's state, applies its log at the old positions, and continues after the snapshot's slot.
+     */
+    InstallResult restoreOldCluster(SnapshotReader reader) throws IOException {
+        beginOldCluster(reader.sessions(), reader.meta().agreedTimeMillis());
+        if (reader.meta().stateSlot() > 0) {
+            application.restore(reader.state());
+        }
+        SnapshotFiles.requireFullyRead(reader.id(), reader.readToEnd());
+        applyOldLog(reader, 0, old -> {});
+        continueAfter(reader.id().slot(), reader.meta().chain());
+        reportSessions();
+        return installResult(reader.id(), false);
+    }
+
+    /** Loads the tables of an old cluster, without its members. They are empty if it had no snapshot. */
+    void beginOldCluster(byte[] encoded, long timeMillis) throws IOException {
+        requireIntact();
+        broken = true;
+        stored = null;
+        tables = encoded.length == 0 ? new ReplicatedTables() : ReplicatedTables.decodeWithoutMembers(encoded);
+        agreedTimeMillis = timeMillis;
+    }
+
+    /** Replays all results of an old cluster's store. */
+    void replayOldSlots(ResultBatches results, long baseSlot) {
+        for (long slot = baseSlot + 1; slot <= results.storeSlot(); slot++) {
+            replayUnreported(withoutMembers(results.read(slot).results()), slot, true);
+        }
+    }
+
+    /** Applies the old log after a slot. Its slot numbers have gaps if the old cluster was itself restored. */
+    void applyOldLog(SnapshotReader reader, long afterSlot, Consumer<Proposal> onApplied) throws IOException {
+        try {
+            reader.readLog(old -> {
+                if (old.slot() > afterSlot) {
+                    replayUnreported(withoutMembers(old.value()), old.slot(), false);
+                    onApplied.accept(old);
+                }
+            });
+        } catch (ApplyFailedException failed) {
+            throw new IOException("the log of the old cluster cannot be applied: " + failed.getMessage(), failed);
+        }
+    }
+
+    private static Value withoutMembers(Value old) {
+        return MembershipCommands.find(old) == null
+                ? old
+                : Batch.noOp(Batch.agreedTimeMillisOf(old)).encode();
+    }
+
+    // ---- status ---------------------------------------------------------------------------------------------
+
+    public Application application() {
+        return application;
     }
 
     /** Returns the cluster's clock, which is the highest timestamp in the applied slots. */
@@ -474,6 +556,11 @@ public final class LogApplier {
     /** Returns the version of the state machine's behaviour. */
     public int release() {
         return release;
+    }
+
+    /** Returns the last slot that a read sees. While a store's slots are replayed, it is above {@link #applied}. */
+    public long stateSlot() {
+        return stored == null ? applied : Math.max(applied, stored.storeSlot());
     }
 
     /** Returns the last completely applied slot. */
@@ -488,6 +575,6 @@ public final class LogApplier {
 
     /** Returns the number of sessions in the table. */
     public int sessionCount() {
-        return sessions.size();
+        return tables.sessions.size();
     }
 }

@@ -73,15 +73,19 @@ public final class SnapshotFiles {
 
     private SnapshotId writeFile(Founding founding, SnapshotContent capture, WriteThrottle throttle)
             throws IOException {
-        MembershipHistory history = capture.history();
-        Membership inForce = history == null ? founding.membership() : history.forSlot(capture.slot() + 1);
-        SnapshotMeta meta = new SnapshotMeta(
-                        founding.id(), inForce, capture.slot(), capture.agreedTimeMillis(), capture.chain())
-                .withPending(history == null || inForce.equals(history.current()) ? null : history.current());
+        SnapshotMeta meta =
+                metaOf(founding, capture.history(), capture.slot(), capture.agreedTimeMillis(), capture.chain());
         try (SnapshotWriter writer = store.create(meta, capture.sessions(), throttle)) {
             capture.state().writeTo(writer.state());
             return writer.finish();
         }
+    }
+
+    static SnapshotMeta metaOf(
+            Founding founding, @Nullable MembershipHistory history, long slot, long agreedTimeMillis, long chain) {
+        Membership inForce = history == null ? founding.membership() : history.forSlot(slot + 1);
+        return new SnapshotMeta(founding.id(), inForce, slot, agreedTimeMillis, chain)
+                .withPending(history == null || inForce.equals(history.current()) ? null : history.current());
     }
 
     /** Reads a piece. Returns {@link Piece#NONE} if the snapshot does not exist. */
@@ -122,11 +126,11 @@ public final class SnapshotFiles {
      */
     public InstallResult restore(SnapshotId id, @Nullable FoundingId founding, LogApplier logApplier)
             throws IOException {
-        try (SnapshotReader reader = store.read(id)) {
+        try (SnapshotReader reader = open(id, founding)) {
             SnapshotMeta meta = reader.meta();
-            if (founding != null && !founding.equals(meta.founding())) {
-                throw new IOException(
-                        "snapshot " + id + " is of founding " + meta.founding() + ", this directory is of " + founding);
+            if (meta.isArchive()) {
+                throw new IOException("snapshot " + id + " holds a store, but the state machine is in memory;"
+                        + " use a DiskStateMachine");
             }
             if (meta.isRestored() && id.slot() > logApplier.applied()) {
                 return logApplier.restoreOldCluster(reader);
@@ -137,6 +141,17 @@ public final class SnapshotFiles {
             requireFullyRead(id, left);
             return report;
         }
+    }
+
+    /** Opens a snapshot, and checks its cluster as {@link #restore} does. The caller closes the reader. */
+    SnapshotReader open(SnapshotId id, @Nullable FoundingId founding) throws IOException {
+        SnapshotReader reader = store.read(id);
+        FoundingId found = reader.meta().founding();
+        if (founding != null && !founding.equals(found)) {
+            reader.close();
+            throw new IOException("snapshot " + id + " is of founding " + found + ", this directory is of " + founding);
+        }
+        return reader;
     }
 
     static void requireFullyRead(SnapshotId id, long left) throws IOException {

@@ -43,6 +43,24 @@ public record StartupState(SnapshotId snapshot, boolean isLost, List<DamagedSnap
     }
 
     /**
+     * Selects the snapshot that a node with a store installs. Reads no snapshot that is too old for that.
+     *
+     * @param slotMin the lowest slot that is worth an installation
+     */
+    static StartupState findForStore(SnapshotStore store, long slotMin) throws SnapshotException {
+        NewestSnapshot newest = store.kept().stream().anyMatch(id -> id.slot() >= slotMin)
+                ? store.newest()
+                : new NewestSnapshot(null, List.of());
+        SnapshotId intact = newest.id();
+        SnapshotId partial = store.partial();
+        return new StartupState(
+                intact != null && intact.slot() >= slotMin ? intact : SnapshotId.NONE,
+                false,
+                newest.damaged(),
+                partial == null ? SnapshotId.NONE : partial);
+    }
+
+    /**
      * Restores the state machine from the selected snapshot.
      *
      * @throws IOException if the snapshot has become unreadable, or the state machine rejects it

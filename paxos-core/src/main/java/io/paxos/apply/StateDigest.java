@@ -13,7 +13,8 @@ import java.util.OptionalLong;
  * @param release the state machine's {@link Application#release()}
  * @param log hash of the values since the last regular comparison, and of the decisions to apply or skip their
  *     commands; empty if a snapshot replaced some of these slots
- * @param results hash of the state machine's results in the same slots; empty in the same case
+ * @param results hash of the state machine's results in the same slots; empty in the same case, or if some came
+ *     from a store
  * @param digest the state machine's own {@link Application#digest()}, if it has one
  */
 public record StateDigest(long slot, int release, OptionalLong log, OptionalLong results, OptionalLong digest) {

@@ -21,6 +21,7 @@ final class StateHashChain {
     private long intervalLogHash;
     private long intervalResultsHash;
     private boolean intervalComplete;
+    private boolean resultsComplete = true;
 
     /**
      * @param chainHash the chain so far
@@ -38,6 +39,11 @@ final class StateHashChain {
 
     void addResult(byte[] result) {
         resultsChecksum.update(result, 0, result.length);
+    }
+
+    /** Leaves out the hash of this interval's results. */
+    void omitResults() {
+        resultsComplete = false;
     }
 
     /** Ends a slot whose value has this checksum. */
@@ -60,16 +66,19 @@ final class StateHashChain {
      * @param state the state machine's own hash of its state, if it provides one
      */
     StateDigest digest(long slot, int release, OptionalLong state) {
-        return intervalComplete
-                ? new StateDigest(
-                        slot, release, OptionalLong.of(intervalLogHash), OptionalLong.of(intervalResultsHash), state)
-                : new StateDigest(slot, release, OptionalLong.empty(), OptionalLong.empty(), state);
+        return new StateDigest(
+                slot,
+                release,
+                intervalComplete ? OptionalLong.of(intervalLogHash) : OptionalLong.empty(),
+                intervalComplete && resultsComplete ? OptionalLong.of(intervalResultsHash) : OptionalLong.empty(),
+                state);
     }
 
     void beginInterval() {
         intervalLogHash = 0;
         intervalResultsHash = 0;
         intervalComplete = true;
+        resultsComplete = true;
     }
 
     /** Adds a number to a hash, with the SplitMix64 function (Steele, Lea and Flood, 2014). */

@@ -154,7 +154,8 @@ final class BackupContent implements Closeable {
                 state.pending(),
                 owner.cluster(),
                 state.stateSlot(),
-                epochMillis);
+                epochMillis,
+                state.isArchive());
     }
 
     /** Verifies the snapshot. The log's values were verified when they were read. */

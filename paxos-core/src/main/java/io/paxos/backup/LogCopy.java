@@ -6,11 +6,9 @@ import io.paxos.model.Ballot;
 import io.paxos.model.Proposal;
 import io.paxos.model.Value;
 import io.paxos.snapshot.SnapshotCopy;
-import io.paxos.snapshot.SnapshotMeta;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Copies a survivor's log into a restored snapshot, up to the first missing slot. If no value is known as chosen in a
@@ -37,13 +35,13 @@ final class LogCopy {
     private long staleVotes;
     private long bytes;
 
-    /** @param snapshot describes the state that the copy already holds, or is null if it holds none */
-    LogCopy(SurvivingLog log, SnapshotCopy copy, @Nullable SnapshotMeta snapshot, BackupObserver observer) {
+    /** @param state the state that the copy already holds */
+    LogCopy(SurvivingLog log, SnapshotCopy copy, OldState state, BackupObserver observer) {
         this.log = log;
         this.copy = copy;
         this.observer = observer;
-        this.clock = new RestoredClock(snapshot == null ? 0 : snapshot.agreedTimeMillis());
-        this.snapshotSlot = snapshot == null ? 0 : snapshot.slot();
+        this.clock = new RestoredClock(state.agreedTimeMillis());
+        this.snapshotSlot = state.slot();
         this.certain = snapshotSlot;
         this.current = snapshotSlot;
         this.last = snapshotSlot;

@@ -17,6 +17,8 @@ import io.paxos.snapshot.SnapshotCopy;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotSource;
+import io.paxos.snapshot.StoreArchive;
+import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.FileStatus;
 import io.paxos.storage.Storage;
 import io.paxos.storage.StorageOutputStream;
@@ -75,11 +77,19 @@ public final class RestoreWriter {
         } else {
             requireNewName(oldCluster);
         }
-        return write(backup.meta().membership(), backup, null, bytes -> observer.progress(bytes, backup.bytes()));
+        return write(
+                backup.meta().membership(),
+                OldState.of(backup),
+                null,
+                bytes -> observer.progress(bytes, backup.bytes()));
     }
 
-    /** Restores the directory of a stopped node. */
-    public RestoredSlots restoreDirectory(Storage source) throws IOException {
+    /**
+     * Restores the directory of a stopped node.
+     *
+     * @param stores the place of the node's store, or null if it has none
+     */
+    public RestoredSlots restoreDirectory(Storage source, @Nullable DirectoryTree stores) throws IOException {
         if (SurvivingLog.isInUse(source)) {
             throw new IOException(source + " is in use by a running node; stop it first");
         }
@@ -88,16 +98,22 @@ public final class RestoreWriter {
         List<Long> snapshots = SnapshotSource.slotsIn(source);
         FileStatus newest = snapshots.isEmpty() ? null : source.status(SnapshotSource.fileOf(snapshots.get(0)));
         long logBytes = SurvivingLog.bytesIn(source);
-        long total = 2 * logBytes + (newest == null ? 0 : newest.bytes()); // the log is verified, and then copied
+        long stateBytes = stores != null
+                ? StoreArchive.bytesIn(stores, StoreArchive.CURRENT)
+                : newest == null ? 0 : newest.bytes();
+        long total = 2 * logBytes + stateBytes; // the log is verified, and then copied
         SurvivingLog log = new SurvivingLog(source, bytes -> observer.progress(bytes, total));
         LongConsumer progress = bytes -> observer.progress(Math.min(logBytes + bytes, total), total);
         for (long slot : snapshots) {
+            if (stores != null && slot <= log.knownChosen()) {
+                break; // only a snapshot that the node has not installed yet can be newer than its store and log
+            }
             try (SnapshotSource snapshot = SnapshotSource.open(source, SnapshotSource.fileOf(slot))) {
                 if (!snapshot.meta().founding().equals(oldFounding.id())) {
                     throw new IOException("the snapshot of slot " + slot + " in " + source
                             + " belongs to another cluster than the log; move it away");
                 }
-                return write(oldFounding.membership(), snapshot, log, progress);
+                return write(oldFounding.membership(), OldState.of(snapshot), log, progress);
             } catch (SnapshotException failed) {
                 if (failed.kind() != SnapshotException.Kind.DAMAGED) {
                     throw failed;
@@ -105,11 +121,14 @@ public final class RestoreWriter {
                 observer.warning("skipped the damaged snapshot of slot " + slot);
             }
         }
+        if (stores != null) {
+            return write(oldFounding.membership(), OldState.ofStore(stores, log.floor()), log, progress);
+        }
         if (log.chosenFrom(1).isEmpty() && log.voteIn(1) == null) {
             throw new IOException(source
                     + " holds neither an intact snapshot nor the start of the log; use another survivor or a backup");
         }
-        return write(oldFounding.membership(), null, log, progress);
+        return write(oldFounding.membership(), OldState.NONE, log, progress);
     }
 
     private Founding foundingOf(Storage source) throws IOException {
@@ -139,33 +158,30 @@ public final class RestoreWriter {
         }
     }
 
-    private RestoredSlots write(
-            Membership old, @Nullable SnapshotSource snapshot, @Nullable SurvivingLog log, LongConsumer progress)
+    private RestoredSlots write(Membership old, OldState state, @Nullable SurvivingLog log, LongConsumer progress)
             throws IOException {
-        long snapshotSlot = snapshot == null ? 0 : snapshot.meta().slot();
-        long snapshotBytes = snapshot == null ? 0 : snapshot.bytes();
-        long floor = slotAbove(Math.max(snapshotSlot, log == null ? 0 : log.highestSlot()));
+        long floor = slotAbove(Math.max(state.slot(), log == null ? 0 : log.highestSlot()));
         Membership membership = new Membership(1, List.of(voter), List.of(), new QuorumSystem.Majority(), old.alpha());
         SnapshotMeta meta = new SnapshotMeta(
                 foundingId,
                 membership,
                 floor,
-                snapshot == null ? 0 : snapshot.meta().agreedTimeMillis(),
+                state.agreedTimeMillis(),
                 0,
                 null,
                 null,
-                snapshot == null ? 0 : snapshot.meta().stateSlot());
+                state.stateSlot(),
+                0,
+                state.isArchive());
         String name = SnapshotSource.fileOf(floor);
         try (RestoreDirectory directory = RestoreDirectory.begin(target);
                 OutputStream out = new StorageOutputStream(target.create(name))) {
             SnapshotCopy copy = new SnapshotCopy(meta, out, target + "/" + name);
-            if (snapshot != null) {
-                snapshot.copyTo(copy, progress);
-            }
-            RestoredSlots slots = new RestoredSlots(snapshotSlot, snapshotSlot, snapshotSlot, floor + 1);
+            state.content().copyTo(copy, progress);
+            RestoredSlots slots = new RestoredSlots(state.slot(), state.slot(), state.slot(), floor + 1);
             if (log != null) {
-                slots = new LogCopy(log, copy, snapshot == null ? null : snapshot.meta(), observer)
-                        .run(floor + 1, bytes -> progress.accept(snapshotBytes + bytes));
+                slots = new LogCopy(log, copy, state, observer)
+                        .run(floor + 1, bytes -> progress.accept(state.bytes() + bytes));
                 checkLog(log, slots.last());
             }
             copy.finish();

@@ -223,7 +223,7 @@ public final class Driver {
             started = true;
             Founding founding = outbox.founding();
             if (founding != null) {
-                workers.onFounded(founding.membership());
+                workers.onFounded(founding);
             }
             members.publishPeers();
             snapshots.begin(); // needs the clock for its writes, and must precede the first chosen slot
@@ -267,6 +267,10 @@ public final class Driver {
             if (!snapshots.onRequest(from.node(), request)) {
                 filter.countDropped(DropReason.READS_BUSY, 1);
             }
+        } else if (message instanceof Message.SnapshotOrder order) {
+            snapshots.onOrder(from.node(), order);
+        } else if (message instanceof Message.SnapshotPending pending) {
+            snapshots.onPending(from.node(), pending);
         } else if (message instanceof SnapshotPiece piece) {
             snapshots.onPiece(from.node(), piece);
         } else if (message instanceof StateHashes hashes) {
@@ -653,7 +657,7 @@ public final class Driver {
         public void onAdopting(Founding founding) {
             snapshots.setFounding(founding);
             members.onFounded(founding.membership());
-            workers.onFounded(founding.membership());
+            workers.onFounded(founding);
         }
 
         @Override

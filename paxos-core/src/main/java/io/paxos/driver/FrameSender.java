@@ -40,9 +40,7 @@ final class FrameSender {
 
     /** Sends the message if the receiver supports the frame version that it needs. Otherwise drops it. */
     void send(NodeId to, Message message) {
-        int version = FrameCodec.versionOf(message);
-        boolean readable = version == 1 || ports.frameVersion(to) >= version;
-        if (!readable) {
+        if (!canRead(to, message)) {
             return;
         }
         Founding durable = founding;
@@ -86,5 +84,11 @@ final class FrameSender {
     @Nullable
     Founding founding() {
         return founding;
+    }
+
+    /** Returns whether the receiver's release is known to read such a message. */
+    boolean canRead(NodeId receiver, Message message) {
+        int version = FrameCodec.versionOf(message);
+        return version == 1 || ports.frameVersion(receiver) >= version;
     }
 }

@@ -2,10 +2,14 @@
 package io.paxos.driver;
 
 import io.paxos.apply.AppliedReport;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.ApplyTask.Flush.Copy;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogIndex;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.SnapshotReadRequest;
+import io.paxos.message.Message.SnapshotOrder;
+import io.paxos.message.Message.SnapshotPending;
 import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.DurableState;
@@ -18,6 +22,7 @@ import io.paxos.model.Value;
 import io.paxos.protocol.Event;
 import io.paxos.protocol.Notice;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Coordinates the snapshots of a driver. It takes them when they are due, trims the log, and serves them to other
  * members. It fetches one if the others have trimmed the log that this member needs.
+ *
+ * <p>A node with a store flushes it when a snapshot is due, and takes a snapshot only on demand: see {@link
+ * StoreCopies}.
  *
  * <p>The core learns only two facts: that snapshots cover the log up to a slot, and that the state was replaced.
  *
@@ -49,6 +57,11 @@ public final class SnapshotCoordinator {
     private final SnapshotSchedule schedule;
     private final SnapshotServer server;
     private final SnapshotFetch fetch;
+
+    /** Null if the state is in memory. */
+    private final @Nullable StoreCopies copies;
+
+    private final int pieceBytes;
     private final long knownChosenAtStart;
 
     /** Whether damage has made all slots between {@link #knownChosenAtStart} and the restored snapshot unknown. */
@@ -62,6 +75,9 @@ public final class SnapshotCoordinator {
     private NodeId trimmedBy = NodeId.NONE;
 
     private long nowMillis;
+
+    /** The slot of the store's durable base. */
+    private long flushedSlot;
 
     SnapshotCoordinator(
             DurableState recovered,
@@ -97,15 +113,32 @@ public final class SnapshotCoordinator {
         if (options.retention().isLogTheState()) {
             fetch.preferOldest();
         }
-        if (restored.slot() > 0) {
-            schedule.installed(restored.slot(), restored.bytes());
+        this.pieceBytes = options.snapshots().pieceBytes();
+        this.copies = ports.isStateOnDisk()
+                ? new StoreCopies(
+                        outbox::send,
+                        options.timing().electionTimeoutMaxMillis(),
+                        options.snapshots().copyKeptMillis())
+                : null;
+        if (copies != null) {
+            fetch.orderFrom(node -> outbox.canRead(node, new SnapshotOrder(1, 0)));
         }
+        recordRestore(restored);
         if (restored.slot() < log.floor()) {
             feed.suspend(); // The log cannot be applied until a snapshot provides the earlier state.
         }
         Founding adopted = recovered.founding();
         if (adopted != null) {
             setFounding(adopted);
+        }
+    }
+
+    private void recordRestore(RestorePoint point) {
+        if (copies == null) {
+            schedule.installed(point.slot(), point.bytes());
+        } else {
+            schedule.installed(0, 0);
+            flushedSlot = point.slot();
         }
     }
 
@@ -124,6 +157,9 @@ public final class SnapshotCoordinator {
 
     /** Reports the restored state to the core, in the first iteration. */
     void begin() {
+        if (copies != null) {
+            copies.onUsed(nowMillis);
+        }
         boolean knowsMore = restored.slot() > knownChosenAtStart;
         // If the log starts right after the snapshot, it may be empty. The core then needs the snapshot to learn the
         // latest timestamp.
@@ -143,8 +179,10 @@ public final class SnapshotCoordinator {
             }
         }
         fetch.onTime(nowMillis);
-        if (schedule.begin()) {
-            take();
+        if (copies != null) {
+            maintainStore(copies);
+        } else if (schedule.begin()) {
+            ports.take(requireFounding(), log.floor());
         }
         retainServed();
     }
@@ -192,7 +230,7 @@ public final class SnapshotCoordinator {
     }
 
     void onSnapshotNeeded(Notice.SnapshotNeeded needed) {
-        if (log.isWanted() && feed.applied() >= log.floor()) {
+        if ((log.isWanted() || copies != null) && feed.applied() >= log.floor()) {
             trimmedPeers.add(needed, nowMillis);
         } else {
             fetchSnapshot(needed);
@@ -213,18 +251,61 @@ public final class SnapshotCoordinator {
      * @return false if this node belongs to no cluster yet
      */
     public boolean takeNow() {
-        if (founding != null && schedule.beginNow()) {
-            take();
+        if (founding != null && copies != null) {
+            copies.request();
+        } else if (founding != null && schedule.beginNow()) {
+            ports.take(founding, log.floor());
         }
-        return schedule.isTaking();
+        return founding != null;
     }
 
-    private void take() {
-        Founding current = founding;
-        if (current == null) {
-            throw new IllegalStateException("slots were applied before there was a founding");
+    private Founding requireFounding() {
+        return Objects.requireNonNull(founding, "slots were applied before there was a founding");
+    }
+
+    /** Flushes the store when that is due or a copy is wanted, and deletes expired copies. */
+    private void maintainStore(StoreCopies storeCopies) {
+        Copy copy = storeCopies.wanted();
+        if (copy == Copy.NONE ? schedule.begin() : schedule.beginNow()) {
+            boolean isThrottled = copy == Copy.REQUESTED || leader.equals(self.node());
+            ports.flush(
+                    new ApplyTask.Flush(requireFounding(), log.floor(), copy, storeCopies.orderedSlot(), isThrottled));
+            storeCopies.onFlushBegun(copy, nowMillis);
         }
-        ports.take(current, log.floor());
+        if (storeCopies.pollExpiry(nowMillis)) {
+            ports.deleteObsolete();
+            schedule.deleted();
+        }
+    }
+
+    /** Counts results that the store keeps until its next flush. */
+    public void onResultsStored(long bytes) {
+        schedule.stored(bytes);
+    }
+
+    /**
+     * Records a durable base, and trims the log up to the previous one. A member that lags a little then needs no copy.
+     *
+     * @param index the index at the base
+     * @param copy the snapshot that the flush has provided, or {@link SnapshotId#NONE}
+     */
+    public void onFlushed(long slot, LogIndex index, SnapshotId copy) {
+        Copy reason = Objects.requireNonNull(copies).onFlushEnded(copy, nowMillis);
+        if (copy.isNone()) {
+            schedule.notTaken();
+        } else {
+            schedule.taken(copy.slot(), copy.bytes());
+            if (reason == Copy.ORDERED) {
+                schedule.onPieceSent(copy, nowMillis);
+            } else {
+                schedule.onCopiedForBackup(copy, nowMillis);
+            }
+            retainServed();
+        }
+        if (slot > flushedSlot) {
+            trim(schedule.floorWithinCopy(flushedSlot, nowMillis), index);
+            flushedSlot = slot;
+        }
     }
 
     /**
@@ -235,7 +316,11 @@ public final class SnapshotCoordinator {
      */
     public void onTaken(SnapshotId id, long allowedFloor, LogIndex index) {
         schedule.taken(id.slot(), id.bytes());
-        if (log.trim(schedule.floorWithin(allowedFloor, nowMillis), index)) {
+        trim(schedule.floorWithin(allowedFloor, nowMillis), index);
+    }
+
+    private void trim(long allowedFloor, LogIndex index) {
+        if (log.trim(allowedFloor, index)) {
             core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
         }
     }
@@ -248,6 +333,9 @@ public final class SnapshotCoordinator {
     /** Records an attempt that produced no snapshot. The log is kept until the next one is due. */
     public void onNotTaken() {
         schedule.notTaken();
+        if (copies != null) {
+            copies.onFlushEnded(SnapshotId.NONE, nowMillis);
+        }
     }
 
     // ---- serving --------------------------------------------------------------------------------------------
@@ -261,6 +349,16 @@ public final class SnapshotCoordinator {
         return read != null;
     }
 
+    /** A node whose state is in memory takes its snapshots anyway, and offers the newest. */
+    void onOrder(NodeId from, SnapshotOrder order) {
+        if (copies == null) {
+            onRequest(from, new SnapshotRequest(order.nonce(), SnapshotId.NONE, 0, pieceBytes));
+        } else {
+            boolean canServe = founding != null && feed.applied() >= Math.max(1, Math.max(order.slot(), log.floor()));
+            copies.onOrder(from, order, canServe, nowMillis);
+        }
+    }
+
     /**
      * Sends a piece that was read for another member.
      *
@@ -272,6 +370,9 @@ public final class SnapshotCoordinator {
             if (!id.isNone()) {
                 schedule.onPieceSent(id, nowMillis);
                 retainServed();
+                if (copies != null) {
+                    copies.onUsed(nowMillis);
+                }
             }
             outbox.send(answer.to(), answer.piece());
         }
@@ -295,6 +396,10 @@ public final class SnapshotCoordinator {
 
     void onPiece(NodeId from, SnapshotPiece piece) {
         fetch.onPiece(from, piece, nowMillis);
+    }
+
+    void onPending(NodeId from, SnapshotPending pending) {
+        fetch.onPending(from, pending.nonce(), nowMillis);
     }
 
     /** Records that the incoming snapshot is stored up to the offset. */
@@ -327,7 +432,7 @@ public final class SnapshotCoordinator {
         }
         onInstalled.accept(report);
         feed.onSnapshotInstalled(report.restored().slot());
-        schedule.installed(report.restored().slot(), report.restored().bytes());
+        recordRestore(report.restored());
         session.onSnapshotInstalled(report.ownNextSequence(), report.ownResults(), nowMillis);
         if (report.restored().slot() >= log.floor()) {
             reportInstalled(report.restored(), false);
@@ -358,11 +463,12 @@ public final class SnapshotCoordinator {
         return new SnapshotStatus(
                 schedule.newest(),
                 schedule.newestBytes(),
-                schedule.isTaking(),
+                copies == null ? schedule.isTaking() : copies.isCopying(),
                 fetch.fetching(),
                 fetch.source(),
                 fetch.storedBytes(),
                 fetch.bytesPerSecond(nowMillis),
-                fetch.bufferedBytes());
+                fetch.bufferedBytes(),
+                flushedSlot);
     }
 }

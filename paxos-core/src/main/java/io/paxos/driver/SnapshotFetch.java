@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.message.Message;
+import io.paxos.message.Message.SnapshotOrder;
 import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.NodeId;
@@ -15,6 +17,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches a snapshot from another member when the missing slots have been trimmed from the log.
@@ -30,6 +34,8 @@ import java.util.function.BiConsumer;
  * <p>The receiver requests a bounded number of pieces, and one more whenever a piece is stored. So memory use is
  * independent of the snapshot's size, a slow disk throttles the transfer, and the sender needs no state. Every piece
  * carries its {@link SnapshotId}, so pieces of different snapshots are never mixed.
+ *
+ * <p>A node with a store asks with a {@link SnapshotOrder}, and stays in ASKING while the source packs its store.
  */
 final class SnapshotFetch {
 
@@ -58,8 +64,17 @@ final class SnapshotFetch {
     /** Whether to fetch the oldest suitable snapshot, so that the log after it is fetched too. */
     private boolean wantsOldest;
 
+    /** Tests whether a member gets an order for a snapshot, in place of a request. */
+    private Predicate<NodeId> takesOrders = node -> false;
+
+    /** The order that the source has not finished, or null. */
+    private @Nullable SnapshotOrder order;
+
+    /** When the source last confirmed the order, or when it was first sent. */
+    private long orderConfirmedMillis;
+
     private final SnapshotPorts ports;
-    private final BiConsumer<NodeId, SnapshotRequest> send;
+    private final BiConsumer<NodeId, Message> send;
     private final SplittableRandom random;
     private final Backlog backlog;
 
@@ -121,7 +136,7 @@ final class SnapshotFetch {
             SnapshotOptions options,
             long timeoutMillis,
             SnapshotPorts ports,
-            BiConsumer<NodeId, SnapshotRequest> send,
+            BiConsumer<NodeId, Message> send,
             long seed) {
         this.options = options;
         this.timeoutMillis = timeoutMillis;
@@ -146,6 +161,11 @@ final class SnapshotFetch {
     /** Asks for the oldest snapshot that covers the trimmed slots, instead of the newest. */
     void preferOldest() {
         wantsOldest = true;
+    }
+
+    /** Orders a snapshot from the members that pass the test, because a member with a store keeps none. */
+    void orderFrom(Predicate<NodeId> members) {
+        takesOrders = members;
     }
 
     /** Sets the members that can serve snapshots. */
@@ -248,8 +268,17 @@ final class SnapshotFetch {
         sourcesTried++;
         nonce = newNonce();
         sourceAskedAtMillis = nowMillis;
+        order = id.isNone() && takesOrders.test(target) ? new SnapshotOrder(nonce, floor) : null;
+        orderConfirmedMillis = nowMillis;
         long offset = id.isNone() && wantsOldest ? floor : stored;
-        send.accept(target, new SnapshotRequest(nonce, id, offset, options.pieceBytes()));
+        send.accept(target, order != null ? order : new SnapshotRequest(nonce, id, offset, options.pieceBytes()));
+    }
+
+    /** Records that the source still packs the ordered snapshot. */
+    void onPending(NodeId from, long orderNonce, long nowMillis) {
+        if (state == State.ASKING && from.equals(source) && orderNonce == nonce) {
+            orderConfirmedMillis = nowMillis;
+        }
     }
 
     private long newNonce() {
@@ -293,6 +322,9 @@ final class SnapshotFetch {
     /** Handles a source's first answer. Only its snapshot id is used; its bytes are requested again later. */
     private void onSourceSnapshot(SnapshotPiece piece, long nowMillis) {
         sourceAnswered = true;
+        // While the source packed, others may have trimmed further. The source has kept the log after its snapshot.
+        long slotMin = order == null ? floor : order.slot();
+        order = null;
         if (filesOpen && piece.id().equals(id)) {
             state = State.FETCHING; // this member has the same snapshot, so resume
             sourcesTried = 0;
@@ -308,7 +340,7 @@ final class SnapshotFetch {
             stopReceiving();
             stored = 0;
             askSource(source, nowMillis);
-        } else if (piece.id().slot() >= floor && !piece.id().isNone()) {
+        } else if (piece.id().slot() >= slotMin && !piece.id().isNone()) {
             id = piece.id();
             partial = SnapshotId.NONE;
             filesOpen = true;
@@ -423,7 +455,9 @@ final class SnapshotFetch {
         if (state == State.ASKING || state == State.NONE) {
             failedAttempts = nowMillis - sourceAskedAtMillis >= timeoutMillis ? 0 : failedAttempts;
         }
-        if (state == State.ASKING
+        if (state == State.ASKING && order != null && nowMillis - orderConfirmedMillis < 4 * timeoutMillis) {
+            repeatOrderIfDue(order, nowMillis);
+        } else if (state == State.ASKING
                 && nowMillis - sourceAskedAtMillis >= timeoutMillis
                 && !backlog.excuses(sourceAskedAtMillis, nowMillis)) {
             if (!sourceAnswered) {
@@ -440,6 +474,13 @@ final class SnapshotFetch {
             // after it.
             sourceAskedAtMillis = nowMillis;
             send.accept(source, new SnapshotRequest(newNonce(), id, Math.max(0, id.bytes() - 1), 1));
+        }
+    }
+
+    private void repeatOrderIfDue(SnapshotOrder unfinished, long nowMillis) {
+        if (nowMillis - sourceAskedAtMillis >= timeoutMillis) {
+            sourceAskedAtMillis = nowMillis;
+            send.accept(source, unfinished);
         }
     }
 

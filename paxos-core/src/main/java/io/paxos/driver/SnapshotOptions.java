@@ -15,9 +15,16 @@ import io.paxos.model.range.AllowedRange;
  *     {@code piecesMax * pieceBytes} should be at least the amount that the receiver writes between two fsyncs.
  *     Otherwise the sender is idle during each fsync
  * @param bytesPerSecond maximum fetch rate; 0 for unlimited
+ * @param copyKeptMillis how long a node with a store keeps a snapshot, and the log after it, after its last use
  */
 public record SnapshotOptions(
-        long everyBytes, long everySlots, long retainedBytesMax, int pieceBytes, int piecesMax, long bytesPerSecond) {
+        long everyBytes,
+        long everySlots,
+        long retainedBytesMax,
+        int pieceBytes,
+        int piecesMax,
+        long bytesPerSecond,
+        long copyKeptMillis) {
 
     /** A snapshot every 64 MiB of log, at most 1 GiB retained, 32 pieces of 128 KiB, and no rate limit. */
     public static final SnapshotOptions DEFAULT = new SnapshotOptions(64L << 20, 0, 1L << 30, 128 << 10, 32, 0);
@@ -32,5 +39,17 @@ public record SnapshotOptions(
         AllowedRange.require("pieceBytes", pieceBytes, 1, 1 << 20);
         AllowedRange.require("piecesMax", piecesMax, 1, 1_024);
         AllowedRange.require("bytesPerSecond", bytesPerSecond, 0, 1L << 50);
+        AllowedRange.require("copyKeptMillis", copyKeptMillis, 1, 1L << 50);
+    }
+
+    /** Keeps copies of a store for ten minutes. */
+    public SnapshotOptions(
+            long everyBytes,
+            long everySlots,
+            long retainedBytesMax,
+            int pieceBytes,
+            int piecesMax,
+            long bytesPerSecond) {
+        this(everyBytes, everySlots, retainedBytesMax, pieceBytes, piecesMax, bytesPerSecond, 600_000);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.ApplyTask;
 import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.model.Founding;
 import io.paxos.model.SnapshotId;
@@ -21,7 +22,19 @@ public interface SnapshotPorts {
      */
     void take(Founding founding, long floor);
 
-    /** Continues the write that has called {@link SnapshotCoordinator#awaitMark}. */
+    /** Returns whether the state lives in a store. The driver then calls {@link #flush} in place of {@link #take}. */
+    boolean isStateOnDisk();
+
+    /**
+     * Makes the store durable up to all slots queued so far. Then calls {@link SnapshotCoordinator#onFlushed} or
+     * {@link SnapshotCoordinator#onNotTaken}.
+     */
+    void flush(ApplyTask.Flush flush);
+
+    /** Deletes the snapshots whose state the store includes, unless they are held. Reports no result. */
+    void deleteObsolete();
+
+    /** Continues the write or flush that has called {@link SnapshotCoordinator#awaitMark}. */
     void resumeWrite();
 
     /** Reads a piece for another member, and then calls {@link SnapshotCoordinator#onPieceRead}. */

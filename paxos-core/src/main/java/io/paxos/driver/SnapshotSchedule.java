@@ -38,6 +38,7 @@ final class SnapshotSchedule {
     private long servedMillis;
 
     private long bytesSinceServed;
+    private boolean isFetched;
 
     SnapshotSchedule(SnapshotOptions options, long seed) {
         this.options = options;
@@ -58,6 +59,11 @@ final class SnapshotSchedule {
         slots += moreSlots;
         bytes += moreBytes;
         bytesSinceServed += moreBytes;
+    }
+
+    /** Counts bytes that only the next flush of a store frees. */
+    void stored(long moreBytes) {
+        bytes += moreBytes;
     }
 
     /** Begins a snapshot if one is due. Returns whether it did. */
@@ -88,6 +94,12 @@ final class SnapshotSchedule {
         taking = false;
     }
 
+    /** Records that the copies of a store have expired. */
+    void deleted() {
+        newest = 0;
+        newestBytes = 0;
+    }
+
     /** Resets the counters, because an installed snapshot covers everything that they counted. */
     void installed(long slot, long size) {
         bytes = 0;
@@ -109,6 +121,15 @@ final class SnapshotSchedule {
             bytesSinceServed = 0;
         }
         servedMillis = nowMillis;
+        isFetched = true;
+    }
+
+    /** Retains the log after a copy of a store, which a backup needs. The next copy may replace its file. */
+    void onCopiedForBackup(SnapshotId id, long nowMillis) {
+        if (held(nowMillis).isNone()) {
+            onPieceSent(id, nowMillis);
+            isFetched = false;
+        }
     }
 
     /**
@@ -125,7 +146,9 @@ final class SnapshotSchedule {
 
     /** Returns the snapshot that is retained for another member, or {@link SnapshotId#NONE}. */
     SnapshotId held(long nowMillis) {
-        boolean wanted = nowMillis - servedMillis <= RETENTION_MILLIS && bytesSinceServed <= options.retainedBytesMax();
+        boolean wanted = isFetched
+                && nowMillis - servedMillis <= RETENTION_MILLIS
+                && bytesSinceServed <= options.retainedBytesMax();
         return wanted ? served : SnapshotId.NONE;
     }
 
@@ -136,6 +159,16 @@ final class SnapshotSchedule {
     long floorWithin(long allowed, long nowMillis) {
         SnapshotId held = held(nowMillis);
         return held.isNone() ? allowed : Math.min(allowed, held.slot());
+    }
+
+    /**
+     * Like {@link #floorWithin}, for a store. A second copy is expensive, so the log stays as long as the first one.
+     */
+    long floorWithinCopy(long allowed, long nowMillis) {
+        boolean isKept = !served.isNone()
+                && nowMillis - servedMillis <= options.copyKeptMillis()
+                && bytesSinceServed <= Math.max(options.retainedBytesMax(), served.bytes());
+        return isKept ? Math.min(allowed, served.slot()) : allowed;
     }
 
     boolean isTaking() {

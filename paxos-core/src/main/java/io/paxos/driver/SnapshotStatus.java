@@ -15,6 +15,7 @@ import io.paxos.model.SnapshotId;
  * @param fetchedBytes the fetched bytes that are stored
  * @param fetchedBytesPerSecond the average rate since the fetch began
  * @param bufferedBytes the fetched bytes that are not yet stored
+ * @param flushedSlot the slot up to which the store is known to be durable; 0 if the state is in memory
  */
 public record SnapshotStatus(
         long slot,
@@ -24,4 +25,5 @@ public record SnapshotStatus(
         NodeId from,
         long fetchedBytes,
         long fetchedBytesPerSecond,
-        long bufferedBytes) {}
+        long bufferedBytes,
+        long flushedSlot) {}

@@ -3,8 +3,8 @@ package io.paxos.driver;
 
 import io.paxos.apply.ApplyTask;
 import io.paxos.model.DurableRecord;
+import io.paxos.model.Founding;
 import io.paxos.model.HoldName;
-import io.paxos.model.Membership;
 import io.paxos.model.Proposal;
 import java.util.List;
 import java.util.SortedMap;
@@ -34,10 +34,10 @@ public interface WorkerPorts {
     void markAsCopy();
 
     /**
-     * Passes the cluster's initial membership to {@link io.paxos.apply.LogApplier#setFoundingMembership}. Precedes the
+     * Passes the cluster's id and initial membership to the applying thread. Precedes the
      * first {@link #apply}.
      */
-    void onFounded(Membership membership);
+    void onFounded(Founding founding);
 
     /**
      * Passes the values to {@link io.paxos.apply.LogApplier#apply} in call order, and then calls

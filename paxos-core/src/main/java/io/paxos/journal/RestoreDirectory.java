@@ -19,8 +19,9 @@ import java.util.Set;
 public final class RestoreDirectory implements Closeable {
     private static final String MARKER = "restore-incomplete";
 
-    /** Entries that an empty directory may have. The second one exists at the root of a file system. */
-    private static final Set<String> IGNORED = Set.of(JournalDirectory.LOCK, "lost+found");
+    /** Entries that an empty directory may have. The second one exists at the root of a file system.
+     * The third can be the mount point for a store. */
+    private static final Set<String> IGNORED = Set.of(JournalDirectory.LOCK, "lost+found", "store");
 
     private final Storage storage;
     private final Closeable lock;

@@ -145,4 +145,14 @@ public final class SurvivingLog {
     public @Nullable Proposal voteIn(long slot) {
         return votes.get(slot);
     }
+
+    /** Returns the last slot that is trimmed from the log. */
+    public long floor() {
+        return stateBuilder.summary().floor();
+    }
+
+    /** Returns the slot up to which the log has recorded all slots as chosen, or trimmed them. */
+    public long knownChosen() {
+        return Math.max(floor(), stateBuilder.summary().knownChosen());
+    }
 }

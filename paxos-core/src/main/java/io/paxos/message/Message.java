@@ -476,6 +476,20 @@ public sealed interface Message {
         }
     }
 
+    /**
+     * Asks for a snapshot of this slot or a later one. A member with a store packs one if it must, and answers with
+     * {@link SnapshotPending} meanwhile. The final answer is a {@link SnapshotPiece} that names the snapshot, or none.
+     * Only members with a store send orders, and repeat them with the same nonce.
+     */
+    record SnapshotOrder(long nonce, long slot) implements Message {
+        public SnapshotOrder {
+            Slots.requirePrefix(slot);
+        }
+    }
+
+    /** Reports that the sender still works on the {@link SnapshotOrder} with this nonce. */
+    record SnapshotPending(long nonce) implements Message {}
+
     // ---- forwarding ----------------------------------------------------------------------------------------
 
     /**

@@ -336,7 +336,19 @@ enum MessageKind {
                     .putLong(m.applied())
                     .putBoolean(m.canLead())
                     .putBoolean(m.wantsReply()),
-            in -> new Message.MemberState(in.getInt(), in.getLong(), in.getBoolean(), in.getBoolean()));
+            in -> new Message.MemberState(in.getInt(), in.getLong(), in.getBoolean(), in.getBoolean())),
+    SNAPSHOT_ORDER(
+            133,
+            4,
+            Message.SnapshotOrder.class,
+            (m, out) -> out.putLong(m.nonce()).putLong(m.slot()),
+            in -> new Message.SnapshotOrder(in.getLong(), in.getLong())),
+    SNAPSHOT_PENDING(
+            134,
+            4,
+            Message.SnapshotPending.class,
+            (m, out) -> out.putLong(m.nonce()),
+            in -> new Message.SnapshotPending(in.getLong()));
 
     private static final MessageKind[] ALL = values();
 

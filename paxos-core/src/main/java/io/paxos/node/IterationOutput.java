@@ -9,7 +9,6 @@ import io.paxos.driver.WorkerPorts;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
 import io.paxos.model.HoldName;
-import io.paxos.model.Membership;
 import io.paxos.model.Proposal;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
@@ -90,8 +89,8 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
     }
 
     @Override
-    public void onFounded(Membership membership) {
-        workers.applier().state().setFoundingMembership(membership);
+    public void onFounded(Founding founding) {
+        workers.applier().setFounding(founding);
     }
 
     @Override
@@ -127,6 +126,21 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
     @Override
     public void take(Founding founding, long floor) {
         addAfterSlots(new ApplyTask.Take(founding, floor));
+    }
+
+    @Override
+    public boolean isStateOnDisk() {
+        return workers.applier().diskState() != null;
+    }
+
+    @Override
+    public void flush(ApplyTask.Flush flush) {
+        addAfterSlots(flush);
+    }
+
+    @Override
+    public void deleteObsolete() {
+        addSnapshotTask(new SnapshotTask.DeleteObsolete());
     }
 
     @Override

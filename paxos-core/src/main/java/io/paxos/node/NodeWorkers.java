@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
+import io.paxos.apply.DiskApplication;
+import io.paxos.apply.DiskState;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.StartupState;
 import io.paxos.driver.LogRetention;
 import io.paxos.journal.Journal;
 import io.paxos.model.DurableState;
+import io.paxos.model.Slots;
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.Storage;
@@ -30,7 +33,16 @@ public record NodeWorkers(
         SnapshotId partialSnapshot) {
 
     /**
-     * Creates the workers, and restores the state machine from the newest intact snapshot.
+     * Returns the slot up to which the journal may verify its segments after the start. A store's slot is unknown until
+     * it is open, and the journal verifies the segments of a replay first.
+     */
+    public static long coveredSlotOf(Storage directory, boolean hasStore) throws IOException {
+        return hasStore ? Slots.MAX : SnapshotStore.floorOf(directory);
+    }
+
+    /**
+     * Creates the workers, and restores the state machine from its store or the newest intact snapshot. The caller
+     * must close the {@link TaskApplier#diskState}.
      *
      * @param directory holds the snapshots and the files for readers of the log
      * @param logApplier has applied nothing yet
@@ -54,10 +66,29 @@ public record NodeWorkers(
             store.pin(slot -> slot >= recovered.floor());
         }
         SnapshotTasks snapshots = new SnapshotTasks(store, directory, retention, inbox, snapshotHost);
-        StartupState startup = StartupState.find(store, recovered);
-        startupObserver.accept(startup);
-        RestorePoint restored = startup.restore(logApplier, snapshots.files(), recovered);
-        snapshots.logFiles().load(recovered, logApplier, snapshotHost::onLogFileUnusable);
+        StartupState startup;
+        RestorePoint restored;
+        if (logApplier.application() instanceof DiskApplication application) {
+            DiskState state = new DiskState(application, logApplier, snapshots.files());
+            snapshots.useStore(state);
+            boolean isStarted = false;
+            try {
+                startup = state.open(recovered);
+                startupObserver.accept(startup);
+                restored = state.start(startup.snapshot(), recovered.floor());
+                snapshots.logFiles().load(recovered, logApplier, snapshotHost::onLogFileUnusable);
+                isStarted = true;
+            } finally {
+                if (!isStarted) {
+                    state.closeAfterFailure();
+                }
+            }
+        } else {
+            startup = StartupState.find(store, recovered);
+            startupObserver.accept(startup);
+            restored = startup.restore(logApplier, snapshots.files(), recovered);
+            snapshots.logFiles().load(recovered, logApplier, snapshotHost::onLogFileUnusable);
+        }
         return new NodeWorkers(
                 new JournalTasks(journal, inbox, clockMillis),
                 new TaskApplier(logApplier, snapshots, inbox, clockMillis),

@@ -2,6 +2,7 @@
 package io.paxos.node;
 
 import io.paxos.apply.SnapshotContent;
+import io.paxos.apply.StoreFlush;
 import io.paxos.model.Founding;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
@@ -12,8 +13,17 @@ public sealed interface SnapshotTask {
     /** Writes this node's own snapshot. Whichever code takes the task from its queue must release the capture. */
     record Write(Founding founding, SnapshotContent capture) implements SnapshotTask {}
 
-    /** Continues a write that has waited for the journal's mark. */
+    /** Continues a write or a flush that has waited for the journal's mark. */
     record ResumeWrite() implements SnapshotTask {}
+
+    /** Stores the log index for a flush of the store, and then waits for the journal's mark. */
+    record PrepareFlush(StoreFlush flush) implements SnapshotTask {}
+
+    /** Flushes the store, and copies it if that is wanted. */
+    record Flush(StoreFlush flush) implements SnapshotTask {}
+
+    /** Deletes the snapshots whose state the store includes. */
+    record DeleteObsolete() implements SnapshotTask {}
 
     /** Retains the snapshot that another member is fetching, and releases the previously retained one. */
     record Hold(SnapshotId id) implements SnapshotTask {}

@@ -3,6 +3,7 @@ package io.paxos.node;
 
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.CapturedState;
+import io.paxos.apply.DiskState;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.LogIndex;
 import io.paxos.apply.SnapshotContent;
@@ -38,8 +39,8 @@ public final class SnapshotTasks {
     /** Queues captures, and observes the snapshots. Each method runs on the thread of the work that it concerns. */
     public interface Host {
 
-        /** Queues a capture for {@link #run}. Called on the applying thread. */
-        void queueWrite(SnapshotTask.Write write);
+        /** Queues a task for {@link #run}. Called on the applying thread. */
+        void queue(SnapshotTask task);
 
         /** Returns the throttle for the write that begins. Received snapshots have a separate rate limit. */
         default WriteThrottle beforeWrite() {
@@ -75,6 +76,9 @@ public final class SnapshotTasks {
 
         default void onServeFailed(SnapshotReadRequest read, IOException failure) {}
 
+        /** A member that cannot read an archive needs the state, and this node has nothing else. */
+        default void onArchiveRefused() {}
+
         /** The node starts without its stored log index, or without its holds. */
         default void onLogFileUnusable(String name, IOException failure) {}
     }
@@ -85,17 +89,33 @@ public final class SnapshotTasks {
 
     private final LogFiles logFiles;
     private final boolean isLogTheState;
+    private final Storage directory;
+
+    /** Null while the state is in memory. */
+    private @Nullable StoreTasks store;
 
     /** The capture that waits for {@link SnapshotTask.ResumeWrite}. */
     private SnapshotTask.@Nullable Write postponed;
 
-    /** @param directory the directory of the store */
-    public SnapshotTasks(SnapshotStore store, Storage directory, LogRetention retention, ReportInbox inbox, Host host) {
-        this.files = new SnapshotFiles(store);
+    /** @param directory the directory of the snapshots */
+    public SnapshotTasks(
+            SnapshotStore snapshots, Storage directory, LogRetention retention, ReportInbox inbox, Host host) {
+        this.files = new SnapshotFiles(snapshots);
         this.logFiles = new LogFiles(directory, retention);
         this.isLogTheState = retention.isLogTheState();
+        this.directory = directory;
         this.inbox = inbox;
         this.host = host;
+    }
+
+    /** Replaces snapshots with flushes of the store. Call it before any task. */
+    void useStore(DiskState state) {
+        store = new StoreTasks(state, files, directory, logFiles, inbox, host);
+    }
+
+    @Nullable
+    StoreTasks store() {
+        return store;
     }
 
     LogFiles logFiles() {
@@ -114,6 +134,14 @@ public final class SnapshotTasks {
     public void run(SnapshotTask task, Consumer<ApplyTask> applyQueue) {
         if (task instanceof SnapshotTask.Write write) {
             beginWrite(write);
+        } else if (store != null && task instanceof SnapshotTask.PrepareFlush prepare) {
+            store.prepare(prepare.flush());
+        } else if (store != null && task instanceof SnapshotTask.ResumeWrite) {
+            store.resume(applyQueue);
+        } else if (store != null && task instanceof SnapshotTask.Flush flush) {
+            store.flush(flush.flush());
+        } else if (store != null && task instanceof SnapshotTask.DeleteObsolete) {
+            store.deleteSnapshots();
         } else if (task instanceof SnapshotTask.ResumeWrite) {
             SnapshotTask.Write write = Objects.requireNonNull(postponed);
             postponed = null;
@@ -153,7 +181,7 @@ public final class SnapshotTasks {
             return;
         }
         try {
-            host.queueWrite(new SnapshotTask.Write(founding, logApplier.capture()));
+            host.queue(new SnapshotTask.Write(founding, logApplier.capture()));
         } catch (UnsupportedOperationException unsupported) {
             host.onUnsupported(slot, unsupported);
             reportFailure(unsupported);
@@ -279,11 +307,20 @@ public final class SnapshotTasks {
 
     private SnapshotFiles.Piece readPiece(SnapshotReadRequest read) {
         try {
-            return files.read(read);
+            SnapshotFiles.Piece piece = files.read(read);
+            if (store != null && read.wanted().isNone() && !isImportable(piece.id())) {
+                host.onArchiveRefused(); // a node with a store would have sent an order
+                return SnapshotFiles.Piece.NONE;
+            }
+            return piece;
         } catch (IOException failure) {
             host.onServeFailed(read, failure);
             return SnapshotFiles.Piece.NONE;
         }
+    }
+
+    private boolean isImportable(SnapshotId id) throws IOException {
+        return !id.isNone() && !files.store().metaOf(id).isArchive();
     }
 
     // ---- receiving ------------------------------------------------------------------------------------------

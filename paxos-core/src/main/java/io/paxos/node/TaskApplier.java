@@ -4,14 +4,17 @@ package io.paxos.node;
 import io.paxos.apply.AppliedReport;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.CommandStatus;
+import io.paxos.apply.DiskState;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.ReadBatchResult;
+import io.paxos.model.Founding;
 import io.paxos.model.Proposal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies chosen slots in order, and runs the tasks between them: snapshots, reads, lookups and session attachments.
@@ -63,6 +66,7 @@ public final class TaskApplier {
 
     private final LogApplier logApplier;
     private final SnapshotTasks snapshots;
+    private final @Nullable StoreTasks store;
     private final ReportInbox inbox;
     private final LongSupplier clockMillis;
 
@@ -72,6 +76,7 @@ public final class TaskApplier {
     public TaskApplier(LogApplier logApplier, SnapshotTasks snapshots, ReportInbox inbox, LongSupplier clockMillis) {
         this.logApplier = logApplier;
         this.snapshots = snapshots;
+        this.store = snapshots.store();
         this.inbox = inbox;
         this.clockMillis = clockMillis;
     }
@@ -79,6 +84,19 @@ public final class TaskApplier {
     /** Returns the applied state. Only the applying thread may use it, unless a method allows others. */
     public LogApplier state() {
         return logApplier;
+    }
+
+    /** Returns the state on disk, or null if the state is in memory. */
+    public @Nullable DiskState diskState() {
+        return store == null ? null : store.state();
+    }
+
+    /** Sets the cluster. Any thread may call this, before the first slot. */
+    void setFounding(Founding founding) {
+        logApplier.setFoundingMembership(founding.membership());
+        if (store != null) {
+            store.state().setFounding(founding);
+        }
     }
 
     /** Sets whether each report wakes the core, because readers of the log wait. Any thread may call this. */
@@ -122,6 +140,9 @@ public final class TaskApplier {
             host.beforeSlots(chunk);
             AppliedReport report = logApplier.apply(chunk);
             host.afterSlots(report);
+            if (store != null) {
+                store.reportResultBytes();
+            }
             // The core completes the futures, so it must run at once if a caller waits for these results.
             if ((report.concernsOwnSession() || reportsAtOnce) && !host.runsCoreNext()) {
                 inbox.putAndRun(driver -> driver.onApplied(report));
@@ -146,13 +167,20 @@ public final class TaskApplier {
             logApplier.trimLogIndex(take.floor());
             snapshots.capture(take.founding(), logApplier);
             host.afterCall();
+        } else if (store != null && task instanceof ApplyTask.Flush flush) {
+            logApplier.trimLogIndex(flush.floor());
+            store.capture(flush);
+        } else if (store != null && task instanceof ApplyTask.CommitBase commit) {
+            host.beforeCall("commit()");
+            store.commitBase(commit.flush());
+            host.afterCall();
         } else if (task instanceof ApplyTask.Install install) {
             host.beforeCall("restore()");
             host.readFiles(() -> install(install, host));
             host.afterCall();
         } else if (task instanceof ApplyTask.Reads reads) {
             host.beforeCall("a query");
-            ReadBatchResult report = reads.readAll(logApplier.applied(), clockMillis);
+            ReadBatchResult report = reads.readAll(logApplier.stateSlot(), clockMillis);
             host.afterCall();
             inbox.putAndRun(driver -> driver.onReadsDone(report));
         } else if (task instanceof ApplyTask.Attach attach) {
@@ -168,7 +196,9 @@ public final class TaskApplier {
     }
 
     private void install(ApplyTask.Install install, Host host) throws IOException {
-        InstallResult report = snapshots.files().restore(install.id(), null, logApplier);
+        InstallResult report = store == null
+                ? snapshots.files().restore(install.id(), null, logApplier)
+                : store.state().install(install.id(), null);
         host.afterInstall(report);
         inbox.put(driver -> driver.snapshots().onInstallFinished(report));
     }

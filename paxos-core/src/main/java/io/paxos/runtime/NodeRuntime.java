@@ -119,7 +119,15 @@ public final class NodeRuntime {
         this.freeSpace = new FreeSpaceGauge(components.diskFreeBytes());
         var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, changes, clients, publisher);
         this.shutdown = new NodeShutdown(
-                node, components, stop, callbacks, leaderReporter, requests, threads, workers.queueClosers());
+                node,
+                components,
+                stop,
+                callbacks,
+                leaderReporter,
+                requests,
+                threads,
+                workers.queueClosers(),
+                workers.tasks().applier().diskState());
         workers.addTo(threads, stop);
         threads.add(ThreadRole.CORE, loop::run);
         threads.add(

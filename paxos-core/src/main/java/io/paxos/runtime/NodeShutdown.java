@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.apply.DiskState;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.runtime.NodeThreads.ThreadRole;
 import io.paxos.session.client.CommandOutcome;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +45,7 @@ final class NodeShutdown {
     private final OpenRequests requests;
     private final NodeThreads threads;
     private final List<NodeThreads.Body> queueClosers;
+    private final @Nullable DiskState store;
     private final CompletableFuture<Boolean> shutdownFinished = new CompletableFuture<>();
     private volatile boolean coreEnded;
 
@@ -58,7 +61,8 @@ final class NodeShutdown {
             LeaderReporter leaderReporter,
             OpenRequests requests,
             NodeThreads threads,
-            List<NodeThreads.Body> queueClosers) {
+            List<NodeThreads.Body> queueClosers,
+            @Nullable DiskState store) {
         this.node = node;
         this.components = components;
         this.stop = stop;
@@ -67,6 +71,7 @@ final class NodeShutdown {
         this.requests = requests;
         this.threads = threads;
         this.queueClosers = queueClosers;
+        this.store = store;
     }
 
     /** The body of the stop thread. The supplier returns the number of iterations that the core has completed. */
@@ -118,7 +123,7 @@ final class NodeShutdown {
         }
         attempt(callbacks::runRemaining); // This step is late, because a callback may block this thread.
         if (journalLeftOpen && awaitDiskThreads(System.nanoTime() + Long.MAX_VALUE / 2)) {
-            attempt(components.journal()::close);
+            closeFiles();
             attempt(() -> LOG.info("{}: the disk operation has ended, and the directory is unlocked", node));
         }
     }
@@ -128,7 +133,16 @@ final class NodeShutdown {
         return threads.awaitEnd(ThreadRole.READ, deadlineNanos)
                 && threads.awaitEnd(ThreadRole.VERIFY, deadlineNanos)
                 && threads.awaitEnd(ThreadRole.SNAPSHOT, deadlineNanos)
-                && threads.awaitEnd(ThreadRole.JOURNAL, deadlineNanos);
+                && threads.awaitEnd(ThreadRole.JOURNAL, deadlineNanos)
+                && (store == null || threads.awaitEnd(ThreadRole.APPLY, deadlineNanos));
+    }
+
+    /** Closes the store first, because the journal's lock protects it too. */
+    private void closeFiles() {
+        if (store != null) {
+            attempt(store::close);
+        }
+        attempt(components.journal()::close);
     }
 
     private void runSteps() {
@@ -158,7 +172,7 @@ final class NodeShutdown {
         boolean applyEnded = threads.awaitEnd(ThreadRole.APPLY, deadline);
         attempt(requests.clients()::end);
         if (awaitDiskThreads(deadline)) {
-            attempt(components.journal()::close);
+            closeFiles();
         } else {
             journalLeftOpen = true;
             attempt(() -> LOG.warn("{}: a disk operation did not end; the directory stays locked until it does", node));

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +39,7 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     /** Captures that wait for their task, in order. The thread that takes one from here must release it. */
     private final Queue<SnapshotContent> unwritten = new ConcurrentLinkedQueue<>();
 
+    private final AtomicLong refusedArchives = new AtomicLong();
     private volatile boolean ended;
 
     /** The last {@link UnsupportedOperationException} that was logged, as text. Only the apply thread uses it. */
@@ -127,11 +129,13 @@ final class SnapshotWorker implements SnapshotTasks.Host {
 
     // ---- writing --------------------------------------------------------------------------------------------
 
-    /** The capture is released even if the node stops before its write. */
+    /** A capture is released even if the node stops before its write. */
     @Override
-    public void queueWrite(SnapshotTask.Write write) {
-        unwritten.add(write.capture());
-        queue.put(write);
+    public void queue(SnapshotTask task) {
+        if (task instanceof SnapshotTask.Write write) {
+            unwritten.add(write.capture());
+        }
+        queue.put(task);
         if (ended) {
             releaseUnwritten();
         }
@@ -196,6 +200,18 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     @Override
     public void onServeFailed(SnapshotReadRequest read, IOException failure) {
         LOG.warn("{}: snapshot {} cannot be read for another member: {}", node, read.wanted(), failure.toString());
+    }
+
+    /** The first requests can come from a member with a store that does not know this node's release yet. */
+    @Override
+    public void onArchiveRefused() {
+        long count = refusedArchives.incrementAndGet();
+        if (count >= 4 && Long.bitCount(count) == 1) {
+            LOG.warn(
+                    "{}: a member with its state in memory needs a snapshot, but this node has only a store;"
+                            + " restart that member with a DiskStateMachine",
+                    node);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.apply.DiskState;
 import io.paxos.apply.StartupState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,25 @@ final class StartupReporter {
         if (restoring) {
             startNanos = System.nanoTime();
             LOG.info("{}: restores snapshot {}", node, state.snapshot());
+        }
+    }
+
+    void onStoreOpened(DiskState store) {
+        if (store.storeSlot() < floor) {
+            LOG.warn(
+                    "{}: the store is at slot {}, but the log is trimmed up to slot {}; fetching the state from another"
+                            + " member. If a newer store exists, stop the node and mount it as {}",
+                    node,
+                    store.storeSlot(),
+                    floor,
+                    store);
+        } else {
+            LOG.info(
+                    "{}: opened {} at slot {}, flushed up to slot {}",
+                    node,
+                    store,
+                    store.storeSlot(),
+                    store.baseSlot());
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.apply.DiskState;
 import io.paxos.apply.LogApplier;
 import io.paxos.model.DurableState;
 import io.paxos.model.SessionId;
@@ -40,6 +41,10 @@ record WorkerThreads(
                 snapshots,
                 startup::beforeRestore);
         startup.afterRestore();
+        DiskState store = tasks.applier().diskState();
+        if (store != null) {
+            startup.onStoreOpened(store);
+        }
         return new WorkerThreads(
                 tasks,
                 new JournalWriter(tasks.journal(), inbox, stop, instruments),

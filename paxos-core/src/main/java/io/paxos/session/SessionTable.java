@@ -166,19 +166,31 @@ public final class SessionTable {
 
     /** Caches and returns the result of the command that was just accepted. */
     public SessionResult applied(Position position, byte[] result) {
+        SessionResult fullResult = new SessionResult(currentSession.last, Status.APPLIED, position, result);
+        if (result.length + RESULT_OVERHEAD_BYTES > SESSION_RESULT_BYTES_MAX) {
+            appliedWithoutResult(position);
+        } else {
+            cacheAndEvict(fullResult);
+        }
+        return fullResult;
+    }
+
+    /** Like {@link #applied}, for a command whose result is no longer known. */
+    public SessionResult appliedWithoutResult(Position position) {
+        SessionResult gone = new SessionResult(currentSession.last, Status.RESULT_GONE, position, NO_RESULT);
+        cacheAndEvict(gone);
+        return gone;
+    }
+
+    private void cacheAndEvict(SessionResult result) {
         Session session = currentSession;
-        SessionResult fullResult = new SessionResult(session.last, Status.APPLIED, position, result);
-        boolean tooLarge = result.length + RESULT_OVERHEAD_BYTES > SESSION_RESULT_BYTES_MAX;
-        cacheResult(
-                session,
-                tooLarge ? new SessionResult(session.last, Status.RESULT_GONE, position, NO_RESULT) : fullResult);
+        cacheResult(session, result);
         while (session.results.size() > SESSION_RESULTS_MAX || session.resultBytes > SESSION_RESULT_BYTES_MAX) {
             evictOldest(session);
         }
         if (resultBytes > RESULT_BYTES_MAX) {
             shrinkCache();
         }
-        return fullResult;
     }
 
     /** Closes the session whose close command was just accepted. */

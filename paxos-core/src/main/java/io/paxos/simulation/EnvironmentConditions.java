@@ -12,6 +12,9 @@ final class EnvironmentConditions {
     int damagedPiecesPerMille;
     boolean reorders;
 
+    /** Whether nodes sometimes crash while they install a snapshot into a store. */
+    boolean crashesInInstalls;
+
     /** The bandwidth of each link; 0 means unlimited. */
     long bytesPerMilli;
 
@@ -43,6 +46,7 @@ final class EnvironmentConditions {
         replayPerMille = 0;
         damagedPiecesPerMille = 0;
         reorders = false;
+        crashesInInstalls = false;
         bytesPerMilli = 0;
         stragglersPerMille = 0;
         delayMicrosMin = Math.min(delayMicrosMin, 1_000);

@@ -115,7 +115,12 @@ public enum FaultClass {
      * Readers follow the log and hold their positions. Nodes retain their logs by size or age. If the seed decides, one
      * run in 16 has it.
      */
-    LOG_READERS;
+    LOG_READERS,
+    /**
+     * The nodes keep their states in simulated stores, as with a {@link io.paxos.DiskStateMachine}. Turning it on turns
+     * {@link #SNAPSHOTS} on too. If the seed decides, a quarter of the runs with snapshots have it.
+     */
+    STORES_ON_DISK;
 
     private final boolean survivable;
     private final boolean needsSnapshots;

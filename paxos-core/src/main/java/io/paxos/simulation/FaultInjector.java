@@ -19,6 +19,7 @@ final class FaultInjector {
                 new ProcessFaults(cluster, faultScheduler),
                 new DiskFaults(cluster, faultScheduler),
                 new SnapshotFaults(cluster),
+                new StoreFaults(cluster),
                 new AddressFaults(cluster));
     }
 

@@ -183,6 +183,9 @@ public final class FaultPlan {
                 enabled.add(each);
             }
         }
+        if (isOn(FaultClass.STORES_ON_DISK, false)) {
+            enabled.add(FaultClass.SNAPSHOTS);
+        }
         if (isOn(FaultClass.MEMBERSHIP, separateRandom.nextInt(3) == 0)) {
             enabled.add(FaultClass.MEMBERSHIP);
         }
@@ -206,6 +209,11 @@ public final class FaultPlan {
         addIfOn(FaultClass.PREFERRED_LEADERS, random.nextInt(16) == 0, enabled);
         addIfOn(FaultClass.LOG_READERS, random.nextInt(16) == 0, enabled);
         return enabled;
+    }
+
+    /** Decides whether a run with snapshots has stores. */
+    boolean drawStores(SplittableRandom random) {
+        return isOn(FaultClass.STORES_ON_DISK, random.nextInt(4) == 0);
     }
 
     private void addIfOn(FaultClass fault, boolean drawnOn, Set<FaultClass> enabled) {

@@ -78,7 +78,7 @@ final class RestoreFaults {
     /** Restores a cluster from each copy, runs it, and reports any violation. */
     void restoreAndCheck() {
         if (atRandomTime != null) {
-            restore(atRandomTime, atRandomTime.snapshotSlot() > 0 && random.nextInt(BACKUP_ONE_IN) == 0);
+            restore(atRandomTime, atRandomTime.canBeBackedUp() && random.nextInt(BACKUP_ONE_IN) == 0);
         }
         if (withStaleVote != null) {
             restore(withStaleVote, false);

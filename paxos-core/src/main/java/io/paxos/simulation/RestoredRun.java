@@ -68,6 +68,15 @@ final class RestoredRun<I, O> {
         this.node = cluster.node(SimulatedRestore.VOTER);
     }
 
+    /** A store can be ahead of the restored log, and holds only chosen slots. */
+    private static RestoredSlots including(RestoredSlots slots, long storeSlot) {
+        return new RestoredSlots(
+                Math.max(slots.certain(), storeSlot),
+                Math.max(slots.current(), storeSlot),
+                Math.max(slots.last(), storeSlot),
+                slots.firstNew());
+    }
+
     private StateMachine newMachine() {
         return Objects.requireNonNull(oracle).watch(workload.newStateMachine());
     }
@@ -77,6 +86,10 @@ final class RestoredRun<I, O> {
         try {
             node.disk().wipe();
             slots = restore.writeTo(node.disk());
+            if (cluster.config().hasStores()) {
+                slots = including(slots, SimulatedStore.slotOfArchive(node.disk()));
+                node.migrateToStore();
+            }
         } catch (IOException refused) {
             if (restore.certainSlotMin() > 0) {
                 report("it failed without an injected fault: " + refused.getMessage());

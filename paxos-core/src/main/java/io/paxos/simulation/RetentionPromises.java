@@ -71,7 +71,9 @@ final class RetentionPromises {
     }
 
     private @Nullable String findBroken(long floor) {
-        long snapshotSlot = node.disk().newestSnapshotSlot();
+        SimulatedProcess process = node.process();
+        long flushedSlot = process == null ? 0 : process.status().snapshots().flushedSlot();
+        long snapshotSlot = Math.max(flushedSlot, node.disk().newestSnapshotSlot());
         long keptBytes = log.bytesUpTo(snapshotSlot) - log.bytesUpTo(floor);
         if (keptBytes < retention.bytes()) {
             return "keeps only " + keptBytes + " bytes before its snapshot of slot " + snapshotSlot;

@@ -22,6 +22,8 @@ import java.util.SplittableRandom;
  * application too.
  */
 final class RunConfig {
+    /** Short enough for copies of stores to expire during a run. */
+    private static final long COPY_KEPT_MILLIS = 2_000;
 
     private static final long DRIFT_PARTS_PER_MILLION_MAX = 50_000;
     private static final long OUT_OF_BOUND_PARTS_PER_MILLION = 700_000;
@@ -128,6 +130,15 @@ final class RunConfig {
         this.preferredLeaders =
                 has(FaultClass.PREFERRED_LEADERS) ? drawPreferredLeaders(separateRandom) : PreferredLeaders.NONE;
         this.retention = has(FaultClass.LOG_READERS) ? drawRetention(separateRandom) : LogRetention.DEFAULT;
+        if (has(FaultClass.SNAPSHOTS)
+                && !retention.isLogTheState()
+                && options.faults().drawStores(separateRandom)) {
+            faults.add(FaultClass.STORES_ON_DISK);
+        }
+    }
+
+    boolean hasStores() {
+        return has(FaultClass.STORES_ON_DISK);
     }
 
     /** A third of the runs retain the log only for holds. The bound is often small enough to be reached. */
@@ -195,7 +206,8 @@ final class RunConfig {
         int pieceBytes = pick(random, 64, 100, 512);
         int piecesMax = random.nextInt(1, 9);
         long bytesPerSecond = pick(random, 0, 0, 20_000, 100_000);
-        return new SnapshotOptions(everyBytes, everySlots, retainedBytesMax, pieceBytes, piecesMax, bytesPerSecond);
+        return new SnapshotOptions(
+                everyBytes, everySlots, retainedBytesMax, pieceBytes, piecesMax, bytesPerSecond, COPY_KEPT_MILLIS);
     }
 
     /** Scales all timings by {@code halves / 2}. */

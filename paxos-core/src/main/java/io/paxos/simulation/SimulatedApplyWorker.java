@@ -5,6 +5,7 @@ import io.paxos.apply.AppliedReport;
 import io.paxos.apply.ApplyFailedException;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.InstallResult;
+import io.paxos.apply.StoreFailedException;
 import io.paxos.model.Proposal;
 import io.paxos.node.TaskApplier;
 import java.io.IOException;
@@ -19,6 +20,9 @@ import java.util.List;
 final class SimulatedApplyWorker implements TaskApplier.Host {
 
     private static final int WHOLE_QUEUE_ONE_IN = 4;
+
+    private static final int INSTALL_DISK_CALLS_MAX = 20;
+    private static final int CRASH_IN_INSTALL_ONE_IN = 6;
 
     private final SimulatedProcess process;
     private final SimulatedNode node;
@@ -59,12 +63,20 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
         if (process.isDead()) {
             return;
         }
+        if (crashesInInstall()) {
+            node.crash(node.crashRandom().nextBoolean());
+            node.start();
+            return;
+        }
         try {
             applier.run(takeBatch(), this);
         } catch (IOException unreadable) {
             process.fail(
                     "a snapshot cannot be restored: " + unreadable,
                     node.isDamaged() || node.disk().hasFailed());
+            return;
+        } catch (StoreFailedException failed) {
+            process.fail(failed.toString(), node.disk().hasFailed());
             return;
         } catch (ApplyFailedException failed) {
             process.fail(String.valueOf(failed.getMessage()), false);
@@ -100,6 +112,26 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
             }
         }
         return slots;
+    }
+
+    /** An installation takes microseconds here, so random crashes would rarely hit it. */
+    private boolean crashesInInstall() {
+        return node.hasStore()
+                && cluster.conditions().crashesInInstalls
+                && queue.peekFirst() instanceof ApplyTask.Install
+                && node.crashRandom().nextInt(CRASH_IN_INSTALL_ONE_IN) == 0;
+    }
+
+    /** Lets the installation into a store proceed to a random disk call, because the process dies. */
+    void interruptInstall() {
+        if (node.hasStore() && queue.peekFirst() instanceof ApplyTask.Install install) {
+            node.disk().losePowerAtCall(1 + node.crashRandom().nextInt(INSTALL_DISK_CALLS_MAX));
+            try {
+                applier.run(List.of(install), () -> false);
+            } catch (IOException | StoreFailedException interrupted) {
+                cluster.snapshotCounters().interruptedInstalls++;
+            }
+        }
     }
 
     @Override

@@ -35,6 +35,7 @@ final class SimulatedCluster {
     private final SimulatedNetwork network;
     private final SnapshotCounters snapshotCounters = new SnapshotCounters();
     private final LossBudget lossBudget = new LossBudget(this);
+    private final StoreChecks storeChecks;
     private LogObserver logObserver = LogObserver.NONE;
 
     /** Creates the nodes and formats their directories, without starting them. */
@@ -60,6 +61,7 @@ final class SimulatedCluster {
         this.scheduler = scheduler;
         this.recorder = recorder;
         this.config = config;
+        this.storeChecks = new StoreChecks(recorder);
         this.stateMachines = stateMachines;
         this.driverOptions = config.driverOptions();
         this.journalOptions = new JournalOptions(config.segmentBytesMax(), config.segmentBytesMax() <= 64 << 10);
@@ -132,6 +134,10 @@ final class SimulatedCluster {
 
     void setLogObserver(LogObserver observer) {
         logObserver = observer;
+    }
+
+    StoreChecks storeChecks() {
+        return storeChecks;
     }
 
     SnapshotCounters snapshotCounters() {

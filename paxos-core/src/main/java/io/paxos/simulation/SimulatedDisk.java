@@ -42,6 +42,7 @@ final class SimulatedDisk implements Storage {
     private TreeMap<String, SimulatedFile> files = new TreeMap<>();
     private TreeMap<String, SimulatedFile> durableEntries = new TreeMap<>();
     private boolean entriesChanged;
+    private final SimulatedTree stores = new SimulatedTree(this);
     private boolean locked;
 
     /** Increases when a process ends, which invalidates its open files and its lock. */
@@ -76,6 +77,15 @@ final class SimulatedDisk implements Storage {
     /** Returns whether the scheduled power cut has occurred. */
     boolean isPowerCut() {
         return powerCut;
+    }
+
+    /** Returns whether calls fail now, because the planned power loss has begun. */
+    boolean isLosingPower() {
+        return powerCut && callsUntilPowerLoss > 0;
+    }
+
+    SimulatedTree stores() {
+        return stores;
     }
 
     /** Makes one write fail: the n-th from now, where 1 is the next. */
@@ -140,6 +150,7 @@ final class SimulatedDisk implements Storage {
         for (SimulatedFile file : files.values()) {
             file.losePower(random);
         }
+        stores.losePower(random);
         durableEntries = new TreeMap<>(files);
         entriesChanged = false;
     }
@@ -148,13 +159,14 @@ final class SimulatedDisk implements Storage {
     void wipe() {
         kill();
         files = new TreeMap<>();
+        stores.rollBack(Map.of());
         durableEntries = new TreeMap<>();
         entriesChanged = false;
     }
 
     /** Returns a backup of all files. */
     SortedMap<String, byte[]> copy() {
-        TreeMap<String, byte[]> copy = new TreeMap<>();
+        SortedMap<String, byte[]> copy = stores.copy();
         files.forEach((file, content) -> copy.put(file, content.content()));
         return copy;
     }
@@ -163,6 +175,8 @@ final class SimulatedDisk implements Storage {
     void rollBack(Map<String, byte[]> copy) {
         wipe();
         copy.forEach((file, bytes) -> files.put(file, new SimulatedFile(bytes)));
+        files.keySet().removeIf(SimulatedTree::holds);
+        stores.rollBack(copy);
         durableEntries = new TreeMap<>(files);
     }
 
@@ -293,7 +307,7 @@ final class SimulatedDisk implements Storage {
 
     // ---- the storage ----------------------------------------------------------------------------------------
 
-    private void failIfPowerIsCut() throws IOException {
+    void failIfPowerIsCut() throws IOException {
         if (callsUntilPowerLoss > 0 && --callsUntilPowerLoss == 0) {
             callsUntilPowerLoss = 1;
             powerCut = true;
@@ -340,6 +354,11 @@ final class SimulatedDisk implements Storage {
     @Override
     public StorageFile openInBlocks(String file) throws IOException {
         return new OpenFile(existing(file), BLOCK_BYTES, generation);
+    }
+
+    /** Opens a file of the {@link #stores}, which suffers the same faults as all others. */
+    StorageFile open(SimulatedFile file) {
+        return new OpenFile(file, 1, generation);
     }
 
     private SimulatedFile existing(String file) throws FileNotFoundException {

@@ -11,9 +11,9 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.node.NodeWorkers;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -30,6 +30,9 @@ final class SimulatedNode {
 
     private static final long START_MICROS_MIN = 500;
     private static final long START_MICROS_MAX = 10_000;
+
+    /** About the number of disk calls in which a start installs a snapshot into a store. */
+    private static final int STORE_START_CALLS_MAX = 24;
 
     private final NodeId id;
     private Incarnation incarnation;
@@ -52,6 +55,9 @@ final class SimulatedNode {
     private List<NodeId> configuredVoters = List.of();
     private boolean oldRelease;
     private boolean formattedByMistake;
+
+    private boolean wantsStore;
+    private boolean hasStore;
 
     SimulatedNode(NodeId id, SimulatedCluster cluster, SimulatedClock clock, SplittableRandom random) {
         this.id = id;
@@ -135,7 +141,21 @@ final class SimulatedNode {
 
     /** Selects the release of the next start. The node must be down. */
     void installRelease(boolean old) {
-        oldRelease = old;
+        oldRelease = old && !hasStore;
+    }
+
+    /** Returns whether the node's current or last process keeps its state in a store. */
+    boolean hasStore() {
+        return hasStore;
+    }
+
+    /** Restarts the node with a store. An old release gets one when it is upgraded. */
+    void migrateToStore() {
+        wantsStore = true;
+        if (!hasStore && !oldRelease && process != null) {
+            close();
+            start();
+        }
     }
 
     /** Returns whether the node is a learner in the cluster's initial membership. */
@@ -346,6 +366,7 @@ final class SimulatedNode {
             cluster.recorder().record(new TraceEvent.Started(cluster.nowMicros(), journal.recovered()));
             joined = journal.recovered().activated();
             configuredVoters = plan().voters();
+            hasStore = wantsStore && !oldRelease;
             SimulatedProcess started = new SimulatedProcess(this, cluster, journal);
             process = started;
             started.begin();
@@ -357,14 +378,22 @@ final class SimulatedNode {
     }
 
     private SegmentedJournal openJournal() throws IOException {
-        return SegmentedJournal.open(disk, cluster.name(), id, cluster.journalOptions(), SnapshotStore.floorOf(disk));
+        return SegmentedJournal.open(
+                disk,
+                cluster.name(),
+                id,
+                cluster.journalOptions(),
+                NodeWorkers.coveredSlotOf(disk, disk.stores().hasStore()));
     }
 
     /** Runs journal recovery, and cuts the power at its n-th call that changes the disk. */
     void crashDuringStart(int callNumber) {
         disk.losePowerAtCall(callNumber);
-        try {
-            openJournal().close();
+        try (SegmentedJournal journal = openJournal()) {
+            if (hasStore) {
+                disk.losePowerAtCall(1 + crashRandom.nextInt(STORE_START_CALLS_MAX));
+                SimulatedProcess.openStoreOnly(this, cluster, journal);
+            }
         } catch (IOException powerCut) {
             // The power cut scheduled above interrupted the recovery, as intended.
         }

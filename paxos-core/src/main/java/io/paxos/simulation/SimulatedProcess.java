@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.apply.Application;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
 import io.paxos.apply.SnapshotReadRequest;
+import io.paxos.apply.StoreFailedException;
 import io.paxos.driver.ChangeOutcome;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverStatus;
@@ -29,7 +31,9 @@ import io.paxos.node.JournalWrite;
 import io.paxos.node.NodeCore;
 import io.paxos.node.NodeSeeds;
 import io.paxos.node.NodeWorkers;
+import io.paxos.node.ReportInbox;
 import io.paxos.node.SnapshotTask;
+import io.paxos.node.SnapshotTasks;
 import io.paxos.node.WorkQueues;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.ReplicaStatus;
@@ -103,17 +107,12 @@ final class SimulatedProcess implements WorkQueues {
         this.release = SimulatedRelease.draw(scheduler, node.id(), recovered.boot());
         this.application = new TracedApplication(node, cluster, release, recovered.boot());
         this.snapshots = new SimulatedSnapshots(this, node, cluster);
-        this.workers = NodeWorkers.assemble(
-                journal,
-                node.disk(),
-                cluster.driverOptions().retention(),
-                new LogApplier(application, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS),
-                this::enqueue,
-                this::nowMillis,
-                snapshots,
-                startup -> {});
-        if (workers.restored().slot() > 0) {
+        this.workers = assemble(node, cluster, journal, application, this::enqueue, snapshots);
+        if (workers.restored().slot() >= Math.max(1, recovered.floor())) {
             application.recordRestore(workers.restored());
+        }
+        if (node.hasStore()) {
+            cluster.storeChecks().checkStart(node, workers.restored().slot(), recovered.floor());
         }
         this.journalWriter = new SimulatedJournalWriter(this, node, cluster, workers.journal());
         this.applyWorker = new SimulatedApplyWorker(this, node, cluster, workers.applier(), application);
@@ -128,6 +127,34 @@ final class SimulatedProcess implements WorkQueues {
                 NodeSeeds.draw(node.random()));
         this.driver = core.driver();
         driver.advertise(new NodeAddress(transport.address(), ""));
+    }
+
+    private static NodeWorkers assemble(
+            SimulatedNode node,
+            SimulatedCluster cluster,
+            Journal journal,
+            TracedApplication traced,
+            ReportInbox inbox,
+            SnapshotTasks.Host snapshotHost)
+            throws IOException {
+        DurableState recovered = journal.recovered();
+        Application application = node.hasStore() ? new SimulatedStore(traced, node, cluster) : traced;
+        return NodeWorkers.assemble(
+                journal,
+                node.disk(),
+                cluster.driverOptions().retention(),
+                new LogApplier(application, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS),
+                inbox,
+                () -> node.clock().millisAt(cluster.nowMicros()),
+                snapshotHost,
+                startup -> {});
+    }
+
+    /** Does the work of a start on the store, for a process that crashes before it runs. */
+    static void openStoreOnly(SimulatedNode node, SimulatedCluster cluster, Journal journal) throws IOException {
+        var application = new TracedApplication(
+                node, cluster, new SimulatedRelease(0), journal.recovered().boot());
+        assemble(node, cluster, journal, application, report -> {}, task -> {});
     }
 
     private long nowMillis() {
@@ -378,6 +405,7 @@ final class SimulatedProcess implements WorkQueues {
     void die() {
         markDead();
         snapshots.interruptCurrentTask();
+        applyWorker.interruptInstall();
         interruptHolds();
         journalWriter.die();
         notifyCallers(new CommandOutcome.Failed("the process was killed", null));
@@ -433,7 +461,13 @@ final class SimulatedProcess implements WorkQueues {
         if (task instanceof SnapshotTask.Finish finish) {
             cluster.logObserver().onSnapshotReceived(node, finish.id().slot());
         }
-        workers.snapshots().run(task, applyWorker::add);
+        try {
+            workers.snapshots().run(task, applyWorker::add);
+        } catch (StoreFailedException failed) {
+            if (!node.disk().isLosingPower()) {
+                fail(failed.toString(), node.disk().hasFailed());
+            }
+        }
     }
 
     @Override

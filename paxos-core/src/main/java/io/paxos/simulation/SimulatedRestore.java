@@ -9,11 +9,13 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.Founding;
 import io.paxos.model.NodeId;
 import io.paxos.snapshot.SnapshotSource;
+import io.paxos.storage.DirectoryTree;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An operator's restore from one {@link Survivor}, with the production code. A power loss may interrupt the first
@@ -82,7 +84,9 @@ final class SimulatedRestore {
         }
         SimulatedDisk interim = newDisk("interim");
         RestoredSlots first = restoreWithFaults(source, interim, INTERIM_NAME);
-        long firstNew = writer(target, NAME).restoreDirectory(interim).firstNew();
+        long firstNew = writer(target, NAME)
+                .restoreDirectory(interim, storesOf(interim))
+                .firstNew();
         return new RestoredSlots(first.certain(), first.current(), first.last(), firstNew);
     }
 
@@ -105,7 +109,7 @@ final class SimulatedRestore {
     private RestoredSlots restore(SimulatedDisk source, SimulatedDisk target, ClusterId name) throws IOException {
         try {
             if (!fromBackup) {
-                return writer(target, name).restoreDirectory(source);
+                return writer(target, name).restoreDirectory(source, storesOf(source));
             }
             try (SnapshotSource backup = SnapshotSource.open(source, BACKUP_FILE)) {
                 return writer(target, name).restoreBackup(backup);
@@ -113,6 +117,10 @@ final class SimulatedRestore {
         } finally {
             target.powerLoss();
         }
+    }
+
+    private static @Nullable DirectoryTree storesOf(SimulatedDisk disk) {
+        return disk.stores().hasStore() ? disk.stores() : null;
     }
 
     private RestoreWriter writer(SimulatedDisk target, ClusterId name) {

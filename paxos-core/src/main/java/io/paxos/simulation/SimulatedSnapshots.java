@@ -66,7 +66,9 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
     }
 
     private static CrashPoint.@Nullable Step stepOf(SnapshotTask task) {
-        if (task instanceof SnapshotTask.Write || task instanceof SnapshotTask.ResumeWrite) {
+        if (task instanceof SnapshotTask.Write
+                || task instanceof SnapshotTask.ResumeWrite
+                || task instanceof SnapshotTask.Flush) {
             return CrashPoint.Step.WRITE;
         } else if (task instanceof SnapshotTask.Receive) {
             return CrashPoint.Step.RECEIVE;
@@ -91,8 +93,8 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
     }
 
     @Override
-    public void queueWrite(SnapshotTask.Write write) {
-        add(write);
+    public void queue(SnapshotTask task) {
+        add(task);
     }
 
     /** A real node survives any failure of a snapshot. A run fails unless the disk is the cause, to reveal the bug. */

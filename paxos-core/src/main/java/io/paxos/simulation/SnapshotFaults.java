@@ -42,7 +42,8 @@ final class SnapshotFaults implements FaultScheduler.Fault {
      */
     private void damage() {
         SimulatedNode node = faultScheduler.oneOf(cluster.nodes());
-        if (!cluster.canLose(node) || !isCommittedOnPeers(node, node.disk().newestSnapshotSlot())) {
+        if (!cluster.canLose(node)
+                || !isCommittedOnPeers(cluster, node, node.disk().newestSnapshotSlot())) {
             return;
         }
         boolean keepsRunning = faultScheduler.oneIn(4);
@@ -64,7 +65,7 @@ final class SnapshotFaults implements FaultScheduler.Fault {
      * Returns whether the durable commit index of every other healthy voter has reached the slot. Only then can the
      * cluster survive the loss of this node's snapshots.
      */
-    private boolean isCommittedOnPeers(SimulatedNode node, long slot) {
+    static boolean isCommittedOnPeers(SimulatedCluster cluster, SimulatedNode node, long slot) {
         for (SimulatedNode other : cluster.nodes()) {
             boolean healthy = cluster.history().hasVoter(other.member())
                     && cluster.lossBudget().isIntact(other.member());

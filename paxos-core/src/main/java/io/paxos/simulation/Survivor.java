@@ -13,6 +13,7 @@ import java.util.Map;
  * @param isDamaged whether an injected fault may have destroyed data that the node had stored
  * @param knownChosen the highest commit index that the node had written durably
  * @param snapshotSlot the slot of the newest snapshot, or 0
+ * @param canBeBackedUp whether the log continues a snapshot
  * @param promised the highest ballot that the node had promised durably
  */
 record Survivor(
@@ -22,10 +23,14 @@ record Survivor(
         boolean isDamaged,
         long knownChosen,
         long snapshotSlot,
+        boolean canBeBackedUp,
         Ballot promised) {
 
     static Survivor copyOf(SimulatedNode node, long atMicros, Ballot promised) {
         SimulatedDisk disk = node.disk();
+        SimulatedProcess process = node.process();
+        boolean isLogContinued =
+                !node.hasStore() || (process != null && process.status().floor() <= disk.newestSnapshotSlot());
         return new Survivor(
                 node.id(),
                 atMicros,
@@ -33,6 +38,7 @@ record Survivor(
                 node.isDamaged() || node.isLostPermanently(),
                 node.knownChosenDurably(),
                 disk.newestSnapshotSlot(),
+                disk.newestSnapshotSlot() > 0 && isLogContinued,
                 promised);
     }
 }

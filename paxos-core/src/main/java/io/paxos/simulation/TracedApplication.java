@@ -9,12 +9,18 @@ import io.paxos.apply.MemberTable;
 import io.paxos.apply.RestorePoint;
 import io.paxos.model.Entry;
 import io.paxos.model.MembershipHistory;
+import io.paxos.model.Position;
 import io.paxos.model.Proposal;
 import io.paxos.simulation.trace.Fingerprint;
 import io.paxos.simulation.trace.TraceEvent;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +31,10 @@ final class TracedApplication implements Application {
     private final SimulatedCluster cluster;
     private final SimulatedRelease release;
     private final long boot;
-    private final StateMachine machine;
+    private StateMachine machine;
+
+    /** The last command that the store included when it was opened. */
+    private @Nullable Position lastReloaded;
 
     /** A running hash of all applied slots. Snapshots include it, so it is comparable between all nodes. */
     private long appliedHash;
@@ -47,10 +56,31 @@ final class TracedApplication implements Application {
                 .add(proposal.value().checksum())
                 .add(proposal.value().length())
                 .value();
+        if (cluster.config().hasStores()) {
+            cluster.storeChecks().onSlot(proposal.slot(), appliedHash);
+        }
         cluster.recorder().record(new TraceEvent.Applied(cluster.nowMicros(), node.id(), boot, proposal, appliedHash));
+        if (lastReloaded != null && proposal.slot() <= lastReloaded.slot()) {
+            cluster.storeChecks().executionsIn(proposal.slot()).forEach(this::recordIncluded);
+        }
+    }
+
+    /** Records a command that the store includes as executed, so that a call of the machine would be a second one. */
+    private void recordIncluded(TraceEvent.Executed first) {
+        cluster.recorder()
+                .record(new TraceEvent.Executed(
+                        cluster.nowMicros(),
+                        node.id(),
+                        boot,
+                        first.operation(),
+                        first.position(),
+                        first.resultChecksum()));
     }
 
     void recordRestore(RestorePoint point) {
+        if (node.hasStore()) {
+            appliedHash = cluster.storeChecks().hashAt(point.slot());
+        }
         cluster.recorder()
                 .record(new TraceEvent.Restored(cluster.nowMicros(), node.id(), boot, point.slot(), appliedHash));
         checkMembers(point.slot(), point.members());
@@ -85,20 +115,37 @@ final class TracedApplication implements Application {
         if (reference != null) {
             reference.compare(node.id(), unwrap(entry), result);
         }
-        cluster.recorder()
-                .recordExecuted(
-                        new TraceEvent.Executed(
-                                cluster.nowMicros(),
-                                node.id(),
-                                boot,
-                                operation,
-                                entry.position(),
-                                OperationPayload.checksumOf(result)),
-                        entry.agreedTimeMillis());
+        var executed = new TraceEvent.Executed(
+                cluster.nowMicros(), node.id(), boot, operation, entry.position(), OperationPayload.checksumOf(result));
+        cluster.recorder().recordExecuted(executed, entry.agreedTimeMillis());
+        if (cluster.config().hasStores()) {
+            cluster.storeChecks().onExecuted(executed);
+        }
         return release.mark(result);
     }
 
     /** Returns the entry with a new copy of the workload's command. */
+    /** Continues with a new machine, in the state that a store holds. Records no event. */
+    void reload(byte @Nullable [] snapshot, List<Entry> laterEntries, @Nullable Position last) throws IOException {
+        lastReloaded = last;
+        machine = cluster.newStateMachine();
+        if (snapshot != null) {
+            restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
+        }
+        laterEntries.forEach(entry -> machine.apply(unwrap(entry)));
+    }
+
+    byte[] snapshotBytes() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        CapturedState state = capture();
+        try {
+            state.writeTo(new DataOutputStream(bytes));
+        } finally {
+            state.release();
+        }
+        return bytes.toByteArray();
+    }
+
     private static Entry unwrap(Entry entry) {
         byte[] command = OperationPayload.commandOf(entry.command());
         return new Entry(entry.position(), entry.agreedTimeMillis(), entry.session(), command);

@@ -120,6 +120,15 @@ final class RetainedSnapshots {
         return older;
     }
 
+    /** Removes and returns the snapshots up to the slot that are older than every held one. */
+    synchronized List<SnapshotId> removeUpTo(long slot) {
+        List<SnapshotId> obsolete = kept.headMap(slot, true).values().stream()
+                .takeWhile(id -> !holdCountsBySlot.containsKey(id.slot()))
+                .toList();
+        obsolete.forEach(id -> remove(id.slot()));
+        return obsolete;
+    }
+
     private @Nullable SnapshotId oldestHeld(List<SnapshotId> ascending) {
         for (SnapshotId each : ascending) {
             if (holdCountsBySlot.containsKey(each.slot())) {

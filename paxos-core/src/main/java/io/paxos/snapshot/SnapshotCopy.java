@@ -3,9 +3,12 @@ package io.paxos.snapshot;
 
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
+import io.paxos.storage.DirectoryTree;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 
 /**
  * Writes the content of a {@link SnapshotSource} under a new header, and therefore with new checksums. It buffers one
@@ -52,5 +55,28 @@ public final class SnapshotCopy {
     /** Writes the end of the file, and returns its id. */
     public SnapshotId finish() throws SnapshotException {
         return chunks.end();
+    }
+
+    /**
+     * Appends the files of a closed store as the state.
+     *
+     * @param progress receives the number of bytes so far
+     */
+    public void appendArchive(DirectoryTree tree, String directory, LongConsumer progress) throws IOException {
+        StoreArchive.pack(tree, directory, new DataOutputStream(new OutputStream() {
+            private long total;
+
+            @Override
+            public void write(int b) throws IOException {
+                write(new byte[] {(byte) b}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int from, int length) throws IOException {
+                chunks.append(SnapshotLayout.KIND_STATE, bytes, from, length);
+                total += length;
+                progress.accept(total);
+            }
+        }));
     }
 }

@@ -27,6 +27,10 @@ final class SnapshotHeader {
 
     private static final long MAGIC = 0x5041584f53534e50L; // "PAXOSSNP"
     private static final int FLAG_RESTORED = 1;
+
+    /** The state is a {@link StoreArchive}. */
+    private static final int FLAG_ARCHIVE = 2;
+
     private static final int CRC_OFFSET = SnapshotLayout.HEADER_BYTES - SnapshotLayout.CRC_BYTES;
 
     private SnapshotHeader() {}
@@ -35,7 +39,7 @@ final class SnapshotHeader {
         ByteBuffer out = ByteBuffer.allocate(SnapshotLayout.HEADER_BYTES);
         out.putLong(MAGIC)
                 .putShort((short) SnapshotLayout.FORMAT_VERSION)
-                .putShort((short) (meta.isRestored() ? FLAG_RESTORED : 0))
+                .putShort((short) ((meta.isRestored() ? FLAG_RESTORED : 0) | (meta.isArchive() ? FLAG_ARCHIVE : 0)))
                 .putInt(0);
         out.putLong(meta.founding().high()).putLong(meta.founding().low());
         out.putLong(meta.slot()).putLong(meta.agreedTimeMillis()).putLong(meta.chain());
@@ -73,7 +77,7 @@ final class SnapshotHeader {
         in.position(Long.BYTES);
         int version = Short.toUnsignedInt(in.getShort());
         int flags = Short.toUnsignedInt(in.getShort());
-        if (version != SnapshotLayout.FORMAT_VERSION || (flags & ~FLAG_RESTORED) != 0) {
+        if (version != SnapshotLayout.FORMAT_VERSION || (flags & ~(FLAG_RESTORED | FLAG_ARCHIVE)) != 0) {
             throw unsupported(file, "format version " + version + " with flags " + flags);
         }
         in.getInt();
@@ -88,9 +92,18 @@ final class SnapshotHeader {
             byte[] name = new byte[Byte.toUnsignedInt(in.get())];
             in.get(name);
             ClusterId cluster = name.length == 0 ? null : new ClusterId(new String(name, StandardCharsets.US_ASCII));
-            long stateSlot = flags == FLAG_RESTORED ? in.getLong() : slot;
+            long stateSlot = (flags & FLAG_RESTORED) != 0 ? in.getLong() : slot;
             return new SnapshotMeta(
-                    founding, membership, slot, agreedTimeMillis, chain, pending, cluster, stateSlot, in.getLong());
+                    founding,
+                    membership,
+                    slot,
+                    agreedTimeMillis,
+                    chain,
+                    pending,
+                    cluster,
+                    stateSlot,
+                    in.getLong(),
+                    (flags & FLAG_ARCHIVE) != 0);
         } catch (CorruptValueException | IllegalArgumentException | BufferUnderflowException malformed) {
             throw SnapshotException.damaged(file, 0, "the header holds a field out of range: " + malformed);
         }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code slot}, except in a {@linkplain #isRestored restored} snapshot
  * @param backupEpochMillis when the backup was written, in milliseconds since 1970; 0 if unknown, or if this is no
  *     backup
+ * @param isArchive whether the state is a {@link StoreArchive}. Its store can hold slots after {@code stateSlot}
  */
 public record SnapshotMeta(
         FoundingId founding,
@@ -32,7 +33,8 @@ public record SnapshotMeta(
         @Nullable Membership pending,
         @Nullable ClusterId cluster,
         long stateSlot,
-        long backupEpochMillis) {
+        long backupEpochMillis,
+        boolean isArchive) {
 
     public SnapshotMeta {
         if (founding.isNone()) {
@@ -52,7 +54,7 @@ public record SnapshotMeta(
             @Nullable Membership pending,
             @Nullable ClusterId cluster,
             long stateSlot) {
-        this(founding, membership, slot, agreedTimeMillis, chain, pending, cluster, stateSlot, 0);
+        this(founding, membership, slot, agreedTimeMillis, chain, pending, cluster, stateSlot, 0, false);
     }
 
     /** Creates the metadata of a node's snapshot without a pending membership. */
@@ -63,13 +65,46 @@ public record SnapshotMeta(
     /** Returns a copy with this pending membership. */
     public SnapshotMeta withPending(@Nullable Membership next) {
         return new SnapshotMeta(
-                founding, membership, slot, agreedTimeMillis, chain, next, cluster, stateSlot, backupEpochMillis);
+                founding,
+                membership,
+                slot,
+                agreedTimeMillis,
+                chain,
+                next,
+                cluster,
+                stateSlot,
+                backupEpochMillis,
+                isArchive);
     }
 
     /** Returns a copy that names its cluster. */
     public SnapshotMeta withCluster(ClusterId name) {
         return new SnapshotMeta(
-                founding, membership, slot, agreedTimeMillis, chain, pending, name, stateSlot, backupEpochMillis);
+                founding,
+                membership,
+                slot,
+                agreedTimeMillis,
+                chain,
+                pending,
+                name,
+                stateSlot,
+                backupEpochMillis,
+                isArchive);
+    }
+
+    /** Returns a copy with another kind of state. */
+    public SnapshotMeta withArchive(boolean archive) {
+        return new SnapshotMeta(
+                founding,
+                membership,
+                slot,
+                agreedTimeMillis,
+                chain,
+                pending,
+                cluster,
+                stateSlot,
+                backupEpochMillis,
+                archive);
     }
 
     /**

@@ -344,6 +344,13 @@ public final class SnapshotStore {
         }
     }
 
+    /** Deletes the snapshots up to the slot, because a store holds their state. Keeps a held one, and all later ones. */
+    public void deleteUpTo(long slot) {
+        for (SnapshotId each : kept.removeUpTo(slot)) {
+            deleteLeftover(SnapshotFileNames.complete(each.slot()));
+        }
+    }
+
     /** Deletes an obsolete file. After a failure, the next start tries again. */
     void deleteLeftover(String name) {
         try {
@@ -379,6 +386,13 @@ public final class SnapshotStore {
             if (reader == null) {
                 file.close();
             }
+        }
+    }
+
+    /** Returns the header of a snapshot. Fails like {@link #read}. */
+    public SnapshotMeta metaOf(SnapshotId id) throws SnapshotException {
+        try (SnapshotFile file = openKept(id)) {
+            return new ChunkReader(file).readHeader();
         }
     }
 

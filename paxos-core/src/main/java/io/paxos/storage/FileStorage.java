@@ -164,7 +164,7 @@ public class FileStorage implements Storage {
     }
 
     /** Makes the directory's entries durable. Linux allows this through a read-only channel. */
-    private static void force(Path directory) throws IOException {
+    static void force(Path directory) throws IOException {
         if (WindowsFiles.isWindows(directory)) {
             WindowsFiles.skipForce(directory);
             return;
@@ -207,7 +207,7 @@ public class FileStorage implements Storage {
     }
 
     /** Creates the directory and its missing parents, and makes each new entry durable. */
-    private static void makeDirectories(Path path, FileAttribute<?>... attributes) throws IOException {
+    static void makeDirectories(Path path, FileAttribute<?>... attributes) throws IOException {
         if (Files.isDirectory(path)) {
             return;
         }

@@ -37,7 +37,7 @@ final class LayerTable {
         MAY_USE.put("backup", Set.of("model", "storage", "journal", "snapshot"));
         MAY_USE.put("session", Set.of("model"));
         MAY_USE.put("transport", Set.of("model", "message"));
-        MAY_USE.put("apply", Set.of("model", "session", "snapshot"));
+        MAY_USE.put("apply", Set.of("model", "session", "storage", "snapshot"));
         MAY_USE.put("driver", Set.of("model", "message", "protocol", "session", "transport", "apply"));
         MAY_USE.put(
                 "node",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.ApplyTask;
 import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.model.Founding;
 import io.paxos.model.SnapshotId;
@@ -18,6 +19,21 @@ final class AskedOfSnapshots implements SnapshotPorts {
         List<String> all = List.copyOf(asked);
         asked.clear();
         return all;
+    }
+
+    @Override
+    public boolean isStateOnDisk() {
+        return false;
+    }
+
+    @Override
+    public void flush(ApplyTask.Flush flush) {
+        throw new AssertionError("a node without a store flushes");
+    }
+
+    @Override
+    public void deleteObsolete() {
+        throw new AssertionError("a node without a store deletes copies");
     }
 
     @Override

@@ -47,7 +47,7 @@ class SnapshotFetchTest {
                 new SnapshotOptions(0, 0, 0, 1_000, 3, bytesPerSecond),
                 PATIENCE,
                 ports,
-                (to, request) -> asked.add(new Asked(to, request)),
+                (to, request) -> asked.add(new Asked(to, (SnapshotRequest) request)),
                 4);
         made.members(List.of(A, B, C));
         return made;

@@ -3,6 +3,7 @@ package io.paxos.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.message.Message;
 import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
@@ -25,7 +26,7 @@ class SnapshotSourcesTest {
             new AskedOfSnapshots(),
             (to, request) -> {
                 asked.add(to);
-                nonces.add(request.nonce());
+                nonces.add(((Message.SnapshotRequest) request).nonce());
             },
             1);
 

@@ -186,6 +186,9 @@ class FrameRoundTripTest {
                                 Arbitraries.of(true, false),
                                 Arbitraries.of(true, false))
                         .as(Message.MemberState::new);
+            case SNAPSHOT_ORDER ->
+                Combinators.combine(Arbitraries.longs(), prefixes()).as(Message.SnapshotOrder::new);
+            case SNAPSHOT_PENDING -> Arbitraries.longs().map(Message.SnapshotPending::new);
             case RECEIVING -> Arbitraries.just(new Message.Receiving());
             case ADDRESSES ->
                 Combinators.combine(addresses().list().ofMaxSize(5), Arbitraries.of(true, false))

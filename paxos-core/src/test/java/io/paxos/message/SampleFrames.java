@@ -126,7 +126,9 @@ final class SampleFrames {
                 new Message.Receiving(),
                 new Message.Addresses(
                         List.of(new MemberAddress(N2, 5, "kv2:7101"), new MemberAddress(N3, 6, "[::1]:7103")), true),
-                new Message.MemberState(7, 46, true, false));
+                new Message.MemberState(7, 46, true, false),
+                new Message.SnapshotOrder(47, 48),
+                new Message.SnapshotPending(49));
     }
 
     static Frame frame(Message message) {

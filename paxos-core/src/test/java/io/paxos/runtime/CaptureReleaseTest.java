@@ -70,7 +70,7 @@ class CaptureReleaseTest {
                 calls.add("release " + slot);
             }
         };
-        worker.queueWrite(new SnapshotTask.Write(
+        worker.queue(new SnapshotTask.Write(
                 FOUNDING, new SnapshotContent(slot, 0, 0, new byte[0], state, null, LogIndex.startingAfter(slot, 0))));
     }
 

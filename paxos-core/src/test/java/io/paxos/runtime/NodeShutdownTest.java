@@ -22,7 +22,7 @@ class NodeShutdownTest {
         DriverOptions options = DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000);
         var settings = new NodeSettings(null, null, false, options, 1, 1, 1, 1, 1);
         var components = new NodeComponents(settings, null, null, null, null, null, null, null);
-        var shutdown = new NodeShutdown("n1", components, stop, null, null, null, null, List.of());
+        var shutdown = new NodeShutdown("n1", components, stop, null, null, null, null, List.of(), null);
         OutOfMemoryError planted = new OutOfMemoryError("planted");
 
         assertThrows(

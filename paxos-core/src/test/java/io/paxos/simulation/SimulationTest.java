@@ -130,7 +130,7 @@ class SimulationTest {
             case IDLE_PERIODS, SLOW_LINKS, MOVING_ADDRESSES, RESTORES, PREFERRED_LEADERS, LOG_READERS ->
                 TraceEvent.Kind.MESSAGE_SENT;
             case MEMBERSHIP -> TraceEvent.Kind.MEMBERSHIP_CHANGED;
-            case SNAPSHOTS -> TraceEvent.Kind.RESTORED;
+            case SNAPSHOTS, STORES_ON_DISK -> TraceEvent.Kind.RESTORED;
         };
     }
 

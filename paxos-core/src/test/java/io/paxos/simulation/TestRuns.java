@@ -23,6 +23,16 @@ public final class TestRuns {
                     FaultClass.LOSS,
                     FaultClass.REORDERING));
 
+    /** Small clusters with stores on disk, and the faults that cause restarts, transfers and restores. */
+    public static final SimulationOptions STORES = SimulationOptions.DEFAULT
+            .withNodes(1, 3)
+            .withFaults(FaultPlan.only(
+                    FaultClass.STORES_ON_DISK,
+                    FaultClass.KILLS,
+                    FaultClass.POWER_LOSS,
+                    FaultClass.PARTITIONS,
+                    FaultClass.RESTORES));
+
     private TestRuns() {}
 
     /**

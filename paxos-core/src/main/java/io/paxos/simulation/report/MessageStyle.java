@@ -33,6 +33,8 @@ enum MessageStyle {
     LEARNED(Message.Learned.class, "learning", "#b7dcc0"),
     SNAPSHOT_REQUEST(Message.SnapshotRequest.class, "learning", "#00838f"),
     SNAPSHOT_PIECE(Message.SnapshotPiece.class, "learning", "#4fb3bf"),
+    SNAPSHOT_ORDER(Message.SnapshotOrder.class, "learning", "#2f8f9d"),
+    SNAPSHOT_PENDING(Message.SnapshotPending.class, "learning", "#7fcbd4"),
     READ_ROUND(Message.ReadRound.class, "reads", "#0d7a6f"),
     READ_ROUND_ANSWER(Message.ReadRoundAnswer.class, "reads", "#6fbfb6"),
     READ_POINT_REQUEST(Message.ReadPointRequest.class, "reads", "#8a6d00"),

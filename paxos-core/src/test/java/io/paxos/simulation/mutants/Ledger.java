@@ -22,6 +22,7 @@ final class Ledger {
         all.addAll(ReadMutants.all());
         all.addAll(LoadingMutants.all());
         all.addAll(LogReaderMutants.all());
+        all.addAll(StoreMutants.all());
         all.addAll(LearnerMutants.all());
         all.addAll(AddressMutants.all());
         all.addAll(SessionMutants.all());

@@ -30,7 +30,7 @@ final class LogReaderMutants {
                 Mutant.of("index-kept-across-snapshot", "C7", "the index claims the slots that a snapshot replaced")
                         .in(
                                 APPLIER,
-                                "logIndex = new LogIndexBuilder(LogIndex.startingAfter(applied, agreedTimeMillis));",
+                                "logIndex = new LogIndexBuilder(LogIndex.startingAfter(slot, agreedTimeMillis));",
                                 "")
                         .inRunsWithLogReaders(),
                 Mutant.of("outdated-index-trusted", "C7", "a stored index is used although it ends before the snapshot")

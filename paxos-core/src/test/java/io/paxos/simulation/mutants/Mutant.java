@@ -70,6 +70,11 @@ record Mutant(
         return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.LOG_READERS);
     }
 
+    /** Returns a copy for a bug that needs stores on disk. */
+    Mutant inRunsWithStores() {
+        return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.STORES);
+    }
+
     /** Whether a violation of that property shows the bug. */
     boolean isShownBy(String property) {
         return stalls || !OF_LIVENESS.contains(property);

@@ -8,13 +8,15 @@ import io.paxos.simulation.TestRuns;
 enum RunKind {
     FIXED_MEMBERS,
     CHANGING_MEMBERS,
-    LOG_READERS;
+    LOG_READERS,
+    STORES;
 
     SimulationOptions options() {
         return switch (this) {
             case FIXED_MEMBERS -> TestRuns.FIXED_MEMBERS;
             case CHANGING_MEMBERS -> TestRuns.CHANGING_MEMBERS;
             case LOG_READERS -> TestRuns.LOG_READERS;
+            case STORES -> TestRuns.STORES;
         };
     }
 }

@@ -74,6 +74,8 @@ class FramePriorityTest {
                         Message.Receiving.class,
                         Message.Addresses.class,
                         Message.MemberState.class,
+                        Message.SnapshotOrder.class,
+                        Message.SnapshotPending.class,
                         Message.ProgressRequest.class,
                         Message.DurableProgress.class,
                         Message.Remembered.class));

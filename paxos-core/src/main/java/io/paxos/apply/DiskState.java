@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.SnapshotId;
+import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.snapshot.SnapshotReader;
+import io.paxos.snapshot.SnapshotWriter;
+import io.paxos.snapshot.WriteThrottle;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a node whose application has a store. Opens the store at startup, moves its base, and converts between
+ * the store and snapshots. This invariant holds on disk:
+ *
+ * <pre>
+ *   floor of the log ≤ slot of the base ≤ slot of the store
+ * </pre>
+ *
+ * <p>To the driver, the base is a restored snapshot. The store is often ahead of the journal, because applying waits
+ * for no local write. The node learns those slots through the protocol, and replays them from the result batches.
+ * Treating the store's slot as an installed snapshot would trim the whole log. A, B and C could then restart at slots
+ * 100, 99 and 98, and C would fetch the whole state.
+ *
+ * <p>The applying thread calls the methods, unless they state otherwise.
+ */
+public final class DiskState {
+    /** Packing leaves this much of the disk free, or the size of the store if that is less. */
+    private static final long FREE_BYTES_MIN = 1L << 30;
+
+    private final DiskApplication application;
+    private final StoreDirectory store;
+    private final LogApplier applier;
+    private final SnapshotFiles files;
+
+    /** The contents of the open store; null before the start. */
+    private @Nullable StoreMetadata metadata;
+
+    private @Nullable ResultBatches results;
+    private volatile FoundingId founding = FoundingId.NONE;
+
+    /** The slot of the committed base. The snapshot thread reads it. */
+    private volatile long baseSlot;
+
+    /** @param applier has applied nothing yet, and calls the application */
+    public DiskState(DiskApplication application, LogApplier applier, SnapshotFiles files) {
+        this.application = application;
+        this.store = new StoreDirectory(application);
+        this.applier = applier;
+        this.files = files;
+    }
+
+    /** Sets the cluster. Any thread may call this, before the first slot. */
+    public void setFounding(Founding adopted) {
+        founding = adopted.id();
+        applier.setFoundingMembership(adopted.membership());
+    }
+
+    // ---- starting -------------------------------------------------------------------------------------------
+
+    /**
+     * Opens the store, if there is one, and loads its base. Selects a snapshot if the log cannot continue the store.
+     *
+     * @throws IOException if the store is unusable or belongs to another cluster; it stays unchanged
+     */
+    public StartupState open(DurableState recovered) throws IOException {
+        if (recovered.founding() != null) {
+            setFounding(recovered.founding());
+        }
+        if (store.recover()) {
+            store.openCurrent();
+            load();
+        }
+        return StartupState.findForStore(files.store(), lowestSlotToInstall(recovered));
+    }
+
+    /**
+     * Installs the snapshot that {@link #open} has selected, or creates a missing store. If the result is below the
+     * floor, the node must fetch the state.
+     */
+    public RestorePoint start(SnapshotId snapshot, long floor) throws IOException {
+        try {
+            if (!snapshot.isNone()) {
+                install(snapshot, founding);
+            } else if (metadata == null) {
+                store.replace(null, StoreMetadata.ofEmpty(store)::commitState);
+                load();
+            } else if (baseSlot < floor && floor <= storeSlot()) {
+                advanceBase(floor);
+            }
+        } catch (StoreFailedException failed) {
+            throw new IOException(failed.getMessage(), failed);
+        }
+        return applier.restorePoint(0);
+    }
+
+    /** A snapshot that the log can reach is not worth its installation. */
+    private long lowestSlotToInstall(DurableState recovered) {
+        boolean continuesLog = metadata != null && storeSlot() >= recovered.floor();
+        return continuesLog
+                ? Math.max(baseSlot, Math.max(recovered.floor(), recovered.knownChosen())) + 1
+                : Math.max(1, recovered.floor());
+    }
+
+    /** Continues at the base of the open store. */
+    private void load() throws IOException {
+        StoreMetadata loaded = StoreMetadata.load(store);
+        StoreHead head = loaded.head();
+        if (head.slot() > 0 && !head.founding().equals(founding)) {
+            throw new IOException(store
+                    + (founding.isNone()
+                            ? " holds a state, but the node's log is new; mount the log's disk, or move the store away"
+                            : " belongs to another cluster; move it away"));
+        }
+        metadata = loaded;
+        results = new ResultBatches(loaded, () -> founding);
+        baseSlot = head.baseSlot();
+        applier.continueAt(loaded.readBase(), results);
+    }
+
+    // ---- installing -----------------------------------------------------------------------------------------
+
+    /**
+     * Replaces the state with a snapshot, unless the applied state is at least as new.
+     *
+     * @param expected as in {@link SnapshotFiles#restore}
+     * @throws IOException if that fails. The node must apply nothing afterwards, and the next start tries again
+     */
+    public InstallResult install(SnapshotId id, @Nullable FoundingId expected) throws IOException {
+        if (id.slot() <= applier.applied()) {
+            return applier.installResult(id, true);
+        }
+        if (metadata != null && id.slot() <= storeSlot()) {
+            advanceBase(id.slot()); // the state must not go back
+        } else {
+            replaceStore(id, expected);
+        }
+        applier.reportSessions();
+        return applier.installResult(id, false);
+    }
+
+    private void replaceStore(SnapshotId id, @Nullable FoundingId expected) throws IOException {
+        boolean isArchive;
+        try (SnapshotReader reader = files.open(id, expected)) {
+            isArchive = reader.meta().isArchive();
+            founding = reader.meta().founding();
+            baseSlot = 0; // cancels a copy, and protects the snapshot until the store holds its state
+            store.replace(isArchive ? reader.state() : null, () -> new StoreImport(store, application, applier, reader)
+                    .run());
+        }
+        load();
+        if (isArchive) {
+            files.store().deleteUpTo(id.slot());
+        }
+    }
+
+    /** Moves the base to a slot that the store includes, without the log. */
+    private void advanceBase(long slot) throws IOException {
+        applier.replayStored(slot);
+        commitBase(applier.captureBase());
+        store.flush();
+    }
+
+    // ---- flushing and copying -------------------------------------------------------------------------------
+
+    /** Captures the tables after the last applied slot. */
+    public StoreFlush capture(ApplyTask.Flush request) {
+        return new StoreFlush(request, applier.captureBase(), applier.history(), applier.sampleLogIndex());
+    }
+
+    /** Commits a base. Returns false if an installation has provided a later one. */
+    public boolean commitBase(StoreBase base) {
+        if (base.slot() > baseSlot) {
+            try {
+                Objects.requireNonNull(metadata).commitBase(founding, base);
+            } catch (IOException failed) {
+                throw new StoreFailedException("commit", base.slot(), failed);
+            }
+            baseSlot = base.slot();
+        }
+        return base.slot() == baseSlot;
+    }
+
+    /** Makes the committed base durable. Runs on the snapshot thread. */
+    public void flush(StoreBase base) {
+        try {
+            store.flush();
+        } catch (IOException failed) {
+            throw new StoreFailedException("flush", base.slot(), failed);
+        }
+    }
+
+    /**
+     * Packs a checkpoint into a snapshot of the flush's slot. Runs on the snapshot thread.
+     *
+     * @param directory the directory of the snapshots
+     */
+    public SnapshotId pack(StoreFlush flush, Storage directory, WriteThrottle throttle) throws IOException {
+        StoreBase base = flush.base();
+        SnapshotMeta meta = SnapshotFiles.metaOf(
+                        flush.request().founding(), flush.history(), base.slot(), base.agreedTimeMillis(), 0)
+                .withArchive(true);
+        try (StoreDirectory.Checkpoint checkpoint = store.checkpoint(() -> requireBase(base))) {
+            requireSpace(directory, checkpoint.bytes());
+            try (SnapshotWriter writer = files.store().create(meta, base.tables(), throttle)) {
+                checkpoint.packTo(writer.state());
+                return writer.finish();
+            }
+        }
+    }
+
+    private void requireBase(StoreBase base) throws IOException {
+        if (baseSlot != base.slot()) {
+            throw new IOException("a received snapshot has replaced the store");
+        }
+    }
+
+    private static void requireSpace(Storage directory, long bytes) throws IOException {
+        long usableBytes = directory.usableBytes();
+        long neededBytes = bytes + Math.min(bytes, FREE_BYTES_MIN);
+        if (usableBytes > 0 && usableBytes < neededBytes) {
+            throw new IOException("a copy of the store needs " + neededBytes + " free bytes in " + directory
+                    + ", which has " + usableBytes);
+        }
+    }
+
+    /** Returns the last slot that the state includes. During a replay, it is above the applied slot. */
+    public long storeSlot() {
+        return results == null ? 0 : results.storeSlot();
+    }
+
+    /** Returns the slot of the last committed base. Any thread may call this. */
+    public long baseSlot() {
+        return baseSlot;
+    }
+
+    /** See {@link ResultBatches#takeResultBytes}. */
+    public long takeResultBytes() {
+        return results == null ? 0 : results.takeResultBytes();
+    }
+
+    /** Closes the store, when no other thread uses it any more. */
+    public void close() throws IOException {
+        store.close();
+    }
+
+    /** Like {@link #close}, but does not hide why a start has failed. */
+    public void closeAfterFailure() {
+        try {
+            store.close();
+        } catch (IOException secondFailure) {
+            return; // the first failure names the cause
+        }
+    }
+
+    @Override
+    public String toString() {
+        return store.toString();
+    }
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.Command;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.session.SessionTable;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables that every node derives from the log, besides the application's state. A snapshot or a store holds them.
+ * Used only by the applying thread.
+ */
+final class ReplicatedTables {
+    final SessionTable sessions;
+    final NodeProcesses processes;
+
+    /** Null until the log enables membership changes. Until then, snapshots omit it and keep their old format. */
+    @Nullable
+    MemberTable members;
+
+    /** Creates the tables of an empty log. */
+    ReplicatedTables() {
+        this(new SessionTable(), new NodeProcesses());
+    }
+
+    private ReplicatedTables(SessionTable sessions, NodeProcesses processes) {
+        this.sessions = sessions;
+        this.processes = processes;
+    }
+
+    static ReplicatedTables decode(byte[] encoded) throws IOException {
+        ReplicatedTables tables = decodeWithoutMembers(encoded);
+        tables.members = MemberTableCodec.read(encoded);
+        return tables;
+    }
+
+    static ReplicatedTables decodeWithoutMembers(byte[] encoded) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(encoded)));
+        return new ReplicatedTables(SessionTable.readFrom(in), NodeProcesses.readFrom(in));
+    }
+
+    byte[] encode() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(bytes);
+        try {
+            if (members != null) {
+                MemberTableCodec.write(members, out);
+            }
+            sessions.writeTo(out);
+            processes.writeTo(out);
+        } catch (IOException impossible) {
+            throw new IllegalStateException("a table in memory could not be written", impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Applies a command that changes the members or the feature level. */
+    void changeMembers(long slot, Command command, @Nullable Membership founding) {
+        MemberTable before = members != null
+                ? members
+                : MemberTable.founded(Objects.requireNonNull(founding, "the founding membership was not set"));
+        MemberTable after = before.after(slot, command);
+        MembershipHistory history = after.history();
+        if (history.featureLevel() > MembershipHistory.FEATURE_LEVEL) {
+            throw new IllegalStateException(
+                    "slot " + slot + ": feature level " + history.featureLevel() + " is unknown to this version");
+        }
+        if (history.lastChangeSlot() != slot) {
+            return;
+        }
+        members = after;
+        if (history.isComplete() && command.kind() != Command.Kind.FEATURE_LEVEL) {
+            sessions.dropResults(after::isOfRemovedMember);
+        }
+    }
+
+    /** Applies a command in which a node announces its addresses. */
+    void changeAddress(Command command) {
+        if (members != null) {
+            Map.Entry<NodeId, NodeAddress> entry = MemberTableCodec.decodeAddress(ByteBuffer.wrap(command.payload()));
+            members = members.withAddress(entry.getKey(), entry.getValue());
+        }
+    }
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.Batch;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Proposal;
+import io.paxos.session.SessionTable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Commits the results of applied slots with the state, and returns them when the log is replayed. The state machine
+ * therefore never sees a command that its store includes. Used only by the applying thread.
+ *
+ * <p>A <em>result batch</em> holds the {@linkplain StoredSlot slots} of one commit.
+ */
+final class ResultBatches {
+    /** A commit follows the slot with which the result batch reaches this size. */
+    static final int BATCH_BYTES_DUE = 1 << 20;
+
+    private final StoreMetadata metadata;
+    private final Supplier<FoundingId> founding;
+
+    /** The slots of the last batch that was read, which are not replayed yet. */
+    private ByteBuffer unread = ByteBuffer.allocate(0);
+
+    private long nextToRead;
+
+    // The open transaction.
+    private final List<StoredSlot> slots = new ArrayList<>();
+    private final TreeMap<Integer, byte[]> payloads = new TreeMap<>();
+    private int batchBytes;
+    private long batchResultBytes;
+
+    private long uncountedResultBytes;
+
+    /** Begins the replay at the store's base. */
+    ResultBatches(StoreMetadata metadata, Supplier<FoundingId> founding) {
+        this.metadata = metadata;
+        this.founding = founding;
+        this.nextToRead = metadata.head().batchAfterBase();
+    }
+
+    /** Returns the last slot that the store has committed. */
+    long storeSlot() {
+        return metadata.head().slot();
+    }
+
+    /** Returns the number of the result batch with the next slot to replay or to apply. Call it between commits. */
+    long batchOfNextSlot() {
+        return unread.hasRemaining() ? nextToRead - 1 : nextToRead;
+    }
+
+    // ---- replaying ------------------------------------------------------------------------------------------
+
+    /** Returns the next slot to replay, which is at most {@link #storeSlot}. */
+    StoredSlot read(long slot) {
+        try {
+            while (true) {
+                if (!unread.hasRemaining()) {
+                    unread = metadata.readBatch(nextToRead++);
+                }
+                StoredSlot stored = StoredSlot.decode(unread);
+                if (stored.slot() == slot) {
+                    return stored;
+                } else if (stored.slot() > slot) {
+                    throw new IOException("the result batches continue with slot " + stored.slot());
+                }
+            }
+        } catch (IOException failed) {
+            throw new StoreFailedException("reading the stored results", slot, failed);
+        }
+    }
+
+    /** Like {@link #read}, and checks that the store has applied this value. */
+    Batch readResultsOf(Proposal chosen) {
+        StoredSlot stored = read(chosen.slot());
+        if (stored.valueChecksum() != chosen.value().checksum()) {
+            throw new StoreFailedException("the store applied another value in slot " + chosen.slot()
+                    + " than the log holds; keep both for diagnosis");
+        }
+        return Batch.decode(stored.results());
+    }
+
+    // ---- applying -------------------------------------------------------------------------------------------
+
+    /** Records the result of a command in the current slot, within the limits of the session table. */
+    void addResult(int index, byte[] result) {
+        if (result.length <= SessionTable.SESSION_RESULT_BYTES_MAX
+                && batchResultBytes + result.length <= SessionTable.RESULT_BYTES_MAX) {
+            payloads.put(index, StoredSlot.payloadOf(result));
+            batchResultBytes += result.length;
+        }
+    }
+
+    void endSlot(Proposal chosen, Batch batch) {
+        StoredSlot stored = StoredSlot.of(chosen, batch, payloads);
+        payloads.clear();
+        slots.add(stored);
+        batchBytes += stored.encodedLength();
+        if (batchBytes >= BATCH_BYTES_DUE) {
+            commit();
+        }
+    }
+
+    /** Commits the slots since the last commit, if there are any. */
+    void commit() {
+        if (slots.isEmpty()) {
+            return;
+        }
+        ByteBuffer batch = ByteBuffer.allocate(batchBytes);
+        slots.forEach(stored -> stored.encode(batch));
+        long lastSlot = slots.get(slots.size() - 1).slot();
+        try {
+            metadata.commitBatch(founding.get(), lastSlot, batch.array());
+        } catch (IOException failed) {
+            throw new StoreFailedException("commit", lastSlot, failed);
+        }
+        nextToRead = metadata.head().nextBatch();
+        uncountedResultBytes += batchResultBytes;
+        slots.clear();
+        batchBytes = 0;
+        batchResultBytes = 0;
+    }
+
+    /** Returns the size of the results that were stored since the last positive answer, or 0 while that is small. */
+    long takeResultBytes() {
+        long bytes = uncountedResultBytes < BATCH_BYTES_DUE ? 0 : uncountedResultBytes;
+        uncountedResultBytes -= bytes;
+        return bytes;
+    }
+}

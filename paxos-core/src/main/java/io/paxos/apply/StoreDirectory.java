@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.snapshot.StoreArchive;
+import io.paxos.storage.DirectoryTree;
+import io.paxos.storage.IoFailures;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens, flushes, copies and replaces the store.
+ *
+ * <pre>
+ *   new ── filled and flushed ──▶ current ── replaced ──▶ old ──▶ deleted
+ *                                    └────── copied ────▶ checkpoint ── packed ──▶ deleted
+ * </pre>
+ *
+ * <p>Only a complete, durable store has the name {@code current}. Startup deletes the other three directories.
+ *
+ * <p>The lock keeps the snapshot thread out of the store while the applying thread replaces it. Commits take no lock.
+ */
+final class StoreDirectory {
+    private static final String CURRENT = StoreArchive.CURRENT;
+    private static final String NEW = "new";
+    private static final String OLD = "old";
+    private static final String CHECKPOINT = "checkpoint";
+
+    /** Works on a store that is open. */
+    @FunctionalInterface
+    interface StoreTask {
+        void run() throws IOException;
+    }
+
+    private final DiskApplication application;
+    private final DirectoryTree tree;
+    private boolean isOpen;
+    private volatile @Nullable IOException flushFailure;
+
+    StoreDirectory(DiskApplication application) {
+        this.application = application;
+        this.tree = application.tree();
+    }
+
+    /** Deletes what an interrupted replacement or copy has left. Returns whether a store exists. */
+    boolean recover() throws IOException {
+        if (!tree.exists(DirectoryTree.ROOT)) {
+            return false;
+        }
+        tree.force(DirectoryTree.ROOT); // the last process may have been killed right after a rename
+        for (String leftover : List.of(OLD, NEW, CHECKPOINT)) {
+            tree.delete(leftover);
+        }
+        return tree.exists(CURRENT);
+    }
+
+    /** Opens the store, and flushes it. After a kill, its last commits may exist only in the page cache. */
+    synchronized void openCurrent() throws IOException {
+        try {
+            open(CURRENT);
+            flush();
+        } catch (IOException failed) {
+            throw new IOException(
+                    this + " cannot be opened: " + IoFailures.describe(failed)
+                            + "; repair the cause, or move the store away, and the node fetches the state",
+                    failed);
+        }
+    }
+
+    private void open(String directory) throws IOException {
+        application.open(directory);
+        isOpen = true;
+    }
+
+    void commit(Map<Long, byte[]> metadata) throws IOException {
+        requireNoFailedFlush();
+        application.commit(metadata);
+    }
+
+    byte @Nullable [] metadata(long key) throws IOException {
+        return application.metadata(key);
+    }
+
+    /** Makes all commits durable. After a failure, nothing is committed or flushed: a second fsync proves nothing. */
+    synchronized void flush() throws IOException {
+        requireOpen();
+        try {
+            application.flush();
+            tree.force(CURRENT); // the store may have created files
+        } catch (IOException failed) {
+            flushFailure = failed;
+            throw failed;
+        }
+    }
+
+    private void requireOpen() throws IOException {
+        requireNoFailedFlush();
+        if (!isOpen) {
+            throw new IOException("the store is closed");
+        }
+    }
+
+    private void requireNoFailedFlush() throws IOException {
+        IOException failure = flushFailure;
+        if (failure != null) {
+            throw new IOException("an earlier flush failed: " + IoFailures.describe(failure), failure);
+        }
+    }
+
+    /**
+     * Copies the store. The caller must close the copy.
+     *
+     * @param check runs first, and throws if the store has been replaced
+     */
+    synchronized Checkpoint checkpoint(StoreTask check) throws IOException {
+        requireOpen();
+        check.run();
+        Checkpoint checkpoint = new Checkpoint();
+        checkpoint.close();
+        try {
+            tree.createDirectory(CHECKPOINT);
+            application.checkpoint(CHECKPOINT);
+            return checkpoint;
+        } catch (IOException failed) {
+            try (checkpoint) {
+                throw failed;
+            }
+        }
+    }
+
+    /** The files of a copy. Closing deletes them. */
+    final class Checkpoint implements Closeable {
+        long bytes() throws IOException {
+            return StoreArchive.bytesIn(tree, CHECKPOINT);
+        }
+
+        void packTo(DataOutput out) throws IOException {
+            StoreArchive.pack(tree, CHECKPOINT, out);
+        }
+
+        @Override
+        public void close() throws IOException {
+            tree.delete(CHECKPOINT);
+        }
+    }
+
+    /**
+     * Replaces the store, and opens the new one.
+     *
+     * @param archive the files of the new store, or null to begin with an empty one. They come from a durable snapshot,
+     *     so the old store is deleted first, to free its space
+     * @param fill completes the new store, and commits it
+     */
+    synchronized void replace(@Nullable DataInputStream archive, StoreTask fill) throws IOException {
+        requireNoFailedFlush();
+        close();
+        tree.createDirectory(NEW);
+        if (archive != null) {
+            deleteCurrent();
+            StoreArchive.unpack(archive, tree, NEW);
+        }
+        open(NEW);
+        fill.run();
+        application.flush();
+        close();
+        tree.force(NEW);
+        deleteCurrent();
+        tree.rename(NEW, CURRENT);
+        tree.force(DirectoryTree.ROOT);
+        open(CURRENT);
+    }
+
+    /** Renames the store first, because a partly deleted store could open with a part of its data. */
+    private void deleteCurrent() throws IOException {
+        if (tree.exists(CURRENT)) {
+            tree.rename(CURRENT, OLD);
+            tree.force(DirectoryTree.ROOT);
+            tree.delete(OLD);
+        }
+    }
+
+    synchronized void close() throws IOException {
+        if (isOpen) {
+            isOpen = false;
+            application.close();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return tree.describe(CURRENT);
+    }
+}

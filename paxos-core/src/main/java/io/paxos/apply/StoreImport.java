@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.Proposal;
+import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.snapshot.SnapshotReader;
+import java.io.IOException;
+
+/**
+ * Completes a new store from a snapshot, so that the snapshot's slot becomes its base. The store is open. It holds the
+ * files of the snapshot if that is an archive, and is empty otherwise.
+ *
+ * <p>The store becomes the node's only when it is complete. Commits before that need no consistent metadata.
+ */
+final class StoreImport {
+    /** The slots of an old cluster's log are committed in steps of this size. */
+    private static final int COMMIT_EVERY_BYTES = 1 << 20;
+
+    private final StoreDirectory store;
+    private final Application application;
+    private final LogApplier applier;
+    private final SnapshotReader reader;
+    private final SnapshotMeta meta;
+    private long uncommittedBytes;
+
+    StoreImport(StoreDirectory store, Application application, LogApplier applier, SnapshotReader reader) {
+        this.store = store;
+        this.application = application;
+        this.applier = applier;
+        this.reader = reader;
+        this.meta = reader.meta();
+    }
+
+    void run() throws IOException {
+        StoreMetadata metadata = meta.isArchive() ? StoreMetadata.load(store) : StoreMetadata.ofEmpty(store);
+        if (meta.isRestored()) {
+            importOldCluster(metadata);
+        } else if (!meta.isArchive()) {
+            restoreState();
+            metadata.commitBase(meta.founding(), baseOf(metadata, meta.agreedTimeMillis(), reader.sessions()));
+        } else if (metadata.head().baseSlot() != meta.slot()
+                || !metadata.head().founding().equals(meta.founding())) {
+            throw new IOException("snapshot " + reader.id() + " holds a store whose base is at slot "
+                    + metadata.head().baseSlot() + "; a checkpoint must include all earlier commits");
+        }
+    }
+
+    private StoreBase baseOf(StoreMetadata metadata, long agreedTimeMillis, byte[] tables) {
+        return new StoreBase(
+                meta.slot(), agreedTimeMillis, tables, metadata.head().nextBatch());
+    }
+
+    private void restoreState() throws IOException {
+        try {
+            application.restore(reader.state());
+        } catch (UnsupportedOperationException unsupported) {
+            throw new IOException(
+                    "snapshot " + reader.id() + " comes from a state machine in memory; implement restore() to import"
+                            + " it",
+                    unsupported);
+        }
+        SnapshotFiles.requireFullyRead(reader.id(), reader.readToEnd());
+    }
+
+    /** Replays what the old store includes, and applies the rest of the old log at its old positions. */
+    private void importOldCluster(StoreMetadata metadata) throws IOException {
+        long storeSlot = meta.isArchive() ? metadata.head().slot() : meta.stateSlot();
+        if (storeSlot < meta.stateSlot() || storeSlot >= meta.slot()) {
+            throw new IOException("the restored store is at slot " + storeSlot + ", but its log continues after slot "
+                    + meta.stateSlot() + "; restore from another survivor or a backup");
+        }
+        if (meta.isArchive()) {
+            StoreBase base = metadata.readBase();
+            applier.beginOldCluster(base.tables(), base.agreedTimeMillis());
+            applier.replayOldSlots(new ResultBatches(metadata, meta::founding), base.slot());
+        } else {
+            applier.beginOldCluster(reader.sessions(), meta.agreedTimeMillis());
+            if (storeSlot > 0) {
+                restoreState();
+            }
+        }
+        applier.applyOldLog(reader, storeSlot, old -> commitIfDue(metadata, old));
+        metadata.commitBase(meta.founding(), baseOf(metadata, applier.agreedTimeMillis(), applier.encodeTables()));
+    }
+
+    private void commitIfDue(StoreMetadata metadata, Proposal old) {
+        uncommittedBytes += old.value().length();
+        if (uncommittedBytes >= COMMIT_EVERY_BYTES) {
+            uncommittedBytes = 0;
+            try {
+                metadata.commitState();
+            } catch (IOException failed) {
+                throw new StoreFailedException("commit", old.slot(), failed);
+            }
+        }
+    }
+}

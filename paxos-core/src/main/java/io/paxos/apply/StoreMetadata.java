@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.FoundingId;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/**
+ * The node's metadata in one open store. Used only by the applying thread.
+ *
+ * <pre>
+ *   key 0        the {@link StoreHead}                             written by every commit
+ *   key -1, -2…  the {@link StoreBase}, in pieces                  written before a flush
+ *   key 1, 2…    the {@link ResultBatches}, one for each commit    deleted when the base covers them
+ * </pre>
+ *
+ * <p>The base and the later result batches determine the node's tables at the store's slot, without the state machine.
+ * Each value ends with a CRC32C of its key and content.
+ */
+final class StoreMetadata {
+    private static final long HEAD_KEY = 0;
+    private static final int PIECE_BYTES_MAX = 1 << 20;
+
+    /** Maximum number of obsolete result batches that one commit deletes. */
+    private static final int DELETIONS_MAX = 16;
+
+    private static final byte[] DELETED = new byte[0];
+
+    private final StoreDirectory store;
+    private StoreHead head;
+
+    private StoreMetadata(StoreDirectory store, StoreHead head) {
+        this.store = store;
+        this.head = head;
+    }
+
+    /** Returns the metadata of a new store. It is stored with the first commit. */
+    static StoreMetadata ofEmpty(StoreDirectory store) {
+        return new StoreMetadata(store, StoreHead.EMPTY);
+    }
+
+    static StoreMetadata load(StoreDirectory store) throws IOException {
+        ByteBuffer content = read(store, HEAD_KEY);
+        try {
+            return new StoreMetadata(store, StoreHead.decode(content));
+        } catch (IOException unusable) {
+            throw new IOException(store + " " + unusable.getMessage(), unusable);
+        }
+    }
+
+    StoreHead head() {
+        return head;
+    }
+
+    // ---- writing --------------------------------------------------------------------------------------------
+
+    /** Commits the open transaction without a change of the metadata. */
+    void commitState() throws IOException {
+        commit(new TreeMap<>(), head);
+    }
+
+    /** Commits the open transaction, with the result batch of its slots. */
+    void commitBatch(FoundingId founding, long lastSlot, byte[] batch) throws IOException {
+        TreeMap<Long, byte[]> changes = new TreeMap<>();
+        put(changes, head.nextBatch(), ByteBuffer.wrap(batch));
+        commit(
+                changes,
+                new StoreHead(
+                        founding,
+                        lastSlot,
+                        head.baseSlot(),
+                        head.basePieces(),
+                        deleteObsolete(changes),
+                        head.batchAfterBase(),
+                        head.nextBatch() + 1));
+    }
+
+    /** Returns the oldest result batch that remains. */
+    private long deleteObsolete(Map<Long, byte[]> changes) {
+        long end = Math.min(head.batchAfterBase(), head.oldestBatch() + DELETIONS_MAX);
+        for (long key = head.oldestBatch(); key < end; key++) {
+            changes.put(key, DELETED);
+        }
+        return end;
+    }
+
+    /** Commits the open transaction, with a new base. The store's slot rises to the base, and never falls. */
+    void commitBase(FoundingId founding, StoreBase base) throws IOException {
+        ByteBuffer content = ByteBuffer.allocate(Long.BYTES + base.tables().length)
+                .putLong(base.agreedTimeMillis())
+                .put(base.tables());
+        TreeMap<Long, byte[]> changes = new TreeMap<>();
+        int pieces = 0;
+        for (int from = 0; from < content.capacity(); from += PIECE_BYTES_MAX) {
+            pieces++;
+            put(changes, -pieces, content.slice(from, Math.min(PIECE_BYTES_MAX, content.capacity() - from)));
+        }
+        for (long unused = pieces + 1L; unused <= head.basePieces(); unused++) {
+            changes.put(-unused, DELETED);
+        }
+        long slot = Math.max(head.slot(), base.slot());
+        commit(
+                changes,
+                new StoreHead(
+                        founding, slot, base.slot(), pieces, head.oldestBatch(), base.batchAfter(), head.nextBatch()));
+    }
+
+    private void commit(Map<Long, byte[]> changes, StoreHead next) throws IOException {
+        put(changes, HEAD_KEY, ByteBuffer.wrap(next.encode()));
+        store.commit(Collections.unmodifiableMap(changes));
+        head = next;
+    }
+
+    private static void put(Map<Long, byte[]> changes, long key, ByteBuffer content) {
+        int checksum = checksumOf(key, content);
+        changes.put(
+                key,
+                ByteBuffer.allocate(content.remaining() + Integer.BYTES)
+                        .put(content)
+                        .putInt(checksum)
+                        .array());
+    }
+
+    private static int checksumOf(long key, ByteBuffer content) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(ByteBuffer.allocate(Long.BYTES).putLong(0, key));
+        checksum.update(content.duplicate());
+        return (int) checksum.getValue();
+    }
+
+    // ---- reading --------------------------------------------------------------------------------------------
+
+    StoreBase readBase() throws IOException {
+        if (head.basePieces() == 0) {
+            return new StoreBase(0, 0, new byte[0], head.batchAfterBase());
+        }
+        ByteArrayOutputStream pieces = new ByteArrayOutputStream();
+        for (long piece = 1; piece <= head.basePieces(); piece++) {
+            ByteBuffer content = read(store, -piece);
+            pieces.write(content.array(), content.arrayOffset(), content.limit());
+        }
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(pieces.toByteArray()));
+        return new StoreBase(head.baseSlot(), in.readLong(), in.readAllBytes(), head.batchAfterBase());
+    }
+
+    ByteBuffer readBatch(long number) throws IOException {
+        return read(store, number);
+    }
+
+    private static ByteBuffer read(StoreDirectory store, long key) throws IOException {
+        byte[] value = store.metadata(key);
+        if (value == null || value.length < Integer.BYTES) {
+            throw new IOException(store + " has no metadata under the key " + key
+                    + "; commit must store it with the state. If the store is damaged, move it away");
+        }
+        ByteBuffer content = ByteBuffer.wrap(value, 0, value.length - Integer.BYTES);
+        if (checksumOf(key, content) != ByteBuffer.wrap(value).getInt(content.limit())) {
+            throw new IOException(store + " has damaged metadata under the key " + key
+                    + "; move it away, and the node fetches the state");
+        }
+        return content;
+    }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
+import io.paxos.model.Proposal;
+import io.paxos.model.Value;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A slot in a result batch. It has the commands of the chosen value, with their results in place of their payloads.
+ *
+ * <pre>
+ *   slot u64 | valueChecksum u32 | length u32 | batch
+ * </pre>
+ *
+ * <p>The payload of a {@code COMMAND} is the byte 1 and the result. It is empty if the command was skipped, or its
+ * result omitted. Other commands are unchanged.
+ *
+ * @param valueChecksum the checksum of the chosen value
+ */
+record StoredSlot(long slot, int valueChecksum, Value results) {
+    private static final int HEADER_BYTES = Long.BYTES + 2 * Integer.BYTES;
+    private static final byte[] NO_PAYLOAD = new byte[0];
+
+    /** @param payloads the output of {@link #payloadOf}, by the index of the command */
+    static StoredSlot of(Proposal chosen, Batch batch, Map<Integer, byte[]> payloads) {
+        List<Command> commands = new ArrayList<>(batch.commands());
+        for (int index = 0; index < commands.size(); index++) {
+            Command each = commands.get(index);
+            if (each.kind() == Command.Kind.COMMAND) {
+                byte[] payload = payloads.getOrDefault(index, NO_PAYLOAD);
+                commands.set(
+                        index,
+                        new Command(
+                                each.kind(),
+                                each.session(),
+                                each.boot(),
+                                each.sequence(),
+                                each.acknowledgedBelow(),
+                                payload));
+            }
+        }
+        Value results = new Batch(batch.group(), batch.agreedTimeMillis(), batch.featureLevel(), commands).encode();
+        return new StoredSlot(chosen.slot(), chosen.value().checksum(), results);
+    }
+
+    static byte[] payloadOf(byte[] result) {
+        return ByteBuffer.allocate(1 + result.length).put((byte) 1).put(result).array();
+    }
+
+    /** Returns the result in a command of a stored slot, or null if it was omitted. */
+    static byte @Nullable [] resultOf(Command stored) {
+        byte[] payload = stored.payload();
+        return payload.length == 0 ? null : Arrays.copyOfRange(payload, 1, payload.length);
+    }
+
+    int encodedLength() {
+        return HEADER_BYTES + results.length();
+    }
+
+    void encode(ByteBuffer out) {
+        out.putLong(slot).putInt(valueChecksum).putInt(results.length()).put(results.bytes());
+    }
+
+    static StoredSlot decode(ByteBuffer in) throws IOException {
+        int length = in.remaining() < HEADER_BYTES ? -1 : in.getInt(in.position() + HEADER_BYTES - Integer.BYTES);
+        if (length < 0 || length > in.remaining() - HEADER_BYTES) {
+            throw new IOException("a result batch in the store is malformed");
+        }
+        long slot = in.getLong();
+        int valueChecksum = in.getInt();
+        byte[] results = new byte[in.getInt()];
+        in.get(results);
+        return new StoredSlot(slot, valueChecksum, Value.of(results));
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.backup;
+
+import io.paxos.snapshot.SnapshotCopy;
+import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.snapshot.SnapshotSource;
+import io.paxos.snapshot.StoreArchive;
+import io.paxos.storage.DirectoryTree;
+import java.io.IOException;
+import java.util.function.LongConsumer;
+
+/**
+ * The state with which a restore begins: a snapshot, the store of a survivor, or nothing.
+ *
+ * @param slot the old log is needed after this slot
+ * @param stateSlot see {@link SnapshotMeta#stateSlot}
+ * @param agreedTimeMillis the old cluster's clock at {@code stateSlot}; 0 if unknown
+ */
+record OldState(long slot, long stateSlot, long agreedTimeMillis, long bytes, boolean isArchive, Content content) {
+    static final OldState NONE = new OldState(0, 0, 0, 0, false, (copy, progress) -> {});
+
+    @FunctionalInterface
+    interface Content {
+        /** Writes the state, and reports the number of bytes so far. */
+        void copyTo(SnapshotCopy copy, LongConsumer progress) throws IOException;
+    }
+
+    static OldState of(SnapshotSource snapshot) {
+        SnapshotMeta meta = snapshot.meta();
+        return new OldState(
+                meta.slot(),
+                meta.stateSlot(),
+                meta.agreedTimeMillis(),
+                snapshot.bytes(),
+                meta.isArchive(),
+                snapshot::copyTo);
+    }
+
+    /**
+     * Takes the files of a store as they are. Only its state machine can read the store's slot, so the restore copies
+     * all log after the floor. The new node skips the slots that the store includes.
+     */
+    static OldState ofStore(DirectoryTree stores, long floor) throws IOException {
+        long bytes = StoreArchive.bytesIn(stores, StoreArchive.CURRENT);
+        return new OldState(
+                floor,
+                floor,
+                0,
+                bytes,
+                true,
+                (copy, progress) -> copy.appendArchive(stores, StoreArchive.CURRENT, progress));
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.storage;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * A directory with subdirectories. A path is relative to it, and has {@code /} between its names. A created, renamed or
+ * deleted entry is durable only after a {@link #force} of the directory that holds it.
+ */
+public interface DirectoryTree {
+    /** The path of the tree's own directory. */
+    String ROOT = "";
+
+    /** Returns whether the path exists. Throws if that is unknown. */
+    boolean exists(String path) throws IOException;
+
+    /** Creates a directory and its missing parents. If the tree's own directory is missing, creates it durably. */
+    void createDirectory(String path) throws IOException;
+
+    /**
+     * Returns everything below a directory, relative to it and sorted. The path of a subdirectory ends with {@code /}.
+     *
+     * @throws IOException if an entry is neither a regular file nor a directory
+     */
+    List<String> list(String directory) throws IOException;
+
+    /** Creates a file that does not exist yet, in a directory that does. */
+    StorageFile create(String path) throws IOException;
+
+    /** Opens a file for reading. */
+    StorageFile open(String path) throws IOException;
+
+    /** Renames a directory atomically. The target must not exist. */
+    void rename(String from, String to) throws IOException;
+
+    /** Deletes a directory with its content. Does nothing if it is missing. */
+    void delete(String directory) throws IOException;
+
+    /** Makes the entries of a directory durable. */
+    void force(String directory) throws IOException;
+
+    /** Returns the path as an operator knows it. */
+    String describe(String path);
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.storage;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** A {@link DirectoryTree} on the file system. Its own directory may be a mount point or a symbolic link. */
+public final class FileTree implements DirectoryTree {
+    private final Path root;
+
+    /** Touches no file. */
+    public FileTree(Path root) {
+        this.root = root;
+    }
+
+    public Path resolve(String path) {
+        return root.resolve(path);
+    }
+
+    @Override
+    public boolean exists(String path) throws IOException {
+        try {
+            Files.readAttributes(resolve(path), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return true;
+        } catch (NoSuchFileException missing) {
+            return false;
+        }
+    }
+
+    @Override
+    public void createDirectory(String path) throws IOException {
+        FileStorage.makeDirectories(root, FileModes.ofNewDirectory(root));
+        Files.createDirectories(resolve(path), FileModes.ofNewDirectory(root));
+    }
+
+    @Override
+    public List<String> list(String directory) throws IOException {
+        List<String> paths = new ArrayList<>();
+        collect(resolve(directory), "", paths);
+        Collections.sort(paths);
+        return paths;
+    }
+
+    private static void collect(Path directory, String prefix, List<String> paths) throws IOException {
+        for (Path entry : entriesOf(directory)) {
+            String path = prefix + entry.getFileName();
+            if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+                paths.add(path + "/");
+                collect(entry, path + "/", paths);
+            } else if (Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)) {
+                paths.add(path);
+            } else {
+                throw new IOException(entry + " is neither a regular file nor a directory");
+            }
+        }
+    }
+
+    private static List<Path> entriesOf(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.toList();
+        } catch (UncheckedIOException failed) {
+            throw new IOException(directory + " cannot be listed", failed);
+        }
+    }
+
+    @Override
+    public StorageFile create(String path) throws IOException {
+        return new ChannelFile(FileChannel.open(
+                resolve(path),
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                FileModes.ofNewFileIn(root)));
+    }
+
+    @Override
+    public StorageFile open(String path) throws IOException {
+        return new ChannelFile(FileChannel.open(resolve(path), StandardOpenOption.READ));
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        if (WindowsFiles.isWindows(root)) {
+            WindowsFiles.rename(resolve(from), resolve(to));
+        } else {
+            Files.move(resolve(from), resolve(to), StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+
+    @Override
+    public void delete(String directory) throws IOException {
+        deleteRecursively(resolve(directory));
+    }
+
+    private static void deleteRecursively(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path entry : entriesOf(path)) {
+                deleteRecursively(entry);
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
+    @Override
+    public void force(String directory) throws IOException {
+        FileStorage.force(resolve(directory));
+    }
+
+    @Override
+    public String describe(String path) {
+        return resolve(path).toString();
+    }
+}

@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.DiskApplication;
+import io.paxos.apply.DiskState;
+import io.paxos.apply.LogApplier;
+import io.paxos.apply.RestorePoint;
+import io.paxos.apply.SnapshotFiles;
+import io.paxos.apply.StateDigest;
+import io.paxos.apply.StoreFlush;
+import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
+import io.paxos.model.DurableState;
+import io.paxos.model.Entry;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.model.QuorumSystem;
+import io.paxos.model.SessionId;
+import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
+import io.paxos.session.SessionResult;
+import io.paxos.snapshot.SnapshotStore;
+import io.paxos.snapshot.WriteThrottle;
+import io.paxos.storage.DirectoryTree;
+import io.paxos.storage.StorageFile;
+import io.paxos.storage.StorageIo;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The production code of one node's store, on a simulated disk and without a driver. Slot 1 opens a client's session.
+ * Each later slot adds 1 to a sum, with the slot as its sequence number, and returns the new sum.
+ */
+final class StoreRig {
+    static final MemberId SELF = new MemberId(new NodeId(1), new Incarnation(11));
+    static final SessionId CLIENT = SessionId.ofNode(new MemberId(new NodeId(2), new Incarnation(22)));
+    static final Founding FOUNDING = founding(1);
+    static final long DIGEST_EVERY_SLOTS = 4;
+
+    final SimulatedDisk disk;
+    Sum sum;
+    LogApplier applier;
+    SnapshotFiles files;
+    DiskState state;
+
+    StoreRig(long seed) {
+        this.disk = new SimulatedDisk("disk", new SplittableRandom(seed));
+    }
+
+    /** Returns a node that has applied the slots, and has flushed its store after the base. */
+    static StoreRig withSlots(long seed, long baseSlot, long lastSlot) throws IOException {
+        StoreRig rig = new StoreRig(seed);
+        rig.start(0, 0);
+        rig.applyUpTo(baseSlot);
+        rig.flush();
+        rig.applyUpTo(lastSlot);
+        return rig;
+    }
+
+    static Founding founding(long id) {
+        return new Founding(
+                new FoundingId(0, id), new Membership(1, List.of(SELF), List.of(), new QuorumSystem.Majority(), 4));
+    }
+
+    static Proposal slot(long slot) {
+        return slot(slot, new byte[1]);
+    }
+
+    static Proposal slot(long slot, byte[] payload) {
+        Command.Kind kind = slot == 1 ? Command.Kind.SESSION_OPEN : Command.Kind.COMMAND;
+        Command command = new Command(kind, CLIENT, 1, slot, 0, payload);
+        return new Proposal(slot, new Ballot(1, SELF), new Batch(0, slot, 0, List.of(command)).encode());
+    }
+
+    RestorePoint start(long floor, long knownChosen) throws IOException {
+        return start(FOUNDING, floor, knownChosen);
+    }
+
+    /** Starts a new process, whose journal holds these facts. */
+    RestorePoint start(Founding founding, long floor, long knownChosen) throws IOException {
+        disk.kill();
+        return startWithoutKill(founding, floor, knownChosen);
+    }
+
+    RestorePoint startWithoutKill(Founding founding, long floor, long knownChosen) throws IOException {
+        sum = new Sum();
+        applier = new LogApplier(sum, SessionId.ofNode(SELF), 1, DIGEST_EVERY_SLOTS);
+        files = new SnapshotFiles(SnapshotStore.open(disk));
+        state = new DiskState(sum, applier, files);
+        DurableState recovered = new DurableState(
+                SELF,
+                1,
+                founding,
+                founding != null,
+                Ballot.NONE,
+                0,
+                floor,
+                knownChosen,
+                0,
+                List.of(),
+                List.of(),
+                List.of(),
+                false);
+        return state.start(state.open(recovered).snapshot(), floor);
+    }
+
+    /** Applies or replays the slots, with one commit each, and returns their digests. */
+    List<StateDigest> applyUpTo(long lastSlot) {
+        List<StateDigest> digests = new ArrayList<>();
+        while (applier.applied() < lastSlot) {
+            digests.addAll(applier.apply(List.of(slot(applier.applied() + 1))).digests());
+        }
+        return digests;
+    }
+
+    StoreFlush capture() {
+        return state.capture(new ApplyTask.Flush(FOUNDING, 0, ApplyTask.Flush.Copy.NONE, 0, false));
+    }
+
+    StoreFlush flush() {
+        StoreFlush flush = capture();
+        assertTrue(state.commitBase(flush.base()));
+        state.flush(flush.base());
+        return flush;
+    }
+
+    SnapshotId pack(StoreFlush flush) throws IOException {
+        return state.pack(flush, disk, WriteThrottle.NONE);
+    }
+
+    /** Stores another node's snapshot, without installing it. */
+    void receive(StoreRig source, SnapshotId id) throws IOException {
+        files.receive(id);
+        files.store(id, 0, Value.of(source.files.store().bytes(id, 0, (int) id.bytes())));
+        files.finish(id);
+    }
+
+    /** Returns the cached result of the command in the slot, or -1 if there is none. */
+    long resultOf(long slot) {
+        SessionResult result = applier.statusOf(CLIENT, 1, slot).result();
+        return result == null || result.status() != SessionResult.Status.APPLIED
+                ? -1
+                : ByteBuffer.wrap(result.result()).getLong();
+    }
+
+    /** Continues to the slot, and checks that each command took effect once and has kept its result. */
+    void assertContinuesTo(long lastSlot) {
+        applyUpTo(lastSlot);
+        assertEquals(lastSlot - 1, sum.value);
+        for (long slot = 2; slot <= lastSlot; slot++) {
+            assertEquals(slot - 1, resultOf(slot), "the result of slot " + slot);
+        }
+    }
+
+    List<String> storeDirectories() {
+        return Stream.of("checkpoint", "current", "new", "old")
+                .filter(disk.stores()::exists)
+                .toList();
+    }
+
+    /** A store that appends each commit to its file, without a force. */
+    final class Sum implements DiskApplication {
+        final TreeMap<Long, byte[]> metadata = new TreeMap<>();
+        long value;
+        int applyCalls;
+        int resultBytes = Long.BYTES;
+        private StorageFile file;
+        private long fileBytes;
+
+        @Override
+        public DirectoryTree tree() {
+            return disk.stores();
+        }
+
+        @Override
+        public void open(String directory) throws IOException {
+            String path = directory + "/sum";
+            file = tree().list(directory).isEmpty() ? tree().create(path) : tree().open(path);
+            ByteBuffer content = ByteBuffer.allocate((int) file.size());
+            StorageIo.readFully(file, path, content, 0);
+            content.flip();
+            value = 0;
+            metadata.clear();
+            for (StoreCommit each = StoreCommit.decode(content); each != null; each = StoreCommit.decode(content)) {
+                value = ByteBuffer.wrap(each.image()).getLong();
+                put(each.metadata());
+            }
+            fileBytes = content.position();
+            StorageIo.writeFully(file, ByteBuffer.allocate(content.remaining()), fileBytes);
+        }
+
+        private void put(Map<Long, byte[]> changes) {
+            metadata.putAll(changes);
+            metadata.values().removeIf(bytes -> bytes.length == 0);
+        }
+
+        private ByteBuffer commitOf(Map<Long, byte[]> changes) throws IOException {
+            byte[] image = ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+            return ByteBuffer.wrap(new StoreCommit(image, List.of(), changes, null).encode());
+        }
+
+        @Override
+        public byte[] apply(Entry entry) {
+            applyCalls++;
+            return ByteBuffer.allocate(resultBytes).putLong(++value).array();
+        }
+
+        @Override
+        public OptionalLong digest() {
+            return OptionalLong.of(value);
+        }
+
+        @Override
+        public void commit(Map<Long, byte[]> changes) throws IOException {
+            ByteBuffer commit = commitOf(changes);
+            StorageIo.writeFully(file, commit, fileBytes);
+            fileBytes += commit.capacity();
+            put(changes);
+        }
+
+        @Override
+        public byte[] metadata(long key) {
+            return metadata.get(key);
+        }
+
+        @Override
+        public void flush() throws IOException {
+            file.force();
+        }
+
+        @Override
+        public void checkpoint(String emptyDirectory) throws IOException {
+            StorageIo.writeFully(tree().create(emptyDirectory + "/sum"), commitOf(metadata), 0);
+        }
+
+        @Override
+        public void close() {
+            file = null;
+        }
+    }
+}

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.paxos.model.Founding;
+import io.paxos.snapshot.SnapshotSource;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** What a start decides from its store, its snapshots and its log. */
+class StoreStartTest {
+    private static void assertRefused(StoreRig rig, Founding founding, String message) {
+        Set<String> files = rig.disk.copy().keySet();
+        assertEquals(
+                "disk/store/current " + message,
+                assertThrows(IOException.class, () -> rig.start(founding, 0, 0)).getMessage());
+        assertEquals(files, rig.disk.copy().keySet());
+    }
+
+    private static StoreRig withReceivedCopyOf(long slot) throws IOException {
+        StoreRig source = StoreRig.withSlots(1, slot, slot);
+        StoreRig rig = StoreRig.withSlots(2, 3, 9);
+        rig.receive(source, source.pack(source.capture()));
+        return rig;
+    }
+
+    @Test
+    void storeOfAnotherClusterIsRefused() throws IOException {
+        assertRefused(StoreRig.withSlots(1, 3, 9), StoreRig.founding(2), "belongs to another cluster; move it away");
+    }
+
+    @Test
+    void usedStoreBesideANewLogIsRefused() throws IOException {
+        assertRefused(
+                StoreRig.withSlots(1, 3, 9),
+                null,
+                "holds a state, but the node's log is new; mount the log's disk, or move the store away");
+    }
+
+    @Test
+    void storeWithoutAHeadIsRefused() throws IOException {
+        StoreRig rig = StoreRig.withSlots(1, 3, 9);
+        rig.sum.commit(Map.of(0L, new byte[0]));
+        assertRefused(
+                rig,
+                StoreRig.FOUNDING,
+                "has no metadata under the key 0; commit must store it with the state."
+                        + " If the store is damaged, move it away");
+    }
+
+    @Test
+    void metadataUnderAnotherKeyIsRefused() throws IOException {
+        StoreRig rig = StoreRig.withSlots(1, 3, 9);
+        rig.sum.commit(Map.of(-1L, rig.sum.metadata(0)));
+        assertRefused(
+                rig,
+                StoreRig.FOUNDING,
+                "has damaged metadata under the key -1; move it away, and the node fetches the state");
+    }
+
+    @Test
+    void snapshotReplacesAMissingStore() throws IOException {
+        StoreRig rig = withReceivedCopyOf(6);
+        rig.disk.stores().rollBack(Map.of());
+        assertEquals(6, rig.start(3, 9).slot());
+        rig.assertContinuesTo(9);
+    }
+
+    @Test
+    void snapshotReplacesAStoreBelowTheFloor() throws IOException {
+        assertEquals(20, withReceivedCopyOf(20).start(20, 30).slot());
+    }
+
+    @Test
+    void snapshotAboveTheBaseAndTheMarkIsInstalled() throws IOException {
+        assertEquals(20, withReceivedCopyOf(20).start(3, 19).slot());
+    }
+
+    @Test
+    void snapshotThatTheLogReachesIsNotEvenRead() throws IOException {
+        StoreRig rig = withReceivedCopyOf(20);
+        Map<String, byte[]> files = rig.disk.copy();
+        files.get(SnapshotSource.fileOf(20))[4_200] ^= 1;
+        rig.disk.rollBack(files);
+        assertEquals(3, rig.start(3, 20).slot());
+        assertEquals(List.of(SnapshotSource.fileOf(20)), rig.disk.list());
+    }
+
+    @Test
+    void missingStoreIsCreatedEmptyEvenIfTheStateMustBeFetched() throws IOException {
+        StoreRig rig = withReceivedCopyOf(6);
+        rig.disk.stores().rollBack(Map.of());
+        assertEquals(0, rig.start(7, 9).slot());
+        assertEquals(List.of("current"), rig.storeDirectories());
+    }
+
+    @Test
+    void storeBelowTheFloorStaysUntilTheStateIsFetched() throws IOException {
+        StoreRig rig = StoreRig.withSlots(1, 3, 9);
+        assertEquals(3, rig.start(10, 30).slot());
+        assertEquals(8, rig.sum.value);
+    }
+
+    @Test
+    void storeThatReachesTheFloorNeedsNoCopyAlthoughItsBaseDoesNot() throws IOException {
+        StoreRig rig = StoreRig.withSlots(1, 3, 9);
+        assertEquals(9, rig.start(9, 30).slot());
+        rig.assertContinuesTo(12);
+    }
+
+    @Test
+    void baseAboveTheMarkCountsAsInstalled() throws IOException {
+        assertEquals(9, StoreRig.withSlots(1, 9, 12).start(0, 5).slot());
+    }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.mutants;
+
+import java.util.List;
+
+/** Bugs that separate a store from the node's log, sessions or results. */
+final class StoreMutants {
+    private static final String APPLIER = "apply/LogApplier";
+    private static final String STATE = "apply/DiskState";
+    private static final String DIRECTORY = "apply/StoreDirectory";
+    private static final String REPLAY = "io.paxos.simulation.StoreReplayTest#";
+    private static final String CRASHES = "io.paxos.simulation.StoreCrashTest#";
+
+    private StoreMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("replay-calls-apply", "R10", "a restart applies commands that the store includes")
+                        .in(APPLIER, "stored != null && slot <= stored.storeSlot()", "stored != null && slot < 0")
+                        .inRunsWithStores(),
+                Mutant.of("base-lowers-the-slot", "R10", "a new base hides the slots that the store applied after it")
+                        .in("apply/StoreMetadata", "Math.max(head.slot(), base.slot())", "base.slot()")
+                        .inRunsWithStores(),
+                Mutant.of("replay-drops-results", "R10", "a retry after a restart finds no result")
+                        .in(APPLIER, "isReplaying ? StoredSlot.resultOf(command)", "isReplaying ? null")
+                        .caughtBy(
+                                REPLAY + "replayRestoresTheResultsWithoutTheStateMachine",
+                                "a missing result is a legal answer"),
+                Mutant.of("replay-reports-a-digest", "R10", "the digest of a later state is compared")
+                        .in(
+                                APPLIER,
+                                "holdsResults ? OptionalLong.empty() : application.digest()",
+                                "application.digest()")
+                        .caughtBy(REPLAY + "replayReportsOnlyTheHashOfTheLog", "the workload has no digest"),
+                Mutant.of("stored-results-compared", "R10", "results of another release count as this one's")
+                        .in(APPLIER, "chain.omitResults();", "")
+                        .inRunsWithStores(),
+                Mutant.of("store-slot-counts-as-installed", "R7", "after a power loss of all, a node fetches the state")
+                        .in(STATE, "baseSlot < floor && floor <= storeSlot()", "baseSlot < storeSlot()")
+                        .in(STATE, "advanceBase(floor);", "advanceBase(storeSlot());")
+                        .caughtBy(CRASHES + "storeAheadOfTheLogNeedsNoCopy", "a needless copy breaks no property"),
+                Mutant.of("floor-rises-without-flush", "R10", "the log is trimmed although the store is not durable")
+                        .in("node/StoreTasks", "state.flush(flush.base());", "")
+                        .inRunsWithStores(),
+                Mutant.of("old-tables-become-the-base", "R10", "tables from before an installation replace its base")
+                        .in(STATE, "if (base.slot() > baseSlot) {", "if (base.slot() != baseSlot) {")
+                        .caughtBy(
+                                REPLAY + "tablesFromBeforeAnInstallationAreDiscarded",
+                                "the installation must fall between two steps of a flush"),
+                Mutant.of("result-batches-deleted-early", "R10", "a restart lacks the results after the base")
+                        .in(
+                                "apply/StoreMetadata",
+                                "Math.min(head.batchAfterBase(),",
+                                "Math.min(head.batchAfterBase() + 1,")
+                        .in("apply/StoreHead", "oldestBatch, 1, batchAfterBase)", "oldestBatch, 1, batchAfterBase + 1)")
+                        .inRunsWithStores(),
+                Mutant.of("new-store-not-flushed", "R10", "an incomplete store gets the name current")
+                        .in(DIRECTORY, "tree.force(NEW);", "")
+                        .inRunsWithStores(),
+                Mutant.of("store-deleted-in-place", "R10", "a power loss leaves a partly deleted store in use")
+                        .in(DIRECTORY, "tree.rename(CURRENT, OLD);", "tree.delete(CURRENT);")
+                        .inRunsWithStores(),
+                Mutant.of("old-log-applied-twice", "R10", "a restore applies the slots that the old store includes")
+                        .in("apply/StoreImport", "applyOldLog(reader, storeSlot,", "applyOldLog(reader, 0,")
+                        .inRunsWithStores());
+    }
+}
