@@ -172,6 +172,7 @@ public final class NodeFields {
         page.section("Snapshots");
         page.field("floor_slot", status.floor());
         page.field("snapshot_slot", status.snapshotSlot());
+        page.field("flushed_slot", status.flushedSlot());
         page.field("snapshot_bytes", status.snapshotBytes());
         page.field("snapshot_in_progress", status.isTakingSnapshot() ? 1 : 0);
         page.field(
