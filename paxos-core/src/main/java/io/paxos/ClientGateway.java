@@ -6,6 +6,7 @@ import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
+import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
 import java.util.List;
 import java.util.Optional;
@@ -118,6 +119,11 @@ public interface ClientGateway {
     /** Returns the number of sessions of nodes and clients, as of the last slot that this node has applied. */
     default int sessionCount() {
         return 0;
+    }
+
+    /** Returns the client sessions by user. Call it for each use, because an installed snapshot replaces the census. */
+    default SessionCensus sessionCensus() {
+        return new SessionCensus();
     }
 
     /**

@@ -9,6 +9,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.range.AllowedRange;
 import io.paxos.runtime.ClientSessions;
+import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
 import java.time.Instant;
 import java.util.List;
@@ -153,6 +154,11 @@ final class NodeClientGateway implements ClientGateway {
     @Override
     public int sessionCount() {
         return sessions.sessionCount();
+    }
+
+    @Override
+    public SessionCensus sessionCensus() {
+        return sessions.sessionCensus();
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
+import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionResult.Status;
@@ -571,6 +572,11 @@ public final class LogApplier {
     /** Returns the number of commands that the state machine has applied in this process. */
     public long appliedCommands() {
         return appliedCommands;
+    }
+
+    /** Returns the census of the current session table. */
+    public SessionCensus sessionCensus() {
+        return tables.sessions.census();
     }
 
     /** Returns the number of sessions in the table. */

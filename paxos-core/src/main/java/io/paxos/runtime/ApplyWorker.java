@@ -9,6 +9,7 @@ import io.paxos.model.Batch;
 import io.paxos.model.Proposal;
 import io.paxos.node.FileTask;
 import io.paxos.node.TaskApplier;
+import io.paxos.session.SessionCensus;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -79,6 +80,7 @@ final class ApplyWorker implements TaskApplier.Host {
     private volatile long agreedTimeMillis;
 
     private volatile int sessionCount;
+    private volatile SessionCensus sessionCensus = new SessionCensus();
 
     /** @param appliesQuickly whether borrowed threads may call the state machine */
     ApplyWorker(
@@ -108,6 +110,10 @@ final class ApplyWorker implements TaskApplier.Host {
 
     long agreedTimeMillis() {
         return agreedTimeMillis;
+    }
+
+    SessionCensus sessionCensus() {
+        return sessionCensus;
     }
 
     int sessionCount() {
@@ -281,6 +287,7 @@ final class ApplyWorker implements TaskApplier.Host {
     private void publishProgress() {
         agreedTimeMillis = logApplier.agreedTimeMillis();
         sessionCount = logApplier.sessionCount();
+        sessionCensus = logApplier.sessionCensus();
         if (!watchers.isEmpty()) {
             watchers.report(logApplier.applied());
         }

@@ -11,6 +11,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.ReplicaStatus;
+import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import java.util.List;
@@ -181,6 +182,10 @@ public final class ClientSessions {
     /** Returns the agreed time (the cluster's clock, which leaders record in the log) of the last applied slot. */
     public long agreedTimeMillis() {
         return applyWorker.agreedTimeMillis();
+    }
+
+    public SessionCensus sessionCensus() {
+        return applyWorker.sessionCensus();
     }
 
     /** Returns the size of the session table as of the last applied slot. */

@@ -119,6 +119,8 @@ public final class SessionTable {
      */
     private final TreeSet<Session> byDeadline = new TreeSet<>(BY_DEADLINE);
 
+    private final SessionCensus census = new SessionCensus();
+
     private int clients;
     private long resultBytes;
 
@@ -247,6 +249,7 @@ public final class SessionTable {
         clients++;
         session.begin(command.boot());
         session.opening = opening;
+        census.add(session);
         session.activeMillis = agreedMillis;
         scheduleExpiry(session);
         return Verdict.APPLY;
@@ -345,6 +348,7 @@ public final class SessionTable {
 
     private void forget(Session session) {
         sessions.remove(session.id);
+        census.remove(session);
         clients--;
         if (currentSession == session) {
             currentSession = new Session(session.id);
@@ -391,6 +395,11 @@ public final class SessionTable {
         return sessions.size();
     }
 
+    /** Returns the client sessions by user. The census follows this table, and any thread may read it. */
+    public SessionCensus census() {
+        return census;
+    }
+
     /** Returns the size of all cached results, including their overhead. */
     public long resultBytes() {
         return resultBytes;
@@ -427,6 +436,7 @@ public final class SessionTable {
         resultBytes += session.resultBytes;
         if (session.id.owner() == 0) {
             clients++;
+            census.add(session);
             scheduleExpiry(session);
         }
         return true;

@@ -42,7 +42,8 @@ public final class ClientRefusals {
 
     static Refused bySessionTable(SessionResult.Status status) {
         String remedy = status == SessionResult.Status.REFUSED_TOO_MANY_SESSIONS
-                ? "; all " + SessionTable.CLIENT_SESSIONS_MAX + " sessions of the cluster are in use."
+                ? "; all " + SessionTable.CLIENT_SESSIONS_MAX
+                        + " sessions of the cluster are in use, or all of this user."
                         + " Reuse clients, or wait until idle sessions expire"
                 : "";
         return new Refused(Reason.OVERLOADED, "no session could be opened within its deadline: " + status + remedy);

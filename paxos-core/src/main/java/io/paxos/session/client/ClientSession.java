@@ -152,6 +152,11 @@ public final class ClientSession {
         commands.query(query, id());
     }
 
+    /** Refuses the commands that wait to be sent. Commands in flight stay. */
+    public void refuseQueued(Refused refusal) {
+        commands.refuseQueued(refusal);
+    }
+
     // ---- sending -------------------------------------------------------------------------------------------------
 
     /** Sends everything that the limits allow. Call it after each batch of other calls. */

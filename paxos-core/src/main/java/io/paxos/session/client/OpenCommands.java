@@ -38,6 +38,11 @@ final class OpenCommands {
         queue.remove();
     }
 
+    void refuseQueued(CommandOutcome.Refused refusal) {
+        queue.forEach(queued -> queued.complete(refusal));
+        queue.clear();
+    }
+
     SequenceWindow window() {
         return window;
     }
@@ -178,8 +183,7 @@ final class OpenCommands {
 
     /** Refuses all queued commands, and reports all commands in flight as unknown. */
     void abandon() {
-        queue.forEach(queued -> queued.complete(ClientRefusals.CLOSED));
-        queue.clear();
+        refuseQueued(ClientRefusals.CLOSED);
         discardWindow("the command was sent, and the client was closed before the result arrived");
     }
 }
