@@ -66,6 +66,8 @@ MESSAGES = {
     24: ("page", u64(9) + u8(1) + position(1002, 0) + u64(1005) + text("") + u32(2)
          + position(1000, 2) + u64(123_456) + SESSION + data(b"add 5")
          + position(1001, 0) + u64(123_457) + SESSION + data(b"")),
+    25: ("login", text("billing") + data("s\u00e9same".encode("utf-8"))),
+    26: ("logged_in", u8(2)),
 }
 
 for kind, (name, body) in MESSAGES.items():

@@ -8,6 +8,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.ClientSession;
+import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.client.wire.ClientMessage;
@@ -78,6 +79,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     private final NodeSelector selector;
     private final List<NodeConnection> links = new ArrayList<>();
     private final SessionRouter router;
+    private final ClientAccess access;
     private final List<List<ReadRequest>> unsentReads = new ArrayList<>();
     private final List<ReadyWaiter> readyWaiters = new ArrayList<>();
     private long closeDeadlineMillis = Long.MAX_VALUE;
@@ -106,9 +108,10 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         this.selector = new NodeSelector(settings.answerMillis(), ClientSettings::randomBelow);
         this.router = new SessionRouter(settings, links, selector);
         this.session = router.session();
+        this.access = new ClientAccess(settings, links);
         this.watches = new RemoteWatches(links, selector, completer, settings.answerMillis());
         this.log = new RemoteLog(
-                new LogLinks(links, settings.answerMillis()),
+                new LogLinks(links, settings.answerMillis(), this::loginRefusal),
                 new LogCompleter(limiter, completer, router::describeAddresses));
         this.discovery = new LeaderDiscovery(settings, links, this::putLink);
     }
@@ -286,6 +289,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
             return;
         }
         long now = settings.nowMillis();
+        refuseDenied();
         router.flush(now);
         reads.flush(now);
         watches.flush(now);
@@ -301,6 +305,24 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         if (closeDeadlineMillis != Long.MAX_VALUE && (session.isClosed() || now >= closeDeadlineMillis)) {
             end();
         }
+    }
+
+    /** Fails the calls that no node allows. Commands in flight stay, because they may have taken effect. */
+    private void refuseDenied() {
+        String text = loginRefusal();
+        if (text != null) {
+            reads.abandon(PendingRead.denial(text));
+            watches.failAll(RemoteReadException.permanent(text));
+            readyWaiters.forEach(waiter -> waiter.onLoginRefused(text));
+        }
+        String denial = text != null ? text : access.denialOfCommands();
+        if (denial != null) {
+            session.refuseQueued(new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, denial));
+        }
+    }
+
+    private @Nullable String loginRefusal() {
+        return access.isLoginRefused() ? "every node refuses the login: " + router.describeAddresses() : null;
     }
 
     private void end() {

@@ -6,6 +6,7 @@ import io.paxos.session.client.RetryBudget;
 import io.paxos.session.client.SessionSettings;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.SettingRange;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster empty to accept any cluster
  * @param tls null for plain TCP
+ * @param login null if the client does not log in
  * @param executor null to use the client's own threads
  * @param commandBytesMax maximum total size of the commands in flight; the builder's {@code inFlightBytesMax}
  */
@@ -28,6 +30,7 @@ record ClientSettings(
         String cluster,
         String name,
         @Nullable TlsFactory tls,
+        ClientMessage.@Nullable Login login,
         Sockets sockets,
         HostAddresses.Resolver resolver,
         @Nullable Executor executor,

@@ -52,7 +52,7 @@ final class LogCompleter {
             case OVERLOADED -> exceptionOf(Outcome.Reason.OVERLOADED, refusal.text());
             case TIMED_OUT -> new RemoteReadException(ReadRefusal.TIMED_OUT, refusal.text());
             case CLOSED -> new RemoteReadException(ReadRefusal.CLOSED, refusal.text());
-            case DISABLED -> RemoteReadException.logNotServed(refusal.text());
+            case DISABLED -> RemoteReadException.permanent(refusal.text());
             case BEYOND_END -> new IllegalArgumentException(refusal.text());
             case FAILED, ANSWERED, TRIMMED -> new RemoteReadException(ReadRefusal.FAILED, refusal.text());
         };

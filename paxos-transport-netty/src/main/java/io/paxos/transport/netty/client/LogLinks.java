@@ -10,8 +10,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +38,7 @@ final class LogLinks {
     private static final class LinkState {
         private final Map<Long, Request> requests = new HashMap<>();
         private int fetches;
-        private boolean isDisabled;
+        private @Nullable Page refusal;
 
         /** Whether the node served its log at its last answer. It stays set while the node is disconnected. */
         private boolean hasServed;
@@ -47,10 +49,15 @@ final class LogLinks {
     private final List<NodeConnection> links;
     private final List<LinkState> states = new ArrayList<>();
     private final int answerMillis;
+
+    /** Returns why every node refuses the login, or null. */
+    private final Supplier<@Nullable String> loginRefusal;
+
     private int current = NONE;
     private long lastId;
 
-    LogLinks(List<NodeConnection> links, int answerMillis) {
+    LogLinks(List<NodeConnection> links, int answerMillis, Supplier<@Nullable String> loginRefusal) {
+        this.loginRefusal = loginRefusal;
         this.links = links;
         this.answerMillis = answerMillis;
     }
@@ -69,7 +76,7 @@ final class LogLinks {
 
     /** Returns whether the node is connected, and has not refused to serve its log. */
     boolean serves(int link) {
-        return links.get(link).isOpen() && links.get(link).supportsLog() && !states.get(link).isDisabled;
+        return links.get(link).isOpen() && links.get(link).supportsLog() && states.get(link).refusal == null;
     }
 
     /** Returns whether the condition holds for each node that {@link #serves}. */
@@ -96,6 +103,10 @@ final class LogLinks {
     /** Returns the refusal if no node serves its log, or else null. A node that has served it may still return. */
     @Nullable
     Page refusalOfAll() {
+        String login = loginRefusal.get();
+        if (login != null) {
+            return Page.failed(0, LogStatus.DISABLED, login);
+        }
         int refusing = NONE;
         for (int link = size() - 1; link >= 0; link--) {
             boolean isOpen = links.get(link).isOpen();
@@ -104,7 +115,10 @@ final class LogLinks {
             }
             refusing = isOpen ? link : refusing;
         }
-        return refusing == NONE || isStarting() ? null : Page.disabled(0, node(refusing));
+        if (refusing == NONE || isStarting()) {
+            return null;
+        }
+        return Objects.requireNonNullElse(states.get(refusing).refusal, Page.disabled(0, node(refusing)));
     }
 
     boolean hasCapacity(int link, boolean isFetch) {
@@ -171,9 +185,9 @@ final class LogLinks {
         Request request = state.requests.remove(answer.id());
         if (request != null) {
             state.fetches -= request.isFetch ? 1 : 0;
-            state.isDisabled = answer.status() == LogStatus.DISABLED;
-            state.hasServed = !state.isDisabled;
-            request.receiver.onAnswer(state.isDisabled ? null : answer, nowMillis);
+            state.hasServed = answer.status() != LogStatus.DISABLED;
+            state.refusal = state.hasServed ? null : answer;
+            request.receiver.onAnswer(state.hasServed ? answer : null, nowMillis);
         }
     }
 
@@ -183,7 +197,7 @@ final class LogLinks {
         state.hasServed |= state.fetches > 0;
         state.requests.clear();
         state.fetches = 0;
-        state.isDisabled = false;
+        state.refusal = null;
         lost.forEach(request -> request.receiver.onAnswer(null, nowMillis));
     }
 }

@@ -18,8 +18,10 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.endpoint.EndpointConnection;
 import io.paxos.transport.netty.client.endpoint.EndpointContext;
+import io.paxos.transport.netty.client.endpoint.EndpointGuard;
 import io.paxos.transport.netty.client.endpoint.EndpointLimits;
 import io.paxos.transport.netty.client.endpoint.EndpointTls;
+import io.paxos.transport.netty.client.wire.ClientTlsDetector;
 import io.paxos.transport.netty.client.wire.HandshakeExecutor;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
@@ -68,6 +70,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
     private final @Nullable EventLoopGroup ownGroup;
     private final ChannelGroup acceptedChannels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final HandshakeExecutor handshakes;
+    private final boolean tlsOptional;
     private final Channel server;
     private final Runnable stopWatchingLeader;
     private final Future<?> stallChecks;
@@ -81,13 +84,16 @@ public final class NettyClientEndpoint implements AutoCloseable {
             EndpointLimits limits,
             Map<NodeId, Address> addresses,
             boolean logReads,
+            @Nullable EndpointGuard guard,
             @Nullable TlsFactory tls,
+            boolean tlsOptional,
             Sockets sockets,
             @Nullable EventLoopGroup sharedGroup)
             throws IOException {
         String threadName = "paxos-" + gateway.node() + "-clients";
         context = new EndpointContext(
-                gateway, limits, new TreeMap<>(addresses), new RateLimitedLog(LOG, System::nanoTime), logReads);
+                gateway, limits, new TreeMap<>(addresses), new RateLimitedLog(LOG, System::nanoTime), logReads, guard);
+        this.tlsOptional = tlsOptional;
         handshakes = new HandshakeExecutor(threadName);
         EventLoopGroup group = sharedGroup != null
                 ? sharedGroup
@@ -101,7 +107,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
             }
             throw failed;
         }
-        warnIfUnprotected(context, localAddress(), tls);
+        warnIfUnprotected(context, localAddress(), tlsOptional ? null : tls);
         Address boundAddress = new Address(
                 address.isWildcard() ? "0.0.0.0" : address.host(),
                 localAddress().getPort());
@@ -152,7 +158,9 @@ public final class NettyClientEndpoint implements AutoCloseable {
                             return;
                         }
                         KeepAlive.CLIENTS.applyTo(channel);
-                        if (tls != null) {
+                        if (tls != null && tlsOptional) {
+                            channel.pipeline().addLast(new ClientTlsDetector(tls, handshakes, (any, usesTls) -> true));
+                        } else if (tls != null) {
                             handshakes.addTls(channel, tls.newEngine("", 0));
                         }
                         channel.pipeline().addLast(new EndpointConnection(context));
@@ -171,7 +179,12 @@ public final class NettyClientEndpoint implements AutoCloseable {
 
     private static void warnIfUnprotected(
             EndpointContext context, InetSocketAddress address, @Nullable TlsFactory tls) {
-        if (tls == null && !address.getAddress().isLoopbackAddress()) {
+        if (tls != null || address.getAddress().isLoopbackAddress()) {
+            return;
+        }
+        if (context.guard() != null) {
+            LOG.warn("{}: listening on {} without TLS: passwords travel in clear text", context.name(), address);
+        } else {
             LOG.warn(
                     "{}: listening on {} without TLS: any host that reaches this port can read and change"
                             + " the state; call tls(...), or use a trusted network",
@@ -191,6 +204,14 @@ public final class NettyClientEndpoint implements AutoCloseable {
      */
     public Optional<Instant> certificateExpiry() {
         return fileTls == null ? Optional.empty() : fileTls.certificateExpiry();
+    }
+
+    /**
+     * Lets the {@linkplain NettyClientEndpointBuilder#guard guard} check every connected client again, in the
+     * background. Call it after users have changed. The endpoint closes each connection whose result differs.
+     */
+    public void recheckLogins() {
+        context.recheckLogins();
     }
 
     /** Returns the number of connected clients. */
@@ -238,6 +259,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
             EventLoops.awaitClosed(acceptedChannels, CLOSE_SECONDS_MAX);
         }
         handshakes.shutDown();
+        Optional.ofNullable(context.guard()).ifPresent(EndpointGuard::shutDown);
         EventLoopGroup loops = ownGroup;
         if (loops != null) {
             EventLoops.shutDown(loops, CLOSE_SECONDS_MAX);

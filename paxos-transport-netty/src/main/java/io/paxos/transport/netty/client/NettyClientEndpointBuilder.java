@@ -4,9 +4,14 @@ package io.paxos.transport.netty.client;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.ClientGateway;
 import io.paxos.model.NodeId;
+import io.paxos.session.SessionTable;
+import io.paxos.transport.netty.ClientGuard;
+import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.client.endpoint.EndpointGuard;
 import io.paxos.transport.netty.client.endpoint.EndpointLimits;
 import io.paxos.transport.netty.client.endpoint.EndpointTls;
+import io.paxos.transport.netty.client.endpoint.SessionQuota;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.NativeSockets;
@@ -20,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +52,9 @@ public final class NettyClientEndpointBuilder {
     private int helloTimeoutMillis = EndpointLimits.DEFAULT.helloTimeoutMillis();
     private int ioThreads = EndpointLimits.DEFAULT.ioThreads();
     private boolean logReads;
+    private boolean tlsOptional;
+    private @Nullable ClientGuard guard;
+    private int userSessionsMax = SessionQuota.SESSIONS_DEFAULT;
     private @Nullable Sockets sockets;
     private @Nullable EventLoopGroup eventLoopGroup;
 
@@ -104,6 +113,32 @@ public final class NettyClientEndpointBuilder {
         return this;
     }
 
+    /**
+     * Sets whether an endpoint with TLS also accepts plain TCP. Use it only while clients move to TLS. Default: false.
+     */
+    public NettyClientEndpointBuilder tlsOptional(boolean optional) {
+        tlsOptional = optional;
+        return this;
+    }
+
+    /**
+     * Lets a guard decide on each client and its right. The endpoint then keeps the sessions of different users apart.
+     * Give all nodes the same guard. By default, every client may do everything, and a client that logs in is refused.
+     */
+    public NettyClientEndpointBuilder guard(ClientGuard guard) {
+        this.guard = Objects.requireNonNull(guard, "guard");
+        return this;
+    }
+
+    /**
+     * Sets how many sessions each user of a {@link #guard} may have in the cluster. A user that opens sessions through
+     * several nodes at once can exceed it by up to 4,096 for each further node. Range: 1 to 65,536. Default: 16,384.
+     */
+    public NettyClientEndpointBuilder userSessionsMax(int sessions) {
+        userSessionsMax = sessions;
+        return this;
+    }
+
     /** Sets the time between two reads of the TLS files. Range: 10 ms to 1 hour. Default: 60 s. */
     public NettyClientEndpointBuilder tlsReloadInterval(Duration interval) {
         tlsReloadMillis =
@@ -113,7 +148,7 @@ public final class NettyClientEndpointBuilder {
 
     /**
      * Sets whether clients may read and hold the log, through {@link PaxosClient#reader}. The log reveals the commands
-     * of all clients. Default: false.
+     * of all clients. With a {@link #guard}, a client also needs {@link ClientRight#ADMIN}. Default: false.
      */
     public NettyClientEndpointBuilder logReads(boolean enabled) {
         logReads = enabled;
@@ -248,11 +283,19 @@ public final class NettyClientEndpointBuilder {
                 helloTimeoutMillis,
                 ioThreads,
                 bufferBytesMax);
+        SettingRange.require("userSessionsMax", userSessionsMax, 1, SessionTable.CLIENT_SESSIONS_MAX);
         TlsFactory tls = credentials == null
                 ? contextTls
-                : new EndpointTls(node.node(), addresses.getOrDefault(node.node(), bind), credentials, tlsReloadMillis);
+                : new EndpointTls(
+                        node.node(),
+                        "client port",
+                        addresses.getOrDefault(node.node(), bind),
+                        credentials,
+                        tlsReloadMillis);
         EventLoopGroup loops = sockets == null ? SharedLoops.unwrap(eventLoopGroup) : eventLoopGroup;
         Sockets selected = sockets != null ? sockets : NativeSockets.suits(loops) ? Sockets.preferred() : Sockets.NIO;
-        return new NettyClientEndpoint(bind, node, limits, addresses, logReads, tls, selected, loops);
+        EndpointGuard logins = guard == null ? null : new EndpointGuard(guard, node, userSessionsMax);
+        return new NettyClientEndpoint(
+                bind, node, limits, addresses, logReads, logins, tls, tlsOptional, selected, loops);
     }
 }

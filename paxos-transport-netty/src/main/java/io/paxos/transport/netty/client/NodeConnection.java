@@ -16,6 +16,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.NodeLimits;
 import io.paxos.session.client.RetryBackoff;
+import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
@@ -100,6 +101,8 @@ final class NodeConnection {
     private NodeId node = NodeId.NONE;
     private LeaderHint reportedLeader = LeaderHint.NONE;
     private int version;
+    private ClientRight right = ClientRight.ADMIN;
+    private boolean isLoginRefused;
     private NodeLimits limits = NodeLimits.NONE;
 
     /** Why the client moved its session away from this node, or null if it has not. */
@@ -150,6 +153,16 @@ final class NodeConnection {
 
     boolean supportsLog() {
         return version >= ClientCodec.VERSION_WITH_LOG;
+    }
+
+    /** Returns the right of the latest login. A node without users allows everything. */
+    ClientRight right() {
+        return right;
+    }
+
+    /** Returns whether the latest attempt to connect has ended with a refused login. */
+    boolean isLoginRefused() {
+        return isLoginRefused;
     }
 
     /** Returns whether the first attempt to connect is still in progress. */
@@ -326,6 +339,7 @@ final class NodeConnection {
 
     private void onLost(String why, long nowMillis) {
         boolean wasOpen = state == State.OPEN;
+        isLoginRefused = false;
         state = State.WAITING;
         leaveReason = null;
         hostAddresses.onFailure(why);
@@ -368,6 +382,7 @@ final class NodeConnection {
     private final class Connection extends ByteToMessageDecoder {
         private int frameLength;
         private FoundingId founding = FoundingId.NONE;
+        private ClientRight grantedRight = ClientRight.ADMIN;
 
         private boolean isCurrent(ChannelHandlerContext ctx) {
             return channel == ctx.channel();
@@ -380,8 +395,12 @@ final class NodeConnection {
                 return;
             }
             state = State.GREETING;
+            ClientMessage.Login login = settings.login();
+            if (login != null) {
+                frames.add(login);
+            }
             frames.add(new ClientMessage.Hello(
-                    ClientCodec.VERSION_MIN,
+                    login == null ? ClientCodec.VERSION_MIN : ClientCodec.VERSION_WITH_LOGIN,
                     ClientCodec.VERSION_MAX,
                     settings.frameBytesMax(),
                     settings.cluster(),
@@ -417,6 +436,7 @@ final class NodeConnection {
             if (message instanceof ClientMessage.Refusal refusal) {
                 LOG.debug("{}: refused by {}: {}", settings.name(), address, refusal);
                 onLost("refused, " + refusal.reason() + ": " + refusal.text(), settings.nowMillis());
+                isLoginRefused = refusal.reason() == ClientMessage.Reason.LOGIN;
             } else if (state == State.OPEN) {
                 if (message instanceof ClientMessage.Leader report) {
                     reportedLeader = report.leader();
@@ -426,6 +446,8 @@ final class NodeConnection {
                 owner.onRedirected(redirect.leader());
             } else if (message instanceof ClientMessage.Founded founded) {
                 founding = founded.founding();
+            } else if (message instanceof ClientMessage.LoggedIn loggedIn) {
+                grantedRight = loggedIn.right();
             } else if (message instanceof ClientMessage.Welcome welcome) {
                 String objection = owner.admit(index, welcome, founding);
                 if (objection != null) {
@@ -434,6 +456,8 @@ final class NodeConnection {
                 }
                 state = State.OPEN;
                 version = welcome.version();
+                right = grantedRight;
+                isLoginRefused = false;
                 reportedLeader = welcome.leader();
                 node = welcome.node();
                 limits = new NodeLimits(
@@ -494,7 +518,8 @@ final class NodeConnection {
                 onLost(
                         state == State.OPEN
                                 ? "the node closed the connection"
-                                : "closed before the welcome; " + PORT_HINT,
+                                : "closed before the welcome; " + PORT_HINT
+                                        + (settings.login() == null ? "" : "; older releases have no logins"),
                         settings.nowMillis());
                 owner.onReadComplete();
             }

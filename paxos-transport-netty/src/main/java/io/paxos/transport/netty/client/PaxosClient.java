@@ -380,6 +380,7 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
      * @param timeout from 1 ms to 1 day
      * @throws NoLeaderException if the time is up, or the caller was interrupted. The message has the last failure of
      *     each address
+     * @throws LoginRefusedException if every node refuses the login
      * @throws NodeClosedException if the client is closed
      */
     @Override

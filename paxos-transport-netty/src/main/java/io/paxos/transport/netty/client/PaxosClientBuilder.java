@@ -4,12 +4,14 @@ package io.paxos.transport.netty.client;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.NettyVersion;
 import io.paxos.transport.netty.connect.SettingRange;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +34,7 @@ public final class PaxosClientBuilder {
     private String cluster = "";
     private String name = "paxos-client-" + CLIENT_COUNTER.incrementAndGet();
     private @Nullable TlsFactory tls;
+    private ClientMessage.@Nullable Login login;
     private Sockets sockets;
     private HostAddresses.Resolver resolver = InetAddress::getAllByName;
     private @Nullable Executor executor;
@@ -99,6 +102,22 @@ public final class PaxosClientBuilder {
     /** Enables TLS with a context. A node's certificate must match the host of its {@link #address}. */
     public PaxosClientBuilder tls(SSLContext context) {
         tls = TlsFactory.forClient(context);
+        return this;
+    }
+
+    /**
+     * Logs in on every connection. Without {@link #tls}, the password travels in clear text. A node without a
+     * {@linkplain NettyClientEndpointBuilder#guard guard} refuses the client. By default, the client is the user
+     * {@code default}.
+     *
+     * <p>While all nodes refuse the login, calls fail at once, and watches end. The client keeps trying to connect.
+     * Commands that the login does not allow are refused as {@code INVALID}.
+     *
+     * @param user 1 to 64 printable ASCII characters without a space
+     * @param password at most 4,000 bytes in UTF-8
+     */
+    public PaxosClientBuilder login(String user, String password) {
+        login = new ClientMessage.Login(user, password.getBytes(StandardCharsets.UTF_8));
         return this;
     }
 
@@ -258,6 +277,7 @@ public final class PaxosClientBuilder {
                 cluster,
                 name,
                 tls,
+                login,
                 sockets,
                 resolver,
                 executor,

@@ -110,7 +110,15 @@ final class PendingRead implements Runnable {
         return new ReadResult<>(answer.bytes(), answer.slot(), ageOf(answer));
     }
 
+    /** Returns the answer for a client whose login is refused. No node sends a negative slot. */
+    static ReadAnswer denial(String text) {
+        return new ReadAnswer(0, ReadStatus.FAILED, -1, -1, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
     static RemoteReadException failureOf(ReadAnswer answer) {
+        if (answer.slot() < 0) {
+            return RemoteReadException.permanent(new String(answer.bytes(), StandardCharsets.US_ASCII));
+        }
         return new RemoteReadException(
                 answer.status().refusal(), new String(answer.bytes(), StandardCharsets.US_ASCII));
     }

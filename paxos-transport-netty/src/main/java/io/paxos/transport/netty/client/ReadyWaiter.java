@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.Outcome;
 import io.paxos.PaxosException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -21,8 +22,9 @@ record ReadyWaiter(long deadlineMillis, CompletableFuture<Optional<Outcome>> fai
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             fail(Outcome.Reason.NO_LEADER, "interrupted before the client was ready");
-        } catch (ExecutionException impossible) {
-            throw new IllegalStateException("the future of awaitReady failed unexpectedly", impossible);
+        } catch (ExecutionException refused) {
+            throw new LoginRefusedException(
+                    String.valueOf(Objects.requireNonNull(refused.getCause()).getMessage()));
         }
         failure.join().ifPresent(Outcome::resultOrThrow);
     }
@@ -33,6 +35,10 @@ record ReadyWaiter(long deadlineMillis, CompletableFuture<Optional<Outcome>> fai
 
     void onTimeout(String addresses) {
         fail(Outcome.Reason.NO_LEADER, "no reachable node knows a leader: " + addresses);
+    }
+
+    void onLoginRefused(String text) {
+        failure.completeExceptionally(new LoginRefusedException(text));
     }
 
     void onClosed() {

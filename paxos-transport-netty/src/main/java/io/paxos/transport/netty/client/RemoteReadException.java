@@ -26,8 +26,8 @@ public final class RemoteReadException extends PaxosException {
         this.isTransient = isTransient;
     }
 
-    /** Returns the failure of a request about the log, if no node serves its log. */
-    static RemoteReadException logNotServed(String message) {
+    /** Returns the failure of a request that no node allows, because of the login or because none serves its log. */
+    static RemoteReadException permanent(String message) {
         return new RemoteReadException(ReadRefusal.FAILED, message, false);
     }
 

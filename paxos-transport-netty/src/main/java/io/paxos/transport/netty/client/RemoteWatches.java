@@ -86,6 +86,10 @@ final class RemoteWatches {
         }
     }
 
+    void failAll(RemoteReadException failure) {
+        List.copyOf(stateByWatch.keySet()).forEach(watch -> fail(watch, failure));
+    }
+
     private void fail(QueryWatch watch, RemoteReadException failure) {
         remove(watch);
         completer.add(() -> watch.end(failure));

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
+import io.paxos.session.SessionUser;
 import io.paxos.session.client.ClientSession;
 import io.paxos.session.client.RetryBackoff;
 import io.paxos.transport.netty.client.wire.ClientMessage;
@@ -44,7 +45,13 @@ final class SessionRouter implements ClientSession.Port {
                 settings.sessionSettings(),
                 settings.newRetryBudget(2 * settings.commandsMax()),
                 new RetryBackoff(settings.retryMillisMin(), settings.retryMillisMax(), random.nextLong()),
-                random::nextLong);
+                () -> nextUnreserved(random));
+    }
+
+    /** Returns random bits that every node accepts as the tag of a session. */
+    private static long nextUnreserved(SecureRandom random) {
+        long bits = random.nextLong();
+        return SessionUser.isReserved(new SessionId(0, bits)) ? ~bits : bits;
     }
 
     ClientSession session() {

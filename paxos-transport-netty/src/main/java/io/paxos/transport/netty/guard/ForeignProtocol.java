@@ -2,8 +2,11 @@
 package io.paxos.transport.netty.guard;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Guesses the protocol of an unexpected connection from its first bytes, for the log. */
 public final class ForeignProtocol {
@@ -35,9 +38,11 @@ public final class ForeignProtocol {
 
     private ForeignProtocol() {}
 
-    /** Names the likely protocol and shows the first received bytes. */
-    public static String describe(byte[] firstBytes) {
-        String text = new String(firstBytes, StandardCharsets.ISO_8859_1);
+    /** Names the likely protocol and shows the first received bytes, but no password after {@code AUTH}. */
+    public static String describe(byte[] received) {
+        String text = new String(received, StandardCharsets.ISO_8859_1);
+        Matcher login = Pattern.compile("(?i)AUTH").matcher(text);
+        byte[] firstBytes = login.find() ? Arrays.copyOf(received, login.end()) : received;
         for (Map.Entry<String, String> prefix : PROTOCOL_BY_PREFIX) {
             if (text.startsWith(prefix.getKey())) {
                 return "it looks like " + prefix.getValue() + ": " + formatBytes(firstBytes);

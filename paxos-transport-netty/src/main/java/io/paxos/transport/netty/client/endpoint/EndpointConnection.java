@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The server side of a client's connection. {@link ClientMessage} describes the hello and the other messages.
  * <pre>
- * AWAITING_HELLO ── hello accepted ──▶ SERVING ── protocol violation, unread answers ──▶ CLOSED
- * AWAITING_HELLO ── hello refused, missing or malformed ───────────────────────────────▶ CLOSED
+ * AWAITING_HELLO ── hello ──▶ CHECKING_LOGIN ── accepted ──▶ SERVING
+ * any state ── refusal, timeout, protocol violation, unread answers ──▶ CLOSED
  * </pre>
  *
  * <p>{@link EndpointRequests} passes the requests to the node. The node's threads queue the answers, and one task of
@@ -43,6 +43,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     private enum State {
         AWAITING_HELLO,
+        CHECKING_LOGIN,
         SERVING,
         CLOSED
     }
@@ -58,6 +59,9 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     @SuppressWarnings("NullAway.Init") // handlerAdded sets it
     private EndpointRequests requests;
+
+    @SuppressWarnings("NullAway.Init") // handlerAdded sets it
+    private EndpointLogin login;
 
     @SuppressWarnings("NullAway.Init") // handlerAdded sets it
     private volatile ChannelHandlerContext context;
@@ -87,6 +91,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         context = ctx;
         memory = endpoint.memory()
                 .open(ctx.channel(), new MemoryUse(), endpoint.limits().frameBytesMax());
+        login = new EndpointLogin(endpoint, ctx.channel(), refusal -> refuseClient(ctx, refusal));
         requests = new EndpointRequests(endpoint, this, ctx.channel(), memory);
     }
 
@@ -100,6 +105,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private void onHandshakeFailed(String why) {
         if (state == State.AWAITING_HELLO) {
             closeUnidentified(context, why);
+        } else if (state == State.CHECKING_LOGIN) {
+            refuseClient(context, new ClientMessage.Refusal(Reason.CLOSING, "the check of the login took too long"));
         }
     }
 
@@ -109,6 +116,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         close(ctx);
         handshake.end(ctx.channel());
         endpoint.onConnectionClosed(this);
+        login.cancel();
         requests.clear();
     }
 
@@ -174,7 +182,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         if (state == State.CLOSED) {
             in.skipBytes(in.readableBytes());
-        } else if (state == State.SERVING && !(requests.isWithinLimits() && memory.mayProcess())) {
+        } else if (state == State.CHECKING_LOGIN
+                || (state == State.SERVING && !(requests.isWithinLimits() && memory.mayProcess()))) {
             decodingPaused = true;
             return; // the bytes stay in the buffer until reading resumes
         } else if (state == State.AWAITING_HELLO && !handshake.checkMagic(in)) {
@@ -209,26 +218,37 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             requests.serve(message);
         } else if (message instanceof ClientMessage.Hello hello) {
             answerHello(ctx, hello);
-        } else {
+        } else if (!(message instanceof ClientMessage.Login first && login.offer(first))) {
             closeUnidentified(ctx, "expected a hello, but received " + ClientMessageKind.of(message));
         }
     }
 
     private void answerHello(ChannelHandlerContext ctx, ClientMessage.Hello hello) {
-        handshake.end(ctx.channel());
         clientName = hello.name();
         version = Math.min(hello.versionMax(), ClientCodec.VERSION_MAX);
         ClientMessage.Refusal mismatch = handshake.refusalIfIncompatible(hello, version);
         if (mismatch != null) {
-            refuseHello(ctx, mismatch.reason(), mismatch.text());
-        } else if (mustRedirect()) {
+            refuseClient(ctx, mismatch);
+            return;
+        }
+        state = State.CHECKING_LOGIN;
+        login.check(() -> welcome(ctx, hello));
+        if (state == State.CHECKING_LOGIN) {
+            ctx.channel().config().setAutoRead(false);
+        }
+    }
+
+    private void welcome(ChannelHandlerContext ctx, ClientMessage.Hello hello) {
+        if (state != State.CHECKING_LOGIN) {
+            return;
+        }
+        handshake.end(ctx.channel());
+        if (mustRedirect()) {
             redirect(ctx);
         } else if (!endpoint.admit(this)) {
-            refuseHello(
-                    ctx,
-                    Reason.TOO_MANY_CONNECTIONS,
-                    "the node has reached connectionsMax, which is "
-                            + endpoint.limits().connectionsMax());
+            String text = "the node has reached connectionsMax, which is "
+                    + endpoint.limits().connectionsMax();
+            refuseClient(ctx, new ClientMessage.Refusal(Reason.TOO_MANY_CONNECTIONS, text));
         } else {
             state = State.SERVING;
             if (version >= ClientCodec.VERSION_WITH_WATCHES) {
@@ -240,8 +260,14 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             if (version >= ClientCodec.VERSION_WITH_FOUNDING && !founding.isNone()) {
                 frames.add(new ClientMessage.Founded(founding));
             }
+            if (version >= ClientCodec.VERSION_WITH_LOGIN && endpoint.guard() != null) {
+                frames.add(new ClientMessage.LoggedIn(login.right()));
+            }
             frames.add(endpoint.newWelcome(version));
             frames.flush(ctx.channel());
+            if (!ctx.channel().config().isAutoRead()) {
+                updateAutoRead();
+            }
         }
     }
 
@@ -259,9 +285,22 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         refuse(ctx, Reason.REMOVED, endpoint.gateway().node() + " was removed from the cluster");
     }
 
-    private void refuseHello(ChannelHandlerContext ctx, Reason reason, String text) {
-        warn(RateLimitedLog.Kind.REFUSED, "refused client '" + clientName + "' from " + remote + ": " + text);
-        refuse(ctx, reason, text);
+    private void refuseClient(ChannelHandlerContext ctx, ClientMessage.Refusal refusal) {
+        if (state == State.CLOSED) {
+            return;
+        }
+        warn(RateLimitedLog.Kind.REFUSED, "refused client '" + clientName + "' from " + remote + ": " + refusal.text());
+        boolean isUnknownToClient = refusal.reason() == Reason.LOGIN && version < ClientCodec.VERSION_WITH_LOGIN;
+        refuse(ctx, isUnknownToClient ? Reason.VERSION : refusal.reason(), refusal.text());
+    }
+
+    /** Lets the guard check the client again. Any thread may call this. */
+    void recheckLogin() {
+        runOnLoop(ctx -> login.recheck());
+    }
+
+    EndpointLogin login() {
+        return login;
     }
 
     /** Returns the protocol version of this connection. */

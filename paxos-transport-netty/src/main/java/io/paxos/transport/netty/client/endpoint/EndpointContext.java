@@ -27,6 +27,7 @@ public final class EndpointContext {
     private final RateLimitedLog warnings;
     private final MemoryBudget memory;
     private final @Nullable ServedLog log;
+    private final @Nullable EndpointGuard guard;
     private final UnidentifiedConnections unidentified;
     private final Set<EndpointConnection> admittedConnections = ConcurrentHashMap.newKeySet();
     private final AtomicLong queuedResultBytes = new AtomicLong();
@@ -37,13 +38,16 @@ public final class EndpointContext {
      *
      * @param addresses where clients reach each node; used if the replicated log has no such address for the node
      * @param logReads whether clients may read the log
+     * @param guard null to serve every client
      */
     public EndpointContext(
             ClientGateway gateway,
             EndpointLimits limits,
             Map<NodeId, Address> addresses,
             RateLimitedLog warnings,
-            boolean logReads) {
+            boolean logReads,
+            @Nullable EndpointGuard guard) {
+        this.guard = guard;
         this.gateway = gateway;
         this.limits = limits;
         this.addresses = addresses;
@@ -77,6 +81,19 @@ public final class EndpointContext {
     @Nullable
     ServedLog log() {
         return log;
+    }
+
+    /** Returns the guard, or null if the endpoint serves every client. */
+    public @Nullable EndpointGuard guard() {
+        return guard;
+    }
+
+    /** Lets the guard check every client again. */
+    public void recheckLogins() {
+        if (guard != null) {
+            guard.invalidateVerdicts();
+            admittedConnections.forEach(EndpointConnection::recheckLogin);
+        }
     }
 
     RateLimitedLog warnings() {

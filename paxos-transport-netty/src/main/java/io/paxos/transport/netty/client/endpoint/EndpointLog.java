@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client.endpoint;
 import io.netty.channel.Channel;
 import io.paxos.LogReader;
 import io.paxos.model.Position;
+import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.wire.ClientMessage.Fetch;
 import io.paxos.transport.netty.client.wire.ClientMessage.Hold;
 import io.paxos.transport.netty.client.wire.ClientMessage.Locate;
@@ -81,6 +82,11 @@ final class EndpointLog {
     }
 
     private @Nullable ServedLog logOrRefuse(long id) {
+        String denial = connection.login().denialOf("the log", ClientRight.ADMIN);
+        if (denial != null) {
+            connection.enqueue(Page.failed(id, LogStatus.DISABLED, denial));
+            return null;
+        }
         ServedLog log = endpoint.log();
         if (log == null) {
             connection.enqueue(Page.disabled(id, endpoint.gateway().node()));

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client.endpoint;
 
+import io.paxos.model.Command;
 import io.paxos.model.SessionId;
+import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.session.SessionUser;
 import io.paxos.session.client.RejectionFence;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import java.util.ArrayDeque;
@@ -45,6 +48,7 @@ final class EndpointSession implements SessionReceiver {
     }
 
     private final SessionId id;
+    private final SessionId idInLog;
     private final EndpointConnection connection;
     private final ArrayDeque<Run> inFlight = new ArrayDeque<>();
 
@@ -62,13 +66,42 @@ final class EndpointSession implements SessionReceiver {
      */
     private ClientMessage.@Nullable Rejected deferredRejection;
 
-    EndpointSession(SessionId id, EndpointConnection connection) {
+    EndpointSession(SessionId id, SessionId idInLog, EndpointConnection connection) {
+        this.idInLog = idInLog;
         this.id = id;
         this.connection = connection;
     }
 
+    /** Returns the id that the client has chosen. */
     SessionId id() {
         return id;
+    }
+
+    /** See {@link SessionUser#idInLog}. */
+    SessionId idInLog() {
+        return idInLog;
+    }
+
+    /** Returns the form in which a command of the client enters the log. */
+    Command inLog(Command sent, SessionUser user) {
+        if (user.isDefault()) {
+            return sent;
+        }
+        byte[] payload = sent.kind() == Command.Kind.SESSION_OPEN ? openingInLog(sent.payload(), user) : sent.payload();
+        return new Command(sent.kind(), idInLog, sent.boot(), sent.sequence(), sent.acknowledgedBelow(), payload);
+    }
+
+    private static byte[] openingInLog(byte[] sent, SessionUser user) {
+        try {
+            return user.openingInLog(SessionOpening.decode(sent)).encode();
+        } catch (IllegalArgumentException malformed) {
+            return sent; // the session table refuses it
+        }
+    }
+
+    /** Answers a command that does not enter the log. */
+    void answer(Command command, SessionResult.Status status) {
+        results(List.of(new SessionResult(command.sequence(), status, null, new byte[0])));
     }
 
     // ---- threads of the node ----------------------------------------------------------------------------------------

@@ -4,11 +4,14 @@ package io.paxos.transport.netty.client.endpoint;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult;
+import io.paxos.session.SessionUser;
+import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +21,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client sessions that are <em>attached</em> through one connection, which means that the connection carries their
  * commands and results. Runs on the event loop.
+ *
+ * <p>The client and the log have different ids for the session of a named user; see {@link SessionUser}. Only this
+ * class translates them, so a client cannot name the session of another user.
  */
 final class EndpointSessions {
     private final EndpointContext endpoint;
     private final EndpointConnection connection;
     private final CommandIntake intake;
+
+    /** The sessions by the id that the client has chosen. */
     private final Map<SessionId, EndpointSession> sessions = new LinkedHashMap<>();
+
+    private final Map<SessionId, EndpointSession> sessionsByIdInLog = new HashMap<>();
     private final EndpointSession.Load load = new EndpointSession.Load();
 
     /**
@@ -56,37 +66,58 @@ final class EndpointSessions {
         if (sessions.size() >= endpoint.limits().sessionsMax()) {
             return "more than " + endpoint.limits().sessionsMax() + " sessions";
         }
-        EndpointSession session = new EndpointSession(id, connection);
+        String denial = connection.login().denialOf("a command", ClientRight.WRITE);
+        if (denial != null) {
+            connection.enqueue(new ClientMessage.Ended(id, denial));
+            return null;
+        }
+        EndpointSession session =
+                new EndpointSession(id, connection.login().user().idInLog(id), connection);
         sessions.put(id, session);
+        if (isForbidden(id)) {
+            session.attached(1, List.of());
+            return null;
+        }
+        sessionsByIdInLog.put(session.idInLog(), session);
         try {
-            endpoint.gateway().attach(id, boot, session);
+            endpoint.gateway().attach(session.idInLog(), boot, session);
         } catch (IllegalArgumentException refused) {
             return "session " + id + ", " + refused.getMessage();
         }
         return null;
     }
 
+    /**
+     * Returns whether the default user has chosen an id that is reserved for named users. Such a session appears to
+     * have expired. A client of an older release that picks one at random thus picks another.
+     */
+    private boolean isForbidden(SessionId id) {
+        return endpoint.guard() != null && connection.login().user().isDefault() && SessionUser.isReserved(id);
+    }
+
     void detach(SessionId id) {
         EndpointSession session = sessions.get(id);
         if (session != null) {
             forget(session);
-            endpoint.gateway().detach(id, session);
+            endpoint.gateway().detach(session.idInLog(), session);
         }
     }
 
     /** Detaches all sessions, after the connection has closed. */
     void detachAll() {
         for (EndpointSession session : sessions.values()) {
-            endpoint.gateway().detach(session.id(), session);
+            endpoint.gateway().detach(session.idInLog(), session);
         }
         sessions.clear();
+        sessionsByIdInLog.clear();
     }
 
     /** Removes the session, including its commands that the node has not accepted yet. */
     private void forget(EndpointSession session) {
         sessions.remove(session.id());
+        sessionsByIdInLog.remove(session.idInLog());
         session.releaseAll(load);
-        intake.dropCommandsOf(session.id());
+        intake.dropCommandsOf(session.idInLog());
     }
 
     /**
@@ -107,17 +138,28 @@ final class EndpointSessions {
             if (!isAllowedFromClient(command)) {
                 return "a " + command;
             }
-            session.countInFlight(command.sequence(), command.payload().length, !sameSession, load);
-            intake.add(command);
+            if (isForbidden(session.id())) {
+                session.answer(command, SessionResult.Status.EXPIRED);
+            } else if (command.kind() == Command.Kind.SESSION_OPEN && !reserveOpening(session)) {
+                session.answer(command, SessionResult.Status.REFUSED_TOO_MANY_SESSIONS);
+            } else {
+                session.countInFlight(command.sequence(), command.payload().length, !sameSession, load);
+                intake.add(session.inLog(command, connection.login().user()));
+            }
         }
         return null;
+    }
+
+    private boolean reserveOpening(EndpointSession session) {
+        EndpointGuard guard = endpoint.guard();
+        return guard == null || guard.quota().reserve(connection.login().user(), session.idInLog());
     }
 
     /** Rejects the first invalid command of each session. Returns the commands that may still reach the log. */
     List<Command> rejectInvalid(List<Command> commands) {
         List<Command> valid = new ArrayList<>();
         for (Command command : commands) {
-            EndpointSession session = sessions.get(command.session());
+            EndpointSession session = sessionsByIdInLog.get(command.session());
             if (session == null || session.fence().isBlocked(command.sequence())) {
                 continue;
             }
@@ -139,8 +181,8 @@ final class EndpointSessions {
         EndpointSession session = null;
         for (int i = 0; i < commands.size(); i++) {
             Command command = commands.get(i);
-            if (session == null || !session.id().equals(command.session())) {
-                session = sessions.get(command.session());
+            if (session == null || !session.idInLog().equals(command.session())) {
+                session = sessionsByIdInLog.get(command.session());
             }
             if (session != null) {
                 session.fence().onForwarded(command.sequence());

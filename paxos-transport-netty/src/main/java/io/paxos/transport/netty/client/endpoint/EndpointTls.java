@@ -22,15 +22,22 @@ import org.slf4j.LoggerFactory;
 public final class EndpointTls implements TlsFactory, EndpointStatus {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
 
+    private final String port;
     private final String owner;
     private final EndpointRules rules;
     private final CertificateReloader reloader;
     private final int reloadMillis;
     private final ScheduledThreadPoolExecutor reloads;
 
-    /** Creates no thread yet. The address is the one that the endpoint advertises to clients. */
-    public EndpointTls(NodeId node, Address address, TlsCredentials initial, int reloadMillis) {
-        this.owner = node + ", client port";
+    /**
+     * Creates no thread yet.
+     *
+     * @param port names the port in messages, such as "client port"
+     * @param address the address that the endpoint advertises to clients
+     */
+    public EndpointTls(NodeId node, String port, Address address, TlsCredentials initial, int reloadMillis) {
+        this.port = port;
+        this.owner = node + ", " + port;
         this.rules = new EndpointRules(address.isWildcard() ? null : address.host());
         this.reloader = new CertificateReloader(owner, "TLS is on", initial, rules, InstantSource.system());
         this.reloadMillis = reloadMillis;
@@ -71,7 +78,7 @@ public final class EndpointTls implements TlsFactory, EndpointStatus {
     @Override
     public List<String> problems() {
         return reloader.problems().stream()
-                .map(problem -> "TLS of the client port: " + problem)
+                .map(problem -> "TLS of the " + port + ": " + problem)
                 .toList();
     }
 }

@@ -44,6 +44,9 @@ public final class ClientCodec {
     /** The first protocol version with {@link ClientMessage.Fetch} and the other messages about the log. */
     public static final int VERSION_WITH_LOG = 4;
 
+    /** The first protocol version with {@link ClientMessage.Login}. */
+    public static final int VERSION_WITH_LOGIN = 4;
+
     /** The newest protocol version. */
     public static final int VERSION_MAX = 4;
 

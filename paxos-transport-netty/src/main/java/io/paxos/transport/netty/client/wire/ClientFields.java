@@ -124,7 +124,7 @@ public final class ClientFields {
         if (message instanceof ClientMessage.Ping || message instanceof ClientMessage.Unsubscribe) {
             return 8;
         }
-        return LogFields.length(message);
+        return LoginFields.handles(message) ? LoginFields.length(message) : LogFields.length(message);
     }
 
     static long textLength(String text) {
@@ -200,6 +200,8 @@ public final class ClientFields {
             out.putLong(ping.nonce());
         } else if (message instanceof ClientMessage.Pong pong) {
             out.putLong(pong.nonce()).putLong(pong.agreedTimeMillis());
+        } else if (LoginFields.handles(message)) {
+            LoginFields.write(message, out);
         } else {
             writeSessionMessage(message, out);
         }
@@ -295,6 +297,8 @@ public final class ClientFields {
             case LOCATE -> new ClientMessage.Locate(in.getLong(), readFlag(in));
             case HOLD -> LogFields.readHold(in);
             case PAGE -> LogFields.readPage(in);
+            case LOGIN -> new ClientMessage.Login(readText(in), readBytes(in));
+            case LOGGED_IN -> LoginFields.readLoggedIn(in);
             case PING -> new ClientMessage.Ping(in.getLong());
             case PONG -> new ClientMessage.Pong(in.getLong(), requireNotNegative("agreed time", in.getLong()));
         };

@@ -12,7 +12,9 @@ import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.ClientRight;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,6 +196,44 @@ public sealed interface ClientMessage {
         }
     }
 
+    /**
+     * Precedes the {@link Hello} of a client that logs in. Requires protocol version 4.
+     *
+     * @param password in UTF-8
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Login(String user, byte[] password) implements ClientMessage {
+
+        public static final int PASSWORD_BYTES_MAX = 4_000;
+
+        private static final Pattern USER = Pattern.compile("[!-~]{1,64}");
+
+        public Login {
+            if (!USER.matcher(user).matches()) {
+                throw new IllegalArgumentException(
+                        "login: the user needs 1 to 64 printable ASCII characters without a space");
+            }
+            if (password.length > PASSWORD_BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        "login: the password is longer than " + PASSWORD_BYTES_MAX + " bytes");
+            }
+        }
+
+        @Override
+        public String toString() {
+            return "Login[hidden]";
+        }
+    }
+
+    /** Precedes the {@link Welcome} of an endpoint that checks logins. Requires protocol version 4. */
+    record LoggedIn(ClientRight right) implements ClientMessage {
+
+        /** Explains why a user may not make a request. */
+        public static String denial(String user, ClientRight right, String request, ClientRight needed) {
+            return "user '" + user + "' has the right " + right + ", " + request + " needs " + needed;
+        }
+    }
+
     /** Answers to reads and watches. */
     record Answers(List<ReadAnswer> answers) implements ClientMessage {}
 
@@ -254,7 +294,9 @@ public sealed interface ClientMessage {
         /** The client violated the protocol. */
         MISBEHAVED(5),
         /** The node is no longer a member. A {@link Leader} precedes the refusal. Requires protocol version 3. */
-        REMOVED(6);
+        REMOVED(6),
+        /** The node does not accept the client's login, or needs one. Requires protocol version 4. */
+        LOGIN(7);
 
         private final int code;
 

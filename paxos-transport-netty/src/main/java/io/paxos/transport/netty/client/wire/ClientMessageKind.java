@@ -28,7 +28,9 @@ public enum ClientMessageKind {
     FETCH(21, ClientMessage.Fetch.class),
     LOCATE(22, ClientMessage.Locate.class),
     HOLD(23, ClientMessage.Hold.class),
-    PAGE(24, ClientMessage.Page.class);
+    PAGE(24, ClientMessage.Page.class),
+    LOGIN(25, ClientMessage.Login.class),
+    LOGGED_IN(26, ClientMessage.LoggedIn.class);
 
     private static final ClientMessageKind[] ALL = values();
 

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.client.wire;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.guard.TlsHandshakeLimit;
@@ -38,6 +39,18 @@ public final class HandshakeExecutor {
 
     /** Appends TLS to the channel's pipeline. The caller must limit the duration of the handshake. */
     public void addTls(Channel channel, SSLEngine engine) {
+        SslHandler handler = newHandler(channel, engine);
+        channel.pipeline().addLast(new TlsHandshakeLimit(handler), handler);
+    }
+
+    /** Like {@link #addTls}, but inserts TLS after the given handler. */
+    void addTlsAfter(ChannelHandlerContext previous, SSLEngine engine) {
+        SslHandler handler = newHandler(previous.channel(), engine);
+        previous.pipeline().addAfter(previous.name(), null, handler);
+        previous.pipeline().addAfter(previous.name(), null, new TlsHandshakeLimit(handler));
+    }
+
+    private SslHandler newHandler(Channel channel, SSLEngine engine) {
         AtomicReference<@Nullable Runnable> lastTask = new AtomicReference<>();
         channel.closeFuture().addListener(closed -> pool.remove(lastTask.get()));
         SslHandler handler = new SslHandler(engine, task -> {
@@ -45,7 +58,7 @@ public final class HandshakeExecutor {
             pool.execute(task);
         });
         handler.setHandshakeTimeoutMillis(0);
-        channel.pipeline().addLast(new TlsHandshakeLimit(handler), handler);
+        return handler;
     }
 
     /** Ends the threads. Call it after the channels are closed. */

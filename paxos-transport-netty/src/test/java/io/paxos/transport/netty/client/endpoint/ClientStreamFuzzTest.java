@@ -97,7 +97,7 @@ class ClientStreamFuzzTest {
         try {
             EndpointLimits limits = new EndpointLimits(4, 2, 64, 4_096, 8, 1 << 16, 1 << 20, 3_000, 1);
             RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(Recorder.class), System::nanoTime);
-            EndpointContext served = new EndpointContext(recorder, limits, Map.of(), warnings, true);
+            EndpointContext served = new EndpointContext(recorder, limits, Map.of(), warnings, true, null);
             EmbeddedChannel channel = new EmbeddedChannel();
             channel.config().setAllocator(allocator);
             channel.pipeline().addLast(new EndpointConnection(served));

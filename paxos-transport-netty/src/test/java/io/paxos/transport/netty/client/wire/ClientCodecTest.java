@@ -93,7 +93,7 @@ public class ClientCodecTest {
     void invalidFieldsAreRefusedDespiteValidChecksums() {
         ClientMessage gap = new ClientMessage.Gap(new SessionId(0, 1), 1);
         assertMalformed(gap, 16, 0L, "due: 0 must be above zero");
-        assertMalformed(new ClientMessage.Ping(1), -14, 25L << 48, "kind: 25 is outside the allowed range 1..24");
+        assertMalformed(new ClientMessage.Ping(1), -14, 27L << 48, "kind: 27 is outside the allowed range 1..26");
         ClientMessage submit = ClientSamples.goldens().get("submit");
         assertMalformed(submit, 0, (long) Integer.MAX_VALUE << 32, "count of commands: 2147483647");
         assertMalformed(submit, 0, 0L, "count of commands: 0");

@@ -12,6 +12,7 @@ import io.paxos.model.SessionId;
 import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.wire.ClientMessage.LogStatus;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
@@ -88,6 +89,8 @@ public final class ClientSamples {
                 new Entry(new Position(1_000, 2), 123_456, SESSION, ascii("add 5")),
                 new Entry(new Position(1_001, 0), 123_457, SESSION, new byte[0]));
         all.put("page", new ClientMessage.Page(9, LogStatus.ANSWERED, new Position(1_002, 0), 1_005, "", entries));
+        all.put("login", new ClientMessage.Login("billing", "s\u00e9same".getBytes(StandardCharsets.UTF_8)));
+        all.put("logged_in", new ClientMessage.LoggedIn(ClientRight.WRITE));
         return all;
     }
 }

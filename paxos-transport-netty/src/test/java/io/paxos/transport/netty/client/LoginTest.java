@@ -1,0 +1,411 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.LogReader;
+import io.paxos.Outcome;
+import io.paxos.PaxosException;
+import io.paxos.ReadLevel;
+import io.paxos.StateMachine;
+import io.paxos.model.Command;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionOpening;
+import io.paxos.session.SessionResult;
+import io.paxos.session.SessionResult.Status;
+import io.paxos.session.SessionUser;
+import io.paxos.testing.TestCluster;
+import io.paxos.transport.netty.ClientLogin;
+import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.Attach;
+import io.paxos.transport.netty.client.wire.ClientMessage.Attached;
+import io.paxos.transport.netty.client.wire.ClientMessage.Hello;
+import io.paxos.transport.netty.client.wire.ClientMessage.LoggedIn;
+import io.paxos.transport.netty.client.wire.ClientMessage.Login;
+import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
+import io.paxos.transport.netty.client.wire.ClientMessage.Refusal;
+import io.paxos.transport.netty.client.wire.ClientMessage.Results;
+import io.paxos.transport.netty.client.wire.ClientMessage.Submit;
+import io.paxos.transport.netty.client.wire.ClientMessage.Welcome;
+import io.paxos.transport.netty.guard.ForeignProtocol;
+import io.paxos.transport.netty.tls.SampleCa;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Logins, rights and the separation of sessions, with a real node and real sockets. */
+@Timeout(120)
+class LoginTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final String PASSWORD = "s\u00e9same-of-this-test";
+    private static final byte[] ONE = {1};
+    private static final Hello HELLO = new Hello(1, 4, 1 << 20, "", "test");
+    private static final SessionId CHOSEN = new SessionId(0, 7);
+
+    private final TestCluster<Counter> cluster = TestCluster.of(1, Counter::new);
+    private final Map<String, ClientRight> rights = new ConcurrentHashMap<>(Map.of(
+            "reader",
+            ClientRight.READ,
+            "billing",
+            ClientRight.WRITE,
+            "orders",
+            ClientRight.WRITE,
+            "root",
+            ClientRight.ADMIN));
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private NettyClientEndpoint endpoint;
+
+    private static final class Counter implements StateMachine {
+        private byte count;
+
+        @Override
+        public byte[] apply(Entry entry) {
+            return new byte[] {++count};
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return new byte[] {count};
+        }
+    }
+
+    private Optional<ClientRight> check(ClientLogin login) {
+        return Optional.ofNullable(rights.get(login.user()))
+                .filter(right -> login.isAnonymous() || login.password().equals(PASSWORD));
+    }
+
+    private void serve(UnaryOperator<NettyClientEndpointBuilder> settings) throws IOException {
+        endpoint = settings.apply(NettyClientEndpoint.on("127.0.0.1", 0)
+                        .gateway(cluster.node(1).clients())
+                        .logReads(true))
+                .start();
+        opened.add(0, endpoint);
+    }
+
+    private void serveWithGuard() throws IOException {
+        serve(builder -> builder.guard(this::check));
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+        cluster.close();
+    }
+
+    private PaxosClient connect(UnaryOperator<PaxosClientBuilder> settings) {
+        PaxosClient client = settings.apply(PaxosClient.builder()
+                        .address("127.0.0.1", endpoint.localAddress().getPort())
+                        .timeout(TIMEOUT))
+                .connect();
+        opened.add(0, () -> client.close(Duration.ZERO));
+        return client;
+    }
+
+    private PaxosClient connectAs(String user) {
+        return connect(builder -> builder.login(user, PASSWORD));
+    }
+
+    private WireClient wire(ClientMessage... first) throws IOException {
+        WireClient client = new WireClient(endpoint.localAddress(), first);
+        opened.add(client);
+        return client;
+    }
+
+    private static Login loginOf(String user) {
+        return new Login(user, PASSWORD.getBytes(UTF_8));
+    }
+
+    private WireClient wireAs(String user) throws IOException {
+        WireClient client = user.equals("default") ? wire(HELLO) : wire(loginOf(user), HELLO);
+        assertEquals(rights.get(user), client.expect(LoggedIn.class).right());
+        client.expect(Welcome.class);
+        return client;
+    }
+
+    private static Command opening(SessionId session) {
+        return new Command(
+                Command.Kind.SESSION_OPEN,
+                session,
+                1,
+                1,
+                1,
+                SessionOpening.at(0, 1, 2, 86_400_000).encode());
+    }
+
+    private static Command command(SessionId session, long sequence) {
+        return new Command(Command.Kind.COMMAND, session, 1, sequence, 1, ONE);
+    }
+
+    private static SessionResult submit(WireClient client, Command command) throws IOException {
+        client.send(new Submit(List.of(command)));
+        Results results = client.expect(Results.class);
+        assertEquals(command.session(), results.session());
+        return results.results().get(0);
+    }
+
+    private static Status attachAndOpen(WireClient client, SessionId session) throws IOException {
+        client.send(new Attach(session, 1));
+        assertEquals(1, client.expect(Attached.class).due());
+        return submit(client, opening(session)).status();
+    }
+
+    private static void assertDenied(CompletableFuture<?> call, String text) {
+        Throwable cause = assertThrows(ExecutionException.class, call::get).getCause();
+        assertFalse(assertInstanceOf(PaxosException.class, cause).isTransient(), cause::toString);
+        assertTrue(cause.getMessage().contains(text), cause::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reader", "billing", "root"})
+    void eachCallNeedsItsRight(String user) throws Exception {
+        serveWithGuard();
+        PaxosClient client = connectAs(user);
+        ClientRight right = rights.get(user);
+        assertArrayEquals(
+                new byte[1], client.query(ReadLevel.LINEARIZABLE, ONE).get().value());
+        CompletableFuture<byte[]> watched = new CompletableFuture<>();
+        client.watch(ONE, result -> watched.complete(result.value()));
+        assertArrayEquals(new byte[1], watched.get());
+        if (right.includes(ClientRight.WRITE)) {
+            assertArrayEquals(ONE, client.submit(ONE).get());
+        } else {
+            assertDenied(client.submit(ONE), "user 'reader' has the right read, a command needs write");
+        }
+        LogReader log = client.reader();
+        for (CompletableFuture<?> call : List.of(
+                log.first(),
+                log.end(),
+                log.read(Position.FIRST, Duration.ZERO),
+                log.hold("a", Position.FIRST),
+                log.release("b"))) {
+            if (right == ClientRight.ADMIN) {
+                call.get();
+            } else {
+                assertDenied(call, "has the right " + right + ", the log needs admin");
+            }
+        }
+    }
+
+    @Test
+    void nodeEnforcesTheRightOfAClientThatIgnoresIt() throws IOException {
+        serveWithGuard();
+        WireClient reader = wireAs("reader");
+        reader.send(new Attach(CHOSEN, 1), new Submit(List.of(opening(CHOSEN), command(CHOSEN, 2))));
+        assertTrue(reader.expect(ClientMessage.Ended.class).text().endsWith("needs write"));
+        assertArrayEquals(ONE, connectAs("billing").submitAndWait(ONE, TIMEOUT));
+        assertEquals(0, cluster.node(1).clients().sessionCensus().count(SessionUser.named("reader")));
+    }
+
+    @Test
+    void refusedLoginFailsEveryCallAtOnceAndRecoversLater() throws Exception {
+        serveWithGuard();
+        PaxosClient client = connectAs("late");
+        String text = "no such user, or wrong password";
+        assertTrue(assertThrows(LoginRefusedException.class, () -> client.awaitReady(TIMEOUT))
+                .getMessage()
+                .contains(text));
+        assertDenied(client.submit(ONE), text);
+        assertDenied(client.query(ReadLevel.LOCAL, ONE), text);
+        assertDenied(client.watch(ONE, result -> {}).ended(), text);
+        assertDenied(client.reader().end(), text);
+        assertDenied(client.reader().hold("a", Position.FIRST), text);
+        assertDenied(connect(builder -> builder.login("billing", "wrong")).submit(ONE), text);
+        assertDenied(connect(builder -> builder).submit(ONE), "this node needs a login");
+
+        rights.put("late", ClientRight.WRITE);
+        cluster.await("the client connects", () -> client.leader().isPresent());
+        assertArrayEquals(ONE, client.submit(ONE).get());
+    }
+
+    @Test
+    void nodeWithoutAGuardRefusesALogin() throws IOException {
+        serve(builder -> builder);
+        assertDenied(connectAs("billing").submit(ONE), "this node has no users");
+    }
+
+    @Test
+    void olderClientIsTheDefaultUser() throws IOException {
+        serveWithGuard();
+        Hello older = new Hello(1, 3, 1 << 20, "", "older");
+        assertEquals(
+                new Refusal(Reason.VERSION, "this node needs a login"),
+                wire(older).expect(Refusal.class));
+        rights.put("default", ClientRight.WRITE);
+        WireClient client = wire(older);
+        assertEquals(3, client.expect(Welcome.class).version());
+        assertEquals(Status.APPLIED, attachAndOpen(client, CHOSEN));
+        assertTrue(cluster.node(1).clients().sessionCensus().contains(SessionUser.DEFAULT, CHOSEN));
+    }
+
+    @Test
+    void requestsBehindTheHelloWaitForTheVerdict() throws IOException {
+        serveWithGuard();
+        WireClient refused = wire(loginOf("nobody"), HELLO, new ClientMessage.Ping(1));
+        assertEquals(Reason.LOGIN, refused.expect(Refusal.class).reason());
+        WireClient accepted = wire(loginOf("billing"), HELLO, new ClientMessage.Ping(1), loginOf("root"));
+        accepted.expect(LoggedIn.class);
+        accepted.expect(Welcome.class);
+        accepted.expect(ClientMessage.Pong.class);
+        assertEquals(Reason.MISBEHAVED, accepted.expect(Refusal.class).reason());
+        assertTrue(wire(loginOf("billing"), loginOf("root"), HELLO).isClosedByNode());
+    }
+
+    @Test
+    void usersWithTheSameSessionIdDoNotMeet() throws IOException {
+        rights.put("default", ClientRight.ADMIN);
+        serveWithGuard();
+        List<WireClient> clients = List.of(wireAs("billing"), wireAs("orders"), wireAs("default"));
+        for (WireClient client : clients) {
+            assertEquals(Status.APPLIED, attachAndOpen(client, CHOSEN));
+        }
+        int count = 0;
+        for (WireClient client : clients) {
+            assertEquals(++count, submit(client, command(CHOSEN, 2)).result()[0]);
+        }
+    }
+
+    @Test
+    void knowingTheIdInTheLogGivesNoAccess() throws IOException {
+        rights.put("default", ClientRight.ADMIN);
+        serveWithGuard();
+        WireClient owner = wireAs("billing");
+        attachAndOpen(owner, CHOSEN);
+        assertEquals(1, submit(owner, command(CHOSEN, 2)).result()[0]);
+        SessionId inLog = SessionUser.named("billing").idInLog(CHOSEN);
+        for (String user : List.of("default", "root")) {
+            WireClient other = wireAs(user);
+            other.send(new Attach(inLog, 1));
+            assertEquals(1, other.expect(Attached.class).due());
+            assertEquals(Status.EXPIRED, submit(other, command(inLog, 3)).status());
+            other.send(new ClientMessage.Detach(inLog));
+        }
+        assertEquals(2, submit(owner, command(CHOSEN, 3)).result()[0]);
+        assertEquals(
+                Status.EXPIRED,
+                attachAndOpen(wireAs("default"), SessionUser.named("billing").idInLog(new SessionId(0, 8))));
+    }
+
+    @Test
+    void userAtItsQuotaKeepsItsSessionsButOpensNoMore() throws IOException {
+        serve(builder -> builder.guard(this::check).userSessionsMax(1));
+        WireClient billing = wireAs("billing");
+        assertEquals(Status.APPLIED, attachAndOpen(billing, CHOSEN));
+        assertEquals(Status.REFUSED_TOO_MANY_SESSIONS, attachAndOpen(billing, new SessionId(0, 8)));
+        assertEquals(Status.APPLIED, submit(billing, opening(CHOSEN)).status(), "a keepalive");
+        assertEquals(Status.APPLIED, attachAndOpen(wireAs("orders"), new SessionId(0, 8)));
+    }
+
+    @Test
+    void recheckClosesOnlyTheConnectionsWhoseRightHasChanged() throws Exception {
+        serveWithGuard();
+        WireClient unchanged = wireAs("root");
+        WireClient removed = wireAs("orders");
+        PaxosClient lowered = connectAs("billing");
+        lowered.submit(ONE).get();
+        WireClient loweredWire = wireAs("billing");
+        rights.remove("orders");
+        rights.put("billing", ClientRight.READ);
+        endpoint.recheckLogins();
+        assertEquals(Reason.LOGIN, removed.expect(Refusal.class).reason());
+        assertTrue(removed.isClosedByNode());
+        assertEquals(Reason.CLOSING, loweredWire.expect(Refusal.class).reason());
+        cluster.await(
+                "commands are denied",
+                () -> lowered.execute(ONE, Duration.ofMillis(100)).join() instanceof Outcome.Refused refused
+                        && refused.reason() == Outcome.Reason.INVALID);
+        assertEquals(Status.APPLIED, attachAndOpen(unchanged, CHOSEN));
+    }
+
+    @Test
+    void verdictThatIsOvertakenByARecheckDoesNotLast() throws Exception {
+        CompletableFuture<Void> asked = new CompletableFuture<>();
+        CompletableFuture<Void> mayAnswer = new CompletableFuture<>();
+        serve(builder -> builder.guard(login -> {
+            Optional<ClientRight> verdict = check(login);
+            asked.complete(null);
+            mayAnswer.join();
+            return verdict;
+        }));
+        WireClient client = wire(loginOf("billing"), HELLO);
+        asked.get();
+        rights.remove("billing");
+        endpoint.recheckLogins();
+        mayAnswer.complete(null);
+        client.expect(LoggedIn.class);
+        client.expect(Welcome.class);
+        assertEquals(Reason.LOGIN, client.expect(Refusal.class).reason());
+    }
+
+    @Test
+    void guardThatThrowsOrBlocksAdmitsNoClient() throws IOException {
+        CompletableFuture<Optional<ClientRight>> never = new CompletableFuture<>();
+        serve(builder -> builder.helloTimeoutMillis(500)
+                .guard(login ->
+                        login.isAnonymous() ? never.join() : Optional.of(ClientRight.valueOf(login.password()))));
+        assertEquals(
+                Reason.CLOSING,
+                wire(loginOf("billing"), HELLO).expect(Refusal.class).reason());
+        assertEquals(
+                new Refusal(Reason.CLOSING, "the check of the login took too long"),
+                wire(HELLO).expect(Refusal.class));
+        never.complete(Optional.empty());
+    }
+
+    @Test
+    void optionalTlsServesBothKindsOfClient(@TempDir Path home) throws IOException {
+        SampleCa ca = SampleCa.root("clients", 30);
+        ca.issue(30, "127.0.0.1").write(home.resolve("node.crt"), home.resolve("node.key"));
+        Path trusted = Files.writeString(home.resolve("ca.crt"), ca.pem());
+        serve(builder -> builder.guard(this::check)
+                .tls(home.resolve("node.crt"), home.resolve("node.key"))
+                .tlsOptional(true));
+        assertEquals(1, connectAs("billing").submitAndWait(ONE, TIMEOUT)[0]);
+        assertEquals(
+                2,
+                connect(builder -> builder.tls(trusted).login("billing", PASSWORD))
+                        .submitAndWait(ONE, TIMEOUT)[0]);
+    }
+
+    @Test
+    void noStringFormShowsThePassword() throws IOException {
+        serveWithGuard();
+        for (Object holder : List.of(
+                connectAs("billing"),
+                loginOf(PASSWORD.substring(2)),
+                new ClientLogin(PASSWORD, PASSWORD, endpoint.localAddress(), List.of()))) {
+            assertFalse(holder.toString().contains("of-this-test"), holder::toString);
+        }
+        assertEquals(
+                "it looks like a Redis client: 'AUTH'", ForeignProtocol.describe("AUTH secret\r\n".getBytes(UTF_8)));
+        assertEquals(
+                "it uses an unknown protocol: 'hello 3 auth'",
+                ForeignProtocol.describe("hello 3 auth u secret".getBytes(UTF_8)));
+    }
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.stream.Stream;
+
+/** A client that sends single messages of the client protocol over a socket. */
+final class WireClient implements AutoCloseable {
+
+    private final Socket socket;
+
+    WireClient(InetSocketAddress endpoint, ClientMessage... first) throws IOException {
+        socket = new Socket(endpoint.getAddress(), endpoint.getPort());
+        socket.setSoTimeout(30_000);
+        socket.setTcpNoDelay(true);
+        send(first);
+    }
+
+    /** Sends the messages in one write. */
+    void send(ClientMessage... messages) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        Stream.of(messages).map(ClientCodec::encode).forEach(bytes::writeBytes);
+        bytes.writeTo(socket.getOutputStream());
+    }
+
+    /** Returns the next message, skipping reports about the cluster. It must have the given type. */
+    <M extends ClientMessage> M expect(Class<M> type) throws IOException {
+        byte[] header = socket.getInputStream().readNBytes(ClientCodec.HEADER_BYTES);
+        assertEquals(ClientCodec.HEADER_BYTES, header.length, "the connection is closed");
+        ByteBuffer frame = ByteBuffer.allocate(ClientCodec.lengthOf(ByteBuffer.wrap(header), 1 << 20))
+                .put(header);
+        ClientMessage message = ClientCodec.decode(
+                frame.put(socket.getInputStream().readNBytes(frame.remaining())).flip());
+        boolean isReport = message instanceof ClientMessage.Founded || message instanceof ClientMessage.Leader;
+        return isReport ? expect(type) : assertInstanceOf(type, message);
+    }
+
+    boolean isClosedByNode() throws IOException {
+        return socket.getInputStream().read() < 0;
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}
