@@ -4,7 +4,7 @@ package io.paxos.examples.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.examples.cli.ClusterOption.Address;
-import io.paxos.examples.kv.resp.RespProbe;
+import io.paxos.examples.login.ServerLogin;
 import io.paxos.transport.netty.admin.report.InfoFields;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -28,10 +28,11 @@ record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
             "this is not the Redis port (--port) of a paxos-kv server; write an admin port as http://HOST:PORT";
 
     /** Asks a server. The timeout applies to connecting, and to each read. */
-    static InfoAnswer fetch(ServerAddress address, int timeoutMillis) {
+    static InfoAnswer fetch(ServerAddress address, ServerLogin login, int timeoutMillis) {
         try {
-            InfoFields info =
-                    address.isHttp() ? askAdminPort(address, timeoutMillis) : askRedisPort(address, timeoutMillis);
+            InfoFields info = address.isHttp()
+                    ? askAdminPort(address, timeoutMillis)
+                    : askRedisPort(address, login, timeoutMillis);
             return new InfoAnswer(address, info, "");
         } catch (UnknownHostException e) {
             return failed(address, "unknown host");
@@ -56,8 +57,9 @@ record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
         return InfoFields.parse(reply.text());
     }
 
-    private static InfoFields askRedisPort(ServerAddress address, int timeoutMillis) throws IOException {
-        try (Socket socket = sendInfo(address.address(), timeoutMillis)) {
+    private static InfoFields askRedisPort(ServerAddress address, ServerLogin login, int timeoutMillis)
+            throws IOException {
+        try (Socket socket = sendInfo(address.address(), login, timeoutMillis)) {
             InfoFields info = InfoFields.parse(readReply(new BufferedInputStream(socket.getInputStream())));
             if (!info.has("paxos_kv_version")) {
                 throw new IOException(WRONG_PORT_MESSAGE);
@@ -67,13 +69,15 @@ record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
     }
 
     /** Tries each address of the host, because the server may listen on only one of them. */
-    private static Socket sendInfo(Address address, int timeoutMillis) throws IOException {
+    private static Socket sendInfo(Address address, ServerLogin login, int timeoutMillis) throws IOException {
         IOException failure = new UnknownHostException(address.host());
         for (InetAddress host : InetAddress.getAllByName(address.host())) {
             try {
                 // A Redis port ignores the extra empty line. If the user named an HTTP port by mistake, that line makes
                 // the port answer at once.
-                return RespProbe.send(new InetSocketAddress(host, address.port()), "INFO\r\n", timeoutMillis);
+                return login.send(new InetSocketAddress(host, address.port()), "INFO\r\n", timeoutMillis);
+            } catch (ServerLogin.NotAdmittedException refused) {
+                throw refused;
             } catch (IOException e) {
                 failure = e;
             }
@@ -87,6 +91,7 @@ record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
             line.append((char) c);
         }
         String header = line.toString().strip();
+        ServerLogin.requireAdmitted(header);
         if (header.isEmpty()) {
             throw new EOFException("the connection was closed; check that this is the Redis port (--port)");
         }

@@ -2,6 +2,7 @@
 package io.paxos.examples.admin;
 
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.login.LoginOptions;
 import io.paxos.transport.netty.connect.AddressList;
 import io.paxos.transport.netty.connect.FailureText;
 import java.net.InetSocketAddress;
@@ -24,6 +25,7 @@ public record ServerAddress(ClusterOption.Address address, boolean isHttp) {
      * @param field the option that error messages name
      */
     public static List<ServerAddress> parseList(String field, String list) {
+        LoginOptions.requireNoLogin(field, list);
         return AddressList.entriesOf(field, list, "host:port").stream()
                 .map(entry -> parse(field, entry))
                 .distinct()

@@ -4,6 +4,8 @@ package io.paxos.examples.admin;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.login.LoginOptions;
+import io.paxos.examples.login.ServerLogin;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -56,6 +58,9 @@ public final class StatusCommand implements Callable<Integer> {
     private int timeoutMillis;
 
     @Mixin
+    LoginOptions login = new LoginOptions();
+
+    @Mixin
     HelpOption help = new HelpOption();
 
     @Spec
@@ -64,7 +69,7 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         OptionRange.require(spec.commandLine(), "--timeout-millis", timeoutMillis, 1, TIMEOUT_MILLIS_MAX);
-        ClusterTable table = new ClusterTable(askAll(addresses()));
+        ClusterTable table = new ClusterTable(askAll(addresses(), readLogin()));
         PrintWriter out = spec.commandLine().getOut();
         table.lines().forEach(out::println);
         out.flush();
@@ -72,6 +77,14 @@ public final class StatusCommand implements Callable<Integer> {
             throw new IOException("these nodes belong to different clusters; check the addresses and the reasons");
         }
         return table.exitCode();
+    }
+
+    private ServerLogin readLogin() {
+        try {
+            return login.read();
+        } catch (IllegalArgumentException unusable) {
+            throw usageError(String.valueOf(unusable.getMessage()));
+        }
     }
 
     private List<ServerAddress> addresses() {
@@ -87,14 +100,15 @@ public final class StatusCommand implements Callable<Integer> {
         return addresses;
     }
 
-    private List<InfoAnswer> askAll(List<ServerAddress> addresses) {
+    private List<InfoAnswer> askAll(List<ServerAddress> addresses, ServerLogin serverLogin) {
         ExecutorService threads = Executors.newCachedThreadPool(new DefaultThreadFactory("kv-status", true));
         try {
             List<CompletableFuture<InfoAnswer>> answers = new ArrayList<>();
             for (ServerAddress address : addresses) {
                 // The socket's timeout covers neither a name lookup nor a reply that arrives slowly.
                 InfoAnswer timeoutAnswer = InfoAnswer.failed(address, "timed out after " + timeoutMillis + " ms");
-                answers.add(CompletableFuture.supplyAsync(() -> InfoAnswer.fetch(address, timeoutMillis), threads)
+                answers.add(CompletableFuture.supplyAsync(
+                                () -> InfoAnswer.fetch(address, serverLogin, timeoutMillis), threads)
                         .completeOnTimeout(timeoutAnswer, timeoutMillis, TimeUnit.MILLISECONDS));
             }
             return answers.stream().map(CompletableFuture::join).toList();

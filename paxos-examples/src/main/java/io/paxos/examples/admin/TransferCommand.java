@@ -2,8 +2,11 @@
 package io.paxos.examples.admin;
 
 import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.login.LoginOptions;
+import io.paxos.examples.login.ServerLogin;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.admin.report.InfoFields;
+import io.paxos.transport.netty.connect.FailureText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -18,7 +21,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The {@code transfer} command moves the leadership, through the admin port of the leader. */
+/** The {@code transfer} command moves the leadership, through the admin port or the Redis port of the leader. */
 @Command(
         name = "transfer",
         description = "Transfers the leadership to another voter.",
@@ -34,12 +37,16 @@ public final class TransferCommand implements Callable<Integer> {
     @Option(
             names = "--server",
             required = true,
-            paramLabel = "URLS",
-            description = "Admin ports as http://HOST:PORT, separated by commas. The leader's must be among them.")
+            paramLabel = "HOST:PORT",
+            description = "Redis ports, or admin ports as http://HOST:PORT, separated by commas. The leader's must be"
+                    + " among them.")
     private String servers = "";
 
     @Mixin
     SecretOption secret = new SecretOption();
+
+    @Mixin
+    LoginOptions login = new LoginOptions();
 
     @Mixin
     HelpOption help = new HelpOption();
@@ -51,12 +58,9 @@ public final class TransferCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         try {
             List<ServerAddress> addresses = ServerAddress.parseList("--server", servers);
-            if (!addresses.stream().allMatch(ServerAddress::isHttp)) {
-                throw new IllegalArgumentException("--server: name admin ports, as http://HOST:PORT");
-            }
             String body = successor == null ? "" : NodeId.parse(successor).toString();
             PrintWriter out = spec.commandLine().getOut();
-            out.println(askLeader(addresses, body, secret.value()));
+            out.println(askLeader(addresses, body, secret.value(), login.read()));
             out.flush();
             return 0;
         } catch (IllegalArgumentException invalid) {
@@ -67,19 +71,31 @@ public final class TransferCommand implements Callable<Integer> {
     /**
      * Sends the request to one node only. After a lost reply, another node may be the new leader, and transfer again.
      */
-    private static String askLeader(List<ServerAddress> addresses, String body, String secret) throws IOException {
-        AdminClient.AdminReply reply =
-                new AdminClient(findLeader(addresses), TIMEOUT_MILLIS).post("/leader", body, secret);
+    private static String askLeader(List<ServerAddress> addresses, String body, String secret, ServerLogin login)
+            throws IOException {
+        ServerAddress leader = findLeader(addresses, login);
+        AdminClient.AdminReply reply = leader.isHttp()
+                ? new AdminClient(leader, TIMEOUT_MILLIS).post("/leader", body, secret)
+                : sendFailover(leader, body, login);
         if (!reply.isSuccess()) {
             throw new IOException(reply.text().replaceFirst("^([A-Z]++ )++", ""));
         }
         return reply.text();
     }
 
-    private static ServerAddress findLeader(List<ServerAddress> addresses) throws IOException {
+    private static AdminClient.AdminReply sendFailover(ServerAddress leader, String successor, ServerLogin login)
+            throws IOException {
+        String command = successor.isEmpty() ? "FAILOVER" : "FAILOVER TO " + successor;
+        String reply = login.exchange(leader.resolve(), command, TIMEOUT_MILLIS).strip();
+        return new AdminClient.AdminReply(
+                reply.startsWith("+"),
+                reply.isEmpty() ? "no reply from " + leader : FailureText.printable(reply.substring(1)));
+    }
+
+    private static ServerAddress findLeader(List<ServerAddress> addresses, ServerLogin login) throws IOException {
         StringJoiner failures = new StringJoiner("; ");
         for (ServerAddress address : addresses) {
-            InfoAnswer answer = InfoAnswer.fetch(address, SEARCH_TIMEOUT_MILLIS);
+            InfoAnswer answer = InfoAnswer.fetch(address, login, SEARCH_TIMEOUT_MILLIS);
             InfoFields info = answer.info();
             if (info.role().equals("leader")) {
                 return address;

@@ -8,6 +8,7 @@ import io.paxos.examples.admin.SecretOption;
 import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.login.LoginOptions;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,6 +55,9 @@ public final class BackupCommand implements Callable<Integer> {
     @Mixin
     SecretOption secret = new SecretOption();
 
+    @Mixin
+    LoginOptions login = new LoginOptions();
+
     @Option(
             names = "--wait-seconds",
             paramLabel = "SECONDS",
@@ -84,7 +89,12 @@ public final class BackupCommand implements Callable<Integer> {
         BackupOption[] options = allowsStale ? new BackupOption[] {BackupOption.ALLOW_STALE} : new BackupOption[0];
         try {
             if (server != null) {
-                new FreshSnapshot(addressOf(server), secret(), Duration.ofSeconds(waitSeconds), console)
+                new FreshSnapshot(
+                                addressOf(server),
+                                read(secret::value),
+                                read(login::read),
+                                Duration.ofSeconds(waitSeconds),
+                                console)
                         .requestAndAwait(data, allowsStale);
             }
             if (target.toString().equals("-")) {
@@ -101,15 +111,20 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private String secret() {
+    private <T> T read(Supplier<T> option) {
         try {
-            return secret.value();
+            return option.get();
         } catch (IllegalArgumentException unusable) {
             throw new ParameterException(spec.commandLine(), String.valueOf(unusable.getMessage()));
         }
     }
 
     private ServerAddress addressOf(String text) {
+        try {
+            LoginOptions.requireNoLogin("--server", text);
+        } catch (IllegalArgumentException refused) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(refused.getMessage()));
+        }
         String bracketed = text.strip().replaceFirst("^([0-9A-Fa-f]*:[0-9A-Fa-f:]*):", "[$1]:"); // allows ::1:7001
         List<ServerAddress> addresses;
         try {

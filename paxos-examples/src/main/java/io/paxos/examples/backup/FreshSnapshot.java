@@ -3,6 +3,7 @@ package io.paxos.examples.backup;
 
 import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.kv.resp.Decimal;
+import io.paxos.examples.login.ServerLogin;
 import io.paxos.journal.JournalInspection;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,8 +30,8 @@ final class FreshSnapshot {
     private final long deadlineNanos;
     private final BackupConsole console;
 
-    FreshSnapshot(ServerAddress address, String secret, Duration timeout, BackupConsole console) {
-        this.server = new SnapshotServerPort(address, secret, (int) Math.min(REPLY_MILLIS, timeout.toMillis()));
+    FreshSnapshot(ServerAddress address, String secret, ServerLogin login, Duration timeout, BackupConsole console) {
+        this.server = new SnapshotServerPort(address, secret, login, (int) Math.min(REPLY_MILLIS, timeout.toMillis()));
         this.name = address.toString();
         this.timeout = timeout;
         this.deadlineNanos = System.nanoTime() + timeout.toNanos();

@@ -3,7 +3,7 @@ package io.paxos.examples.backup;
 
 import io.paxos.examples.admin.AdminClient;
 import io.paxos.examples.admin.ServerAddress;
-import io.paxos.examples.kv.resp.RespProbe;
+import io.paxos.examples.login.ServerLogin;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import io.paxos.transport.netty.admin.report.InfoParser;
 import java.io.IOException;
@@ -11,7 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The requests that {@link FreshSnapshot} sends to a Redis port or an admin port. */
-record SnapshotServerPort(ServerAddress server, String secret, int timeoutMillis) {
+record SnapshotServerPort(ServerAddress server, String secret, ServerLogin login, int timeoutMillis) {
+
+    /** Omits the secret. */
+    @Override
+    public String toString() {
+        return server.toString();
+    }
 
     private interface Exchange<T> {
         T run() throws IOException;
@@ -57,12 +63,14 @@ record SnapshotServerPort(ServerAddress server, String secret, int timeoutMillis
     }
 
     private String redis(String command) throws IOException {
-        return answerOf(() -> RespProbe.exchange(server.resolve(), command, timeoutMillis));
+        return answerOf(() -> login.exchange(server.resolve(), command, timeoutMillis));
     }
 
     private <T> T answerOf(Exchange<T> exchange) throws IOException {
         try {
             return exchange.run();
+        } catch (ServerLogin.NotAdmittedException refused) {
+            throw new IOException(server + ": " + refused.getMessage(), refused);
         } catch (IOException failed) {
             throw new IOException(server + " does not answer: " + failed, failed);
         }

@@ -11,12 +11,21 @@ final class ClientOptions {
     private static final AtomicLong LAST_ID = new AtomicLong();
 
     private final long id = LAST_ID.incrementAndGet();
+    private final RedisLogin login;
     private String name = "";
     private boolean resp3;
     private boolean repliesOff;
     private int repliesToSkip;
 
     /** Returns a number that no other connection of this process has. */
+    ClientOptions(RedisLogin login) {
+        this.login = login;
+    }
+
+    RedisLogin login() {
+        return login;
+    }
+
     long id() {
         return id;
     }

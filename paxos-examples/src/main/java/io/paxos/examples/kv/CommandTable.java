@@ -10,6 +10,7 @@ import io.paxos.examples.kv.OptionParser.TimeFormat;
 import io.paxos.examples.kv.resp.Decimal;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;
+import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.admin.member.MemberRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -112,6 +113,8 @@ final class CommandTable {
         KvCommand parse(List<byte[]> arguments) throws InvalidArgumentException;
     }
 
+    static final String UNKNOWN_COMMAND = "ERR unknown command";
+
     private static final int UNLIMITED = Integer.MAX_VALUE;
     private static final long AGE_MILLIS_MAX = 86_400_000;
     private static final byte[] OK = RespReply.status("OK");
@@ -144,7 +147,8 @@ final class CommandTable {
         define("ECHO", 1, 1, a -> immediateReply(RespReply.bulk(a.get(0))));
         define("QUIT", 0, UNLIMITED, a -> new Action.Answer(OK, true));
         define("SELECT", 1, 1, a -> parseSelect(a.get(0)));
-        define("AUTH", 1, UNLIMITED, a -> immediateReply(RespReply.error(HandshakeCommands.NO_PASSWORDS)));
+        define("AUTH", 1, UNLIMITED, a -> immediateReply(RespReply.error(RedisLogin.NO_PASSWORDS)));
+        define("ACL", 1, UNLIMITED, a -> handshake.parseAcl(texts(a)));
         define("HELLO", 0, UNLIMITED, a -> new Action.Local(client -> handshake.answerHello(texts(a), client)));
         define("CLIENT", 1, UNLIMITED, a -> handshake.parseClient(texts(a)));
         define("CONFIG", 1, UNLIMITED, a -> handshake.parseConfig(texts(a)));
@@ -217,6 +221,10 @@ final class CommandTable {
         return Set.copyOf(entries.keySet());
     }
 
+    boolean has(String name) {
+        return entries.containsKey(name);
+    }
+
     /** Translates a request: a command name and its arguments, at most {@link KvCommand#ARGUMENTS_MAX} elements. */
     Action interpret(List<byte[]> call) {
         String name = keyword(call.get(0));
@@ -272,7 +280,8 @@ final class CommandTable {
         List<byte[]> call = arguments.subList(2, arguments.size());
         Action action = text(call.get(0)).equalsIgnoreCase("ONCE") ? ONCE_NEEDS_A_WRITE : interpret(call);
         if (action instanceof Action.Submit submit) {
-            return new Action.Once(new OnceCommand(client, sequence.getAsLong(), submit.command()));
+            return new Action.Once(
+                    new OnceCommand(SessionUser.DEFAULT_NAME, client, sequence.getAsLong(), submit.command()));
         }
         if (action instanceof Action.Answer answer && !answer.close() && answer.reply()[0] == '-') {
             return new Action.Local(options -> answer.reply());
@@ -353,12 +362,12 @@ final class CommandTable {
      * Detects an HTTP request. A web page can make a browser send one to this port, with commands in its body. As in
      * Redis, the connection closes before the body is read.
      */
-    private static boolean isHttp(String name) {
+    static boolean isHttp(String name) {
         return name.equals("POST") || name.equals("HOST:");
     }
 
     private static String unknownCommandError(List<byte[]> call) {
-        StringBuilder error = new StringBuilder("ERR unknown command '")
+        StringBuilder error = new StringBuilder(UNKNOWN_COMMAND + " '")
                 .append(abbreviate(call.get(0)))
                 .append("', with args beginning with: ");
         for (byte[] argument : call.subList(1, call.size())) {
@@ -378,7 +387,7 @@ final class CommandTable {
         return new Action.Answer(reply, false);
     }
 
-    private static List<String> texts(List<byte[]> arguments) {
+    static List<String> texts(List<byte[]> arguments) {
         List<String> texts = new ArrayList<>(arguments.size());
         arguments.forEach(argument -> texts.add(text(argument)));
         return texts;

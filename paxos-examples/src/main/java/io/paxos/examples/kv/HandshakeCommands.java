@@ -9,13 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** Answers the commands that clients and tools send when they connect. */
 final class HandshakeCommands {
-
-    static final String NO_PASSWORDS = "ERR AUTH called, but this server has no users and no passwords";
 
     private static final byte[] OK = RespReply.status("OK");
     private static final byte[] INVALID_NAME = notOneWord("Client names");
@@ -44,7 +43,7 @@ final class HandshakeCommands {
         this.info = info;
     }
 
-    /** Answers {@code HELLO [2|3 [SETNAME name]]}. After an error, the connection is unchanged. */
+    /** Answers {@code HELLO [2|3 [AUTH user password] [SETNAME name]]}. After an error, the connection is unchanged. */
     byte[] answerHello(List<String> arguments, ClientOptions client) {
         if (!arguments.isEmpty() && !List.of("2", "3").contains(arguments.get(0))) {
             return Decimal.parse(arguments.get(0)).isPresent()
@@ -52,18 +51,29 @@ final class HandshakeCommands {
                     : RespReply.error("ERR Protocol version is not an integer or out of range");
         }
         String name = client.name();
-        for (int i = 1; i < arguments.size(); i += 2) {
+        List<String> credentials = List.of();
+        int i = 1;
+        while (i < arguments.size()) {
             String option = arguments.get(i);
             if (option.equalsIgnoreCase("AUTH") && i + 2 < arguments.size()) {
-                return RespReply.error(NO_PASSWORDS);
+                credentials = arguments.subList(i + 1, i + 3);
+                i += 3;
+            } else if (option.equalsIgnoreCase("SETNAME") && i + 1 < arguments.size()) {
+                name = arguments.get(i + 1);
+                i += 2;
+            } else {
+                boolean mayBePassword =
+                        (client.login().hasUsers() || !credentials.isEmpty()) && !option.matches("(?i)AUTH|SETNAME");
+                String shown = mayBePassword ? "..." : option;
+                return RespReply.error("ERR Syntax error in HELLO option '" + shown + "'");
             }
-            if (!option.equalsIgnoreCase("SETNAME") || i + 1 == arguments.size()) {
-                return RespReply.error("ERR Syntax error in HELLO option '" + option + "'");
-            }
-            name = arguments.get(i + 1);
         }
         if (!isOneWord(name)) {
             return INVALID_NAME;
+        }
+        String error = credentials.isEmpty() ? null : client.login().logIn(credentials.get(0), credentials.get(1));
+        if (error != null || !client.login().isLoggedIn()) {
+            return RespReply.error(Objects.requireNonNullElse(error, RedisLogin.NOT_LOGGED_IN));
         }
         client.setName(name);
         if (!arguments.isEmpty()) {
@@ -77,6 +87,16 @@ final class HandshakeCommands {
                 RespReply.bulk("mode"), RespReply.bulk("standalone"),
                 RespReply.bulk("role"), RespReply.bulk("master"),
                 RespReply.bulk("modules"), RespReply.array(List.of())));
+    }
+
+    /** Translates {@code ACL WHOAMI}. */
+    Action parseAcl(List<String> arguments) {
+        if (!arguments.get(0).equalsIgnoreCase("WHOAMI")) {
+            return unknownSubcommand("ACL", arguments);
+        }
+        return arguments.size() == 1
+                ? new Action.Describe(client -> RespReply.bulk(client.login().user()))
+                : wrongArity("ACL", arguments);
     }
 
     /** Translates {@code CLIENT subcommand ...}. */

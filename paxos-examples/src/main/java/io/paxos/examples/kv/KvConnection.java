@@ -13,6 +13,7 @@ import io.paxos.examples.kv.resp.RespDecoder;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.kv.resp.RespRequest;
+import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.MemoryAccount;
 import io.paxos.transport.netty.guard.MemoryBudget;
 import io.paxos.transport.netty.guard.RateLimitedLog;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +56,9 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     /** Maximum total size of waiting requests and replies, in bytes. The last one added may cross this limit. */
     static final long WAITING_BYTES_MAX = 4L << 20;
 
+    /** The event that makes a connection check its login again. */
+    static final Object USERS_CHANGED = new Object();
+
     /** Replies are added to one write buffer until it holds at least this many bytes. */
     private static final int WRITE_BATCH_BYTES = 256 << 10;
 
@@ -69,8 +74,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private final RespDecoder decoder;
     private final MemoryAccount memory;
     private final BlockedClientWarning blocked;
-    private final ClientOptions client = new ClientOptions();
-    private final Transaction transaction = new Transaction(client);
+    private final ClientOptions client;
+    private final Transaction transaction;
     private final RequestLanes lanes = new RequestLanes();
     private final ReplyBudget replyBudget = new ReplyBudget(WAITING_BYTES_MAX);
     private final BooleanSupplier isBudgetOpen = replyBudget::isOpen;
@@ -86,10 +91,13 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private ReadLevel readLevel = ReadLevel.LINEARIZABLE;
 
     /** The parts that all connections of a port share. */
-    record Port(RespLimits limits, CommandTable table, KvLog log, MemoryBudget memory, Refusals refusals) {}
+    record Port(
+            RespLimits limits, CommandTable table, KvLog log, MemoryBudget memory, Refusals refusals, RedisGate gate) {}
 
     private KvConnection(Channel channel, Port port) {
         this.channel = channel;
+        this.client = new ClientOptions(port.gate().admit(channel));
+        this.transaction = new Transaction(client);
         this.table = port.table();
         this.node = new NodeRequests(port.log(), channel);
         this.refusals = port.refusals();
@@ -115,7 +123,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         int transactionBytes = transaction.heldBytes();
         if (request instanceof RespRequest.Call call) {
             List<byte[]> words = call.arguments();
-            Action action = transaction.intercept(words.get(0), table.interpret(words));
+            Action action = transaction.intercept(words.get(0), client.login().interpret(words, table));
             // EXEC moves the queued commands to its request.
             execute(action, reply, call.bytes() + Math.max(0, transactionBytes - transaction.heldBytes()));
         } else if (request instanceof RespRequest.Refused refused) {
@@ -212,11 +220,15 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        dropRequests();
+        blocked.reset();
+        ctx.fireChannelInactive();
+    }
+
+    private void dropRequests() {
         closing = true;
         replyQueue.clear();
         lanes.clear();
-        blocked.reset();
-        ctx.fireChannelInactive();
     }
 
     @Override
@@ -225,13 +237,19 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             // As with "printf … | nc", the client has closed its output and still waits for replies.
             closing = true;
             drain();
+        } else if (event == USERS_CHANGED && !client.login().recheck()) {
+            RedisGate.warn(channel, "user '" + client.login().user() + "' has lost a right or its password");
+            dropRequests();
+            ctx.close();
         }
         ctx.fireUserEventTriggered(event);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof IOException) {
+        if (FailureText.unwrap(cause) instanceof SSLException failure) {
+            RedisGate.warn(channel, "TLS failed: " + FailureText.of(failure));
+        } else if (cause instanceof IOException) {
             LOG.debug("{}: {}", ctx.channel().remoteAddress(), cause.toString());
         } else {
             LOG.error("{}: closing a connection because of a bug", ctx.channel().remoteAddress(), cause);

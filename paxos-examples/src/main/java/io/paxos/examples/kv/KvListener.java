@@ -21,6 +21,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.connect.KeepAlive;
 import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
@@ -78,7 +79,8 @@ final class KvListener implements AutoCloseable {
             throws IOException {
         return open(
                 address,
-                new KvConnection.Port(limits, table, log, new MemoryBudget(0), new Refusals(System::nanoTime)));
+                new KvConnection.Port(
+                        limits, table, log, new MemoryBudget(0), new Refusals(System::nanoTime), RedisGate.OPEN));
     }
 
     /**
@@ -204,6 +206,12 @@ final class KvListener implements AutoCloseable {
                 KvConnection.serve(channel, port);
             }
         };
+    }
+
+    /** Closes the connections that have lost a right. Call it after the users have changed. */
+    void recheckLogins() {
+        clients.forEach(client -> EventLoops.executeUnlessShutDown(
+                client.eventLoop(), () -> client.pipeline().fireUserEventTriggered(KvConnection.USERS_CHANGED)));
     }
 
     int connections() {

@@ -92,6 +92,7 @@ final class KvServer implements AutoCloseable {
     private final Settings settings;
     private final NettyTransport transport;
     private final KvStateMachine stateMachine;
+    private final ClientSecurity security;
     private final NodeLog log;
     private final InfoPage page;
     private final AtomicReference<@Nullable PaxosNode> node = new AtomicReference<>();
@@ -101,9 +102,11 @@ final class KvServer implements AutoCloseable {
     private @Nullable NettyClientEndpoint endpoint;
     private @Nullable KvAdmin admin;
 
-    private KvServer(Settings settings, KvStateMachine stateMachine, NettyTransport transport) {
+    private KvServer(
+            Settings settings, KvStateMachine stateMachine, NettyTransport transport, ClientSecurity security) {
         this.stateMachine = stateMachine;
         this.settings = settings;
+        this.security = security;
         this.log = new NodeLog(stateMachine, settings.storeBound());
         this.transport = transport;
         this.page = new InfoPage(settings, node::get, log, stateMachine, transport);
@@ -116,10 +119,11 @@ final class KvServer implements AutoCloseable {
      * @throws io.paxos.NodeStartException if the node cannot start
      * @throws OperatorException if a TLS file or the store cannot be used
      */
-    static KvServer start(Settings settings, TlsOptions tls, AdminOptions admin) throws IOException, OperatorException {
+    static KvServer start(Settings settings, TlsOptions tls, ClientSecurity security, AdminOptions admin)
+            throws IOException, OperatorException {
         KvStateMachine machine = settings.store().createMachine(settings.dataDirectory());
         NettyTransport transport = tls.build(transportOf(settings));
-        KvServer server = new KvServer(settings, machine, transport);
+        KvServer server = new KvServer(settings, machine, transport, security);
         try {
             server.listen();
             server.admin = admin.isEnabled() ? new KvAdmin(admin, settings, server.page, server.stateMachine) : null;
@@ -165,7 +169,9 @@ final class KvServer implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(settings.host(), settings.port());
         MemoryBudget memory = new MemoryBudget(settings.clientBufferBytes());
         listener = KvListener.open(
-                address, new KvConnection.Port(limits, table, log, memory, new Refusals(System::nanoTime)));
+                address,
+                new KvConnection.Port(
+                        limits, table, log, memory, new Refusals(System::nanoTime), security.redisGate()));
     }
 
     private PaxosNode startNode() {
@@ -201,6 +207,7 @@ final class KvServer implements AutoCloseable {
                 startedNode.clients(),
                 () -> startedNode.read(ReadLevel.LINEARIZABLE, stateMachine::storeBytes),
                 command -> settings.storeBound().refusal(command, stateMachine.storeBytes()),
+                security.newQuota(startedNode.clients()),
                 settings.onceTimeout(),
                 settings.timeout());
         onceSessions = sessions;
@@ -208,7 +215,8 @@ final class KvServer implements AutoCloseable {
                 new MemberService(startedNode, settings.cluster().addressTexts()), settings.memberAccess()));
         log.startServing(startedNode, sessions, transport, settings.cluster());
         if (settings.clientPort() != 0) {
-            NettyClientEndpoint newEndpoint = NettyClientEndpoint.on(settings.host(), settings.clientPort())
+            NettyClientEndpoint newEndpoint = security.applyTo(
+                            NettyClientEndpoint.on(settings.host(), settings.clientPort()))
                     .gateway(startedNode.clients())
                     .logReads(settings.log().allowsReads())
                     .connectionsMax(ServerLimits.ENDPOINT_CONNECTIONS_MAX)
@@ -218,6 +226,7 @@ final class KvServer implements AutoCloseable {
             endpoint = newEndpoint;
             LOG.info("{}: PaxosClient connects to {}", settings.id(), newEndpoint.localAddress());
         }
+        security.start(startedNode.clients(), Objects.requireNonNull(listener), endpoint);
         monitor(startedNode);
     }
 
@@ -282,6 +291,7 @@ final class KvServer implements AutoCloseable {
             listener.close();
             listener = null;
         }
+        security.close();
         if (admin != null) {
             admin.close();
             admin = null;

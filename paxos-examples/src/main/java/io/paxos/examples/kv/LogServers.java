@@ -6,6 +6,7 @@ import io.paxos.LogTrimmedException;
 import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.examples.login.LoginOptions;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import io.paxos.transport.netty.client.RemoteReadException;
@@ -35,6 +36,9 @@ final class LogServers {
     private List<String> servers = new ArrayList<>();
 
     @Mixin
+    LoginOptions login = new LoginOptions();
+
+    @Mixin
     HelpOption help = new HelpOption();
 
     /** Runs the task with a new client, and returns its exit code. */
@@ -49,7 +53,8 @@ final class LogServers {
     }
 
     private PaxosClient connect() {
-        PaxosClientBuilder builder = PaxosClient.builder();
+        LoginOptions.requireNoLogin("--servers", String.join(",", servers));
+        PaxosClientBuilder builder = login.read().applyTo(PaxosClient.builder());
         for (Address address : Address.parseList("--servers", String.join(",", servers))) {
             builder.address(address.host(), address.port());
         }
@@ -68,6 +73,7 @@ final class LogServers {
     private static String withOptionNames(Exception failure) {
         return String.valueOf(failure.getMessage())
                 .replace("call logReads(true)", "start it with --log-reads")
+                .replace("this node needs a login", "this node needs a login; set --user and --password-file")
                 .replace("logRetainedBytes", "--log-retained-bytes");
     }
 }

@@ -8,6 +8,7 @@ import io.paxos.examples.backup.RestoreCommand;
 import io.paxos.examples.bench.BenchCommand;
 import io.paxos.examples.journal.JournalCommand;
 import io.paxos.examples.lock.LockCli;
+import io.paxos.examples.login.UserCommand;
 import io.paxos.examples.simulate.SimulateCommand;
 import io.paxos.storage.PathCheck;
 import java.nio.file.Path;
@@ -43,6 +44,7 @@ public final class Main implements Runnable {
             StatusCommand.class,
             MemberCommand.class,
             TransferCommand.class,
+            UserCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
             LogCommand.class,

@@ -3,7 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.admin.AdminClient;
 import io.paxos.examples.admin.ServerAddress;
-import io.paxos.examples.kv.resp.RespProbe;
+import io.paxos.examples.login.ServerLogin;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -55,6 +55,8 @@ final class MemberClient {
             Set.of("NO_QUORUM", "UPGRADE_REQUIRED", "ALREADY_REMOVED", "STALE_VERSION");
 
     /** Begins the reply if a request has certainly not reached its server. */
+    private static final String NOT_ADMITTED = "-not admitted: ";
+
     private static final String NOT_CONNECTED = "-cannot connect: ";
 
     private static final int BLOCKED_ATTEMPTS_MAX = 3;
@@ -67,9 +69,11 @@ final class MemberClient {
     private final List<ServerAddress> servers;
 
     private final String secret;
+    private final ServerLogin login;
 
     /** @param secret for admin ports; may be empty */
-    MemberClient(List<ServerAddress> servers, String secret) {
+    MemberClient(List<ServerAddress> servers, String secret, ServerLogin login) {
+        this.login = login;
         this.secret = secret;
         this.servers = new ArrayList<>(servers);
     }
@@ -84,11 +88,13 @@ final class MemberClient {
         MemberListing newest = null;
         ServerAddress source = servers.get(0);
         StringJoiner failures = new StringJoiner("; ");
+        boolean reachedMember = false;
         for (ServerAddress server : servers) {
             String reply = ask(server, null);
             MemberListing listing = listingOf(server, reply).orElse(null);
             if (listing == null) {
                 failures.add(describeFailure(server, reply));
+                reachedMember |= reply.startsWith(NOT_ADMITTED);
             } else if (newest == null || listing.isConfirmed() || listing.version() > newest.version()) {
                 newest = listing;
                 source = server;
@@ -99,7 +105,10 @@ final class MemberClient {
         }
         if (newest == null) {
             throw new IOException(failures
-                    + "; --server must name the Redis port of a member, or its admin port as http://HOST:PORT");
+                    + (reachedMember
+                            ? ""
+                            : "; --server must name the Redis port of a member, or its admin port as"
+                                    + " http://HOST:PORT"));
         }
         Collections.rotate(servers, -servers.indexOf(source));
         return newest;
@@ -133,7 +142,8 @@ final class MemberClient {
             String reason = unknownOutcome.matches() ? unknownOutcome.group(1) : "";
             String obstacle = reason.isEmpty() ? describeFailure(servers.get(0), reply) : unknownOutcome.group(2);
             blockedAttempts = BLOCKING_REASONS.contains(reason) ? blockedAttempts + 1 : 0;
-            boolean declined = reply.startsWith("-NOPERM") || reply.startsWith("-CLOSING");
+            boolean declined =
+                    reply.startsWith("-NOPERM") || reply.startsWith("-CLOSING") || reply.startsWith(NOT_ADMITTED);
             boolean isDown = reply.startsWith(NOT_CONNECTED);
             mayBeSubmitted |= !declined && !isDown;
             if (declined || reason.equals("NODE_REMOVED")) {
@@ -188,10 +198,12 @@ final class MemberClient {
                 return (reply.isSuccess() ? "+" : "-") + reply.text();
             }
             String command = "MEMBER " + Objects.requireNonNullElse(change, "LIST");
-            String reply = RespProbe.exchange(server.resolve(), command, REPLY_TIMEOUT_MILLIS);
+            String reply = login.exchange(server.resolve(), command, REPLY_TIMEOUT_MILLIS);
             return reply.endsWith("\r\n")
                     ? reply.replaceAll("[\\p{Cc}&&[^\r\n]]", "?").strip()
                     : "-no Redis reply";
+        } catch (ServerLogin.NotAdmittedException e) {
+            return NOT_ADMITTED + e.getMessage();
         } catch (UnknownHostException e) {
             return NOT_CONNECTED + "unknown host";
         } catch (ConnectException e) {

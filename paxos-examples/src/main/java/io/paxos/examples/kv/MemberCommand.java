@@ -6,6 +6,7 @@ import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.MemberClient.ChangeEnd;
 import io.paxos.examples.kv.MemberClient.ChangeReport;
+import io.paxos.examples.login.LoginOptions;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import io.paxos.transport.netty.admin.member.MemberRequest;
 import java.io.IOException;
@@ -71,6 +72,9 @@ final class MemberCommand implements Runnable {
 
     @Mixin
     SecretOption secret = new SecretOption();
+
+    @Mixin
+    LoginOptions login = new LoginOptions();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -226,7 +230,9 @@ final class MemberCommand implements Runnable {
     private MemberClient client() {
         try {
             return new MemberClient(
-                    ServerAddress.parseList("--server", servers == null ? "127.0.0.1:7001" : servers), secret.value());
+                    ServerAddress.parseList("--server", servers == null ? "127.0.0.1:7001" : servers),
+                    secret.value(),
+                    login.read());
         } catch (IllegalArgumentException invalid) {
             throw usageError(String.valueOf(invalid.getMessage()));
         }

@@ -4,11 +4,12 @@ package io.paxos.examples.kv;
 /**
  * A write that takes effect at most once, even if the client repeats it: {@code ONCE client sequence command}.
  *
+ * @param user the user that the name belongs to
  * @param client the client's name, decoded as ISO-8859-1: 1 to {@link #CLIENT_CHARS_MAX} characters
  * @param sequence the client's number for the command, from 1 and without gaps
  * @param command the write
  */
-record OnceCommand(String client, long sequence, KvCommand command) {
+record OnceCommand(String user, String client, long sequence, KvCommand command) {
 
     /** Maximum length of a client's name. */
     static final int CLIENT_CHARS_MAX = 256;
@@ -28,5 +29,9 @@ record OnceCommand(String client, long sequence, KvCommand command) {
         if (command.operation().isRead()) {
             throw new IllegalArgumentException("command: " + command.operation() + " only reads");
         }
+    }
+
+    OnceCommand withUser(String name) {
+        return new OnceCommand(name, client, sequence, command);
     }
 }

@@ -46,6 +46,11 @@ final class OnceErrors {
                 + "; idle names expire after --once-timeout-millis");
     }
 
+    static byte[] tooManyOfUser(OnceCommand command) {
+        return RespReply.error("OVERLOADED too many clients of user '" + command.user() + "' use ONCE, sequence "
+                + command.sequence() + " is not applied. Reuse names, or raise --user-sessions");
+    }
+
     static byte[] notOpened(OnceCommand command) {
         return RespReply.error(
                 "ERR the name '" + command.client() + "' cannot be used, not applied; choose another one");

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.model.SessionId;
+import io.paxos.session.SessionUser;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -12,19 +13,22 @@ import java.security.NoSuchAlgorithmException;
  * name, so every node computes the same values. If two names get the same session id, their different nonces reveal the
  * collision.
  *
+ * @param user the user that the name belongs to
  * @param client the client's name
- * @param session the session id, made from the first 64 bits of the hash
+ * @param session the session id, made from the user and the first 64 bits of the hash
  * @param nonceHigh the second 64 bits of the hash
  * @param nonceLow the third 64 bits of the hash
  */
-record OnceName(String client, SessionId session, long nonceHigh, long nonceLow) {
+record OnceName(SessionUser user, String client, SessionId session, long nonceHigh, long nonceLow) {
 
     private static final String DOMAIN = "paxos-kv once ";
 
-    static OnceName of(String client) {
+    static OnceName of(String userName, String client) {
+        SessionUser user = SessionUser.named(userName);
         ByteBuffer hash = ByteBuffer.wrap(sha256(DOMAIN + client));
         long tag = hash.getLong();
-        return new OnceName(client, new SessionId(0, tag == 0 ? 1 : tag), hash.getLong(), hash.getLong());
+        return new OnceName(
+                user, client, user.idInLog(new SessionId(0, tag == 0 ? 1 : tag)), hash.getLong(), hash.getLong());
     }
 
     private static byte[] sha256(String text) {

@@ -55,8 +55,10 @@ final class OnceSession implements SessionReceiver {
     @FunctionalInterface
     interface Quota {
 
-        /** Reserves a place for the session while it {@linkplain #isOpening opens}. Returns false if none is free. */
-        boolean reserve(OnceSession session);
+        /**
+         * Reserves a place for the session while it {@linkplain #isOpening opens}. Returns the error if none is free.
+         */
+        byte @Nullable [] reserve(OnceSession session, OnceCommand command);
     }
 
     /** A caller's command. */
@@ -131,6 +133,10 @@ final class OnceSession implements SessionReceiver {
         this.quota = quota;
     }
 
+    OnceName name() {
+        return name;
+    }
+
     void attach() {
         gateway.attach(id, BOOT, this);
     }
@@ -172,8 +178,8 @@ final class OnceSession implements SessionReceiver {
                 && (expectedSequence > OPENING || pending.containsKey(OPENING) || caughtUp)) {
             byte[] command = call.command.command().encode();
             byte[] refusal = admission.refusal(command);
-            if (refusal == null && expectedSequence == OPENING && !isOpening() && !quota.reserve(this)) {
-                refusal = OnceErrors.tooManyClients(call.command);
+            if (refusal == null && expectedSequence == OPENING && !isOpening()) {
+                refusal = quota.reserve(this, call.command);
             }
             if (refusal == null) {
                 enqueue(call, command);
@@ -238,8 +244,9 @@ final class OnceSession implements SessionReceiver {
     // ---- commands to the log ----
 
     private void enqueueOpening() {
-        SessionOpening opening =
-                SessionOpening.at(gateway.agreedTimeMillis(), name.nonceHigh(), name.nonceLow(), timeoutMillis);
+        SessionOpening opening = name.user()
+                .openingInLog(SessionOpening.at(
+                        gateway.agreedTimeMillis(), name.nonceHigh(), name.nonceLow(), timeoutMillis));
         pending.put(
                 OPENING, new Pending(new Command(Command.Kind.SESSION_OPEN, id, BOOT, OPENING, 0, opening.encode())));
     }

@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.ClientGateway;
 import io.paxos.session.SessionTable;
+import io.paxos.transport.netty.client.endpoint.SessionQuota;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -14,6 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@code ONCE}: a numbered command takes effect once, on any connection and any node. Each client name has a
@@ -35,15 +37,18 @@ final class OnceSessions implements AutoCloseable {
 
     private static final long TICK_MILLIS = 50;
 
+    private record Key(String user, String client) {}
+
     private final ClientGateway gateway;
     private final Supplier<CompletableFuture<?>> upToDate;
     private final OnceSession.Admission admission;
+    private final @Nullable SessionQuota userQuota;
     private final long sessionMillis;
     private final long commandTimeoutNanos;
     private final ScheduledThreadPoolExecutor thread;
 
     /** The attached sessions by name, least recently used first. The session thread owns them. */
-    private final Map<String, OnceSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Key, OnceSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
     /** Sessions that are being opened. They count towards {@link #SESSIONS_MAX} before they appear in the table. */
     private final Set<OnceSession> opening = new HashSet<>();
@@ -55,6 +60,7 @@ final class OnceSessions implements AutoCloseable {
      *
      * @param upToDate completes when this node has applied every command that any node has answered
      * @param admission decides on the session thread whether a command may enter the log
+     * @param userQuota null if the server has no users
      * @param sessionTimeout the idle time after which a name expires
      * @param commandTimeout the maximum time until a command is answered
      */
@@ -62,11 +68,13 @@ final class OnceSessions implements AutoCloseable {
             ClientGateway gateway,
             Supplier<CompletableFuture<?>> upToDate,
             OnceSession.Admission admission,
+            @Nullable SessionQuota userQuota,
             Duration sessionTimeout,
             Duration commandTimeout) {
         this.gateway = gateway;
         this.upToDate = upToDate;
         this.admission = admission;
+        this.userQuota = userQuota;
         this.sessionMillis = sessionTimeout.toMillis();
         this.commandTimeoutNanos = commandTimeout.toNanos();
         this.thread = new ScheduledThreadPoolExecutor(1, work -> {
@@ -83,7 +91,7 @@ final class OnceSessions implements AutoCloseable {
         OnceSession.Call call = new OnceSession.Call(command, System.nanoTime() + commandTimeoutNanos, reply);
         try {
             thread.execute(() -> {
-                sessionOf(command.client()).onCall(call);
+                sessionOf(new Key(command.user(), command.client())).onCall(call);
                 keepTicking();
             });
         } catch (RejectedExecutionException closed) {
@@ -92,34 +100,38 @@ final class OnceSessions implements AutoCloseable {
         return reply;
     }
 
-    private OnceSession sessionOf(String client) {
-        OnceSession known = sessions.get(client);
+    private OnceSession sessionOf(Key key) {
+        OnceSession known = sessions.get(key);
         if (known != null) {
             return known;
         }
         detachIdle();
         OnceSession fresh = new OnceSession(
-                OnceName.of(client),
+                OnceName.of(key.user(), key.client()),
                 sessionMillis,
                 gateway,
                 this::runOnSessionThread,
                 upToDate,
                 admission,
                 this::reserve);
-        sessions.put(client, fresh);
+        sessions.put(key, fresh);
         fresh.attach();
         return fresh;
     }
 
-    private boolean reserve(OnceSession session) {
+    private byte @Nullable [] reserve(OnceSession session, OnceCommand command) {
         if (isFull()) {
             opening.removeIf(each -> !each.isOpening());
         }
         if (isFull()) {
-            return false;
+            return OnceErrors.tooManyClients(command);
+        }
+        if (userQuota != null
+                && !userQuota.reserve(session.name().user(), session.name().session())) {
+            return OnceErrors.tooManyOfUser(command);
         }
         opening.add(session);
-        return true;
+        return null;
     }
 
     private boolean isFull() {

@@ -125,7 +125,7 @@ final class ServerCommand implements Callable<Integer> {
             names = "--host",
             paramLabel = "HOST",
             defaultValue = "127.0.0.1",
-            description = "Address for clients (default: ${DEFAULT-VALUE}). There is no authentication.")
+            description = "Address for clients (default: ${DEFAULT-VALUE}). See --users and --client-tls.")
     private String host = "127.0.0.1";
 
     @Option(
@@ -211,6 +211,9 @@ final class ServerCommand implements Callable<Integer> {
     private TlsOptions tls = new TlsOptions();
 
     @Mixin
+    private ClientSecurityOptions security = new ClientSecurityOptions();
+
+    @Mixin
     private AdminOptions admin = new AdminOptions();
 
     @Option(
@@ -271,7 +274,7 @@ final class ServerCommand implements Callable<Integer> {
                 new KvServer.SnapshotSettings(snapshotEvery, snapshotRate, snapshotWritePercent, snapshotRetained),
                 log,
                 Main.Version.text());
-        return KvServer.start(settings, tls, admin);
+        return KvServer.start(settings, tls, security.load(id, host, tls), admin);
     }
 
     private List<NodeId> preferredLeaders() {
@@ -288,6 +291,7 @@ final class ServerCommand implements Callable<Integer> {
 
     private void checkRanges() {
         tls.validate(spec.commandLine());
+        security.validate(spec.commandLine(), tls);
         log.validate(spec.commandLine(), clientPort != 0);
         OptionRange.require(spec.commandLine(), "--port", port, 1, 65_535);
         OptionRange.require(spec.commandLine(), "--client-port", clientPort, 0, 65_535);

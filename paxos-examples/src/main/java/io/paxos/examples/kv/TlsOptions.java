@@ -5,6 +5,7 @@ import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.TlsMode;
+import io.paxos.transport.netty.tls.CredentialFiles;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -82,6 +83,12 @@ final class TlsOptions {
                     .warn("to authenticate members, set --tls-certificate, --tls-key and --tls-ca; on a trusted"
                             + " network, set --member-tls off");
         }
+    }
+
+    /** Returns the node's certificate and key without the CAs, or null if they are not set. */
+    @Nullable
+    CredentialFiles ownFiles() {
+        return certificate == null || key == null ? null : new CredentialFiles(certificate, key, null);
     }
 
     static final class ModeConverter extends ServerCommand.Converter<TlsMode> {

@@ -59,7 +59,8 @@ final class UnixTimeWrites {
         }
         // Other errors would promise that the command had no effect, but an earlier attempt may have been applied.
         return hold(
-                () -> log.submitOnce(new OnceCommand(once.client(), once.sequence(), convert(once.command()))),
+                () -> log.submitOnce(
+                        new OnceCommand(once.user(), once.client(), once.sequence(), convert(once.command()))),
                 error -> OptionParser.text(error).startsWith("-TRYAGAIN") ? error : OnceErrors.unknown(once),
                 eventLoop);
     }

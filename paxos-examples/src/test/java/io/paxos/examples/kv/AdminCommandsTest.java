@@ -100,7 +100,8 @@ class AdminCommandsTest {
 
         assertEquals(id + " leads", output.strip());
         assertEquals(successor, cluster.leader());
-        CommandRun.of("transfer", "--server", "127.0.0.1:7001").assertFailed(2, "as http://HOST:PORT");
+        CommandRun.of("transfer", "--server", url(1).replaceAll("http://|/", ""))
+                .assertFailed(1, "as http://HOST:PORT");
         CommandRun.of("status", "https://127.0.0.1:1").assertFailed(2, "has no TLS");
     }
 

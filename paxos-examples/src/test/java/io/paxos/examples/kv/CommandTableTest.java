@@ -23,7 +23,7 @@ class CommandTableTest {
     private final CommandTable table = new CommandTable(
             new HandshakeCommands("1.2.3", () -> "the page"), new Saves(() -> null, Path.of("absent")), 100_000);
 
-    private final ClientOptions client = new ClientOptions();
+    private final ClientOptions client = new ClientOptions(new RedisLogin(null, () -> "test"));
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -37,7 +37,7 @@ class CommandTableTest {
             INFO server         | $8 the page
             COMMAND             | *0
             COMMAND DOCS get    | *0
-            COMMAND COUNT       | :54
+            COMMAND COUNT       | :55
             LASTSAVE            | :0
             LASTSAVE x          | -ERR wrong number of arguments for 'lastsave' command
             BGSAVE              | -LOADING not applied: this node is reading its log, try again

@@ -12,7 +12,12 @@ final class EmbeddedKv {
 
     static KvConnection.Port port(KvLog log, MemoryBudget memory) {
         return new KvConnection.Port(
-                RespLimits.DEFAULT, InProcessKvNode.table(), log, memory, new Refusals(System::nanoTime));
+                RespLimits.DEFAULT,
+                InProcessKvNode.table(),
+                log,
+                memory,
+                new Refusals(System::nanoTime),
+                RedisGate.OPEN);
     }
 
     static EmbeddedChannel connect(KvLog log) {

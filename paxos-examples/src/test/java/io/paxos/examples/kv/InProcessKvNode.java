@@ -53,6 +53,7 @@ final class InProcessKvNode implements AutoCloseable {
                 node.clients(),
                 () -> node.read(ReadLevel.LINEARIZABLE, () -> ""),
                 any -> null,
+                null,
                 Duration.ofHours(1),
                 timeout);
         log.startServing(node, once, transport, cluster);

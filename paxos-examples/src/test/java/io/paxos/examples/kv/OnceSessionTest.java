@@ -80,18 +80,18 @@ class OnceSessionTest {
     };
 
     private final OnceSession session = new OnceSession(
-            OnceName.of("c"),
+            OnceName.of("default", "c"),
             1_000,
             gateway,
             Runnable::run,
             () -> CompletableFuture.completedFuture(null),
             any -> null,
-            any -> true);
+            (any, command) -> null);
 
     private CompletableFuture<byte[]> call(long sequence) {
         KvCommand command = KvCommand.of(KvCommand.Operation.DEL, "k".getBytes(StandardCharsets.US_ASCII));
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        session.onCall(new OnceSession.Call(new OnceCommand("c", sequence, command), Long.MAX_VALUE, reply));
+        session.onCall(new OnceSession.Call(new OnceCommand("default", "c", sequence, command), Long.MAX_VALUE, reply));
         return reply;
     }
 

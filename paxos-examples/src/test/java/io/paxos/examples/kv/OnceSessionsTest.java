@@ -49,6 +49,7 @@ class OnceSessionsTest {
                 node.clients(),
                 () -> node.read(ReadLevel.LINEARIZABLE, () -> ""),
                 command -> isFull ? FULL : null,
+                null,
                 timeout,
                 TIMEOUT);
     }
@@ -64,7 +65,7 @@ class OnceSessionsTest {
     }
 
     private static CompletableFuture<byte[]> increment(OnceSessions at, String client, long sequence) {
-        return at.submit(new OnceCommand(client, sequence, KvCommand.add(KEY, 1)));
+        return at.submit(new OnceCommand("default", client, sequence, KvCommand.add(KEY, 1)));
     }
 
     private static String reply(CompletableFuture<byte[]> reply) throws Exception {
@@ -94,6 +95,7 @@ class OnceSessionsTest {
                 almostFull,
                 () -> cluster.node(1).read(ReadLevel.LINEARIZABLE, () -> ""),
                 any -> null,
+                null,
                 Duration.ofHours(1),
                 TIMEOUT);
         assertEquals(":2", incremented(0, "second", 1));

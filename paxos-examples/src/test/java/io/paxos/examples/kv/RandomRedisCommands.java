@@ -166,6 +166,7 @@ final class RandomRedisCommands {
         define("SELECT", 2, () -> List.of(pick("0", "0", "1", "99", "-1", "x", "")));
         // In a pipeline, Redis 8 sends no reply to AUTH with an unknown user.
         defineChoice("AUTH", 1, () -> oneIn(3) ? List.of() : split(pick("secret", "a b c")));
+        defineChoice("ACL", 1, () -> split(pick("WHOAMI", "whoami", "WHOAMI x", "NOSUCH")));
         define("INFO", 1, () -> oneIn(2) ? List.of() : List.of(pick("server", "nosuch")));
         define("BGSAVE", 1, () -> oneIn(4) ? List.of() : split(pick("schedule", "x", "SCHEDULE x")));
         define(

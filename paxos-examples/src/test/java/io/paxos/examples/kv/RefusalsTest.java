@@ -20,8 +20,8 @@ class RefusalsTest {
         KvCommand set = KvCommand.of(Operation.SET, new byte[1], new byte[1]);
 
         refusals.onError(new StoreBound(1).refusal(set.encode(), 1));
-        refusals.onError(OnceErrors.tooManyClients(new OnceCommand("billing", 1, set)));
-        refusals.onError(OnceErrors.tooManyClients(new OnceCommand("orders", 1, set)));
+        refusals.onError(OnceErrors.tooManyClients(new OnceCommand("default", "billing", 1, set)));
+        refusals.onError(OnceErrors.tooManyClients(new OnceCommand("default", "orders", 1, set)));
         refusals.onError(RespReply.error("OVERLOADED too many reads are waiting"));
         refusals.onError(RespReply.error("ERR unknown command '-OOM '"));
 

@@ -32,7 +32,7 @@ class UnixTimeWritesTest {
         submit(parse("SET k v NX PXAT 15000"));
         submit(parse("DEL k"));
         submit(transaction(Operation.TRANSACTION, List.of("GETEX k EXAT 20", "EXPIRE k 3", "EXPIREAT k 11 GT")));
-        var once = writes.submitOnce(new OnceCommand("me", 1, parse("PEXPIREAT k 12500")), Runnable::run);
+        var once = writes.submitOnce(new OnceCommand("default", "me", 1, parse("PEXPIREAT k 12500")), Runnable::run);
         assertLogged(parse("SET before v EX 5"));
         nowMillis = 12_000;
         leader.complete(RespReply.integer(0));
@@ -67,7 +67,7 @@ class UnixTimeWritesTest {
     @Test
     void heldWritesHaveNoEffectIfTheLogIsUnavailable() {
         var plain = writes.submit(parse("EXPIREAT k 15"), Runnable::run);
-        var once = writes.submitOnce(new OnceCommand("me", 1, parse("INCR n")), Runnable::run);
+        var once = writes.submitOnce(new OnceCommand("default", "me", 1, parse("INCR n")), Runnable::run);
         leader.complete(LogErrors.LOADING);
         assertTrue(OptionParser.text(plain.join()).startsWith("-LOADING"));
         assertTrue(OptionParser.text(once.join()).startsWith("-UNKNOWN"));
@@ -76,7 +76,7 @@ class UnixTimeWritesTest {
 
     @Test
     void removedNodeDoesNotDenyThatAnEarlierAttemptTookEffect() {
-        var once = writes.submitOnce(new OnceCommand("me", 1, parse("EXPIREAT k 15")), Runnable::run);
+        var once = writes.submitOnce(new OnceCommand("default", "me", 1, parse("EXPIREAT k 15")), Runnable::run);
         leader.complete(LogErrors.REMOVED);
         assertTrue(OptionParser.text(once.join()).startsWith("-UNKNOWN"));
         assertLogged();

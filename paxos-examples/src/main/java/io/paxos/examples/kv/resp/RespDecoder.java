@@ -88,7 +88,15 @@ public final class RespDecoder extends ByteToMessageDecoder {
     /** Decodes the bytes that had to wait, and may pause again. */
     public void resume(ChannelPipeline pipeline) {
         paused = false;
-        pipeline.fireChannelRead(Unpooled.EMPTY_BUFFER);
+        ChannelHandlerContext ctx = pipeline.context(this);
+        if (ctx == null) {
+            return; // the connection is closed
+        }
+        try {
+            channelRead(ctx, Unpooled.EMPTY_BUFFER); // not through the pipeline, whose TLS handler may be the caller
+        } catch (Exception failed) {
+            ctx.fireExceptionCaught(failed);
+        }
         discardSomeReadBytes();
     }
 

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.examples.login.UsersFile;
+import io.paxos.model.NodeId;
+import io.paxos.session.SessionTable;
+import io.paxos.transport.netty.TlsMode;
+import io.paxos.transport.netty.client.endpoint.SessionQuota;
+import io.paxos.transport.netty.tls.CredentialFiles;
+import io.paxos.transport.netty.tls.TlsCredentials;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The options of a server for logins and TLS on its two ports for clients. */
+final class ClientSecurityOptions {
+
+    @Option(
+            names = "--users",
+            paramLabel = "FILE",
+            description = "The users, their rights and their password hashes; see 'user add'. Use the same content on"
+                    + " every node. Changes apply within seconds (default: every client may do everything).")
+    private @Nullable Path users;
+
+    @Option(
+            names = "--user-sessions",
+            paramLabel = "N",
+            description = "Maximum number of ONCE names and PaxosClient sessions of each user in --users"
+                    + " (default: ${DEFAULT-VALUE}).")
+    private int userSessions = SessionQuota.SESSIONS_DEFAULT;
+
+    @Option(
+            names = "--client-tls",
+            paramLabel = "MODE",
+            converter = TlsOptions.ModeConverter.class,
+            description = "TLS on --port and --client-port: off, optional or required (default: required with"
+                    + " --client-tls-certificate, otherwise off). Use optional only while clients move to TLS.")
+    private @Nullable TlsMode mode;
+
+    @Option(
+            names = "--client-tls-certificate",
+            paramLabel = "FILE",
+            description = "The certificate for clients, in PEM format. It must name the host that they connect to"
+                    + " (default: --tls-certificate).")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--client-tls-key",
+            paramLabel = "FILE",
+            description = "Its unencrypted private key, in PEM format (default: --tls-key).")
+    private @Nullable Path key;
+
+    @Option(
+            names = "--protected-mode",
+            arity = "0..1",
+            fallbackValue = "yes",
+            paramLabel = "yes|no",
+            description =
+                    "Refuse to start if other machines could use --host without a login (default: no, only" + " warn).")
+    private String protectedMode = "no";
+
+    void validate(CommandLine command, TlsOptions memberTls) {
+        OptionRange.require(command, "--user-sessions", userSessions, 1, SessionTable.CLIENT_SESSIONS_MAX);
+        if (!protectedMode.matches("(?i)yes|no|true|false")) {
+            throw new ParameterException(command, "--protected-mode: '" + protectedMode + "' is not yes or no");
+        }
+        if ((certificate == null) != (key == null)) {
+            throw new ParameterException(command, "--client-tls-certificate and --client-tls-key need each other");
+        }
+        if (mode() != TlsMode.OFF && files(memberTls) == null) {
+            throw new ParameterException(command, "--client-tls needs --client-tls-certificate and --client-tls-key");
+        }
+    }
+
+    private TlsMode mode() {
+        return mode != null ? mode : certificate != null ? TlsMode.REQUIRED : TlsMode.OFF;
+    }
+
+    private @Nullable CredentialFiles files(TlsOptions memberTls) {
+        return certificate != null && key != null ? new CredentialFiles(certificate, key, null) : memberTls.ownFiles();
+    }
+
+    /**
+     * Reads the files. Starts no thread.
+     *
+     * @param host the address on which the server listens for clients
+     * @throws OperatorException if a file is unusable, or protected mode forbids the start
+     */
+    ClientSecurity load(NodeId node, String host, TlsOptions memberTls) throws OperatorException {
+        boolean isExposed = !isLoopback(host);
+        boolean needsLogins = isExposed && protectedMode.matches("(?i)yes|true");
+        if (needsLogins && users == null) {
+            throw new OperatorException(
+                    "--protected-mode: others can reach " + host + ", and clients need no login; set --users");
+        }
+        UsersFile usersFile;
+        try {
+            usersFile = users == null ? null : new UsersFile(users, needsLogins);
+        } catch (IOException unusable) {
+            throw new OperatorException("--users: " + unusable.getMessage());
+        }
+        CredentialFiles files = mode() == TlsMode.OFF ? null : files(memberTls);
+        try {
+            TlsCredentials credentials = files == null ? null : TlsCredentials.load(files, InstantSource.system());
+            return new ClientSecurity(node, host, isExposed, usersFile, userSessions, credentials, mode());
+        } catch (IOException unusable) {
+            throw new OperatorException("--client-tls: " + unusable.getMessage());
+        }
+    }
+
+    private static boolean isLoopback(String host) {
+        try {
+            return Stream.of(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
+        } catch (UnknownHostException unknown) {
+            return false; // the name may exist when the server binds its port
+        }
+    }
+}

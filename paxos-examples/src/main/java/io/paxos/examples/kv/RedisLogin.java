@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.kv.CommandTable.Action;
+import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.examples.login.PasswordHash;
+import io.paxos.examples.login.UsersFile;
+import io.paxos.session.SessionUser;
+import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The user and the right of one Redis connection. Without a users file, every client is the user {@code default}, and
+ * may do everything. Runs on the event loop.
+ */
+final class RedisLogin {
+
+    static final String NO_PASSWORDS = "ERR AUTH called, but this server has no users and no passwords";
+    static final String NOT_LOGGED_IN = "NOAUTH log in first, with AUTH, or with HELLO and its option AUTH";
+
+    private static final String WRONG_PASSWORD = "WRONGPASS no such user, or wrong password";
+
+    private final @Nullable UsersFile users;
+    private final Supplier<String> address;
+    private String user = SessionUser.DEFAULT_NAME;
+    private PasswordHash password = PasswordHash.EMPTY;
+
+    /** Null until the client logs in, unless the user {@code default} needs no password. */
+    private @Nullable ClientRight right;
+
+    /** @param address describes the client for the audit log */
+    RedisLogin(@Nullable UsersFile users, Supplier<String> address) {
+        this.users = users;
+        this.address = address;
+        this.right = users == null
+                ? ClientRight.ADMIN
+                : users.rightOf(user, password).orElse(null);
+    }
+
+    String user() {
+        return user;
+    }
+
+    boolean hasUsers() {
+        return users != null;
+    }
+
+    boolean isLoggedIn() {
+        return right != null;
+    }
+
+    /** Answers {@code AUTH [user] password}. */
+    private byte[] answerAuth(List<String> arguments) {
+        if (arguments.size() > 2) {
+            return InvalidArgumentException.syntax().reply();
+        }
+        String name = arguments.size() == 1 ? SessionUser.DEFAULT_NAME : arguments.get(0);
+        String error = logIn(name, arguments.get(arguments.size() - 1));
+        return error == null ? RespReply.status("OK") : RespReply.error(error);
+    }
+
+    /**
+     * Changes the user. After an error, the connection keeps its user, as in Redis.
+     *
+     * @param secret the bytes of the password, decoded as ISO-8859-1
+     * @return the error, or null
+     */
+    @Nullable
+    String logIn(String name, String secret) {
+        if (users == null) {
+            return NO_PASSWORDS;
+        }
+        PasswordHash presented = PasswordHash.of(secret.getBytes(StandardCharsets.ISO_8859_1));
+        ClientRight granted = users.logIn(name, presented, address.get()).orElse(null);
+        if (granted == null) {
+            return WRONG_PASSWORD;
+        }
+        user = name;
+        password = presented;
+        right = granted;
+        return null;
+    }
+
+    /**
+     * Follows a change of the users.
+     *
+     * @return false if the client has lost a right. The caller then closes the connection, because requests that wait
+     *     or belong to a transaction were checked against the old right
+     */
+    boolean recheck() {
+        if (users == null) {
+            return true;
+        }
+        ClientRight before = right;
+        right = users.rightOf(user, password).orElse(null);
+        return before == null || (right != null && right.includes(before));
+    }
+
+    /** Translates a request if the client may make it, and otherwise rejects it. */
+    Action interpret(List<byte[]> call, CommandTable table) {
+        if (users == null) {
+            return table.interpret(call);
+        }
+        String name = OptionParser.keyword(call.get(0));
+        if (name.equals("AUTH") && call.size() > 1) {
+            return new Action.Local(client -> answerAuth(CommandTable.texts(call.subList(1, call.size()))));
+        }
+        if (CommandRights.isAllowedBeforeLogin(name) || CommandTable.isHttp(name)) {
+            return table.interpret(call);
+        }
+        if (right == null) {
+            return new Action.Reject(NOT_LOGGED_IN);
+        }
+        if (table.has(name)) {
+            ClientRight needed = CommandRights.of(name, call);
+            if (!right.includes(needed)) {
+                return new Action.Reject("NOPERM " + ClientMessage.LoggedIn.denial(user, right, name, needed));
+            }
+            if (needed == ClientRight.ADMIN) {
+                users.auditCommand(user, name, address.get());
+            }
+        }
+        Action action = table.interpret(call);
+        if (action instanceof Action.Once once) {
+            return new Action.Once(once.command().withUser(user));
+        }
+        // The usual error repeats the request, which may be a mistyped AUTH or a password alone.
+        return action instanceof Action.Reject reject && reject.error().startsWith(CommandTable.UNKNOWN_COMMAND)
+                ? new Action.Reject(CommandTable.UNKNOWN_COMMAND)
+                : action;
+    }
+}

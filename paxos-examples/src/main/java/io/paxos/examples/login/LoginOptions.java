@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.login;
+
+import io.paxos.session.SessionUser;
+import io.paxos.transport.netty.tls.CaTrust;
+import io.paxos.transport.netty.tls.PemFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Map;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** The options with which a command logs in and uses TLS. A password is never an argument, which others could see. */
+public final class LoginOptions {
+
+    private static final String USER_VARIABLE = "PAXOS_USER";
+    private static final String PASSWORD_VARIABLE = "PAXOS_PASSWORD";
+
+    @Option(
+            names = "--user",
+            scope = ScopeType.INHERIT,
+            paramLabel = "NAME",
+            description = "The user to log in as (default: the variable " + USER_VARIABLE + ").")
+    private @Nullable String user;
+
+    @Option(
+            names = "--password-file",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "The user's password (default: the variable " + PASSWORD_VARIABLE + ").")
+    private @Nullable Path passwordFile;
+
+    @Option(
+            names = "--tls-ca",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description =
+                    "Use TLS, and trust the CAs in this PEM file. Neither login nor TLS applies to http:// servers.")
+    private @Nullable Path ca;
+
+    /** Refuses addresses of the form {@code user:password@host}, before another message can repeat them. */
+    public static void requireNoLogin(String field, String addresses) {
+        if (addresses.contains("@")) {
+            throw new IllegalArgumentException(
+                    field + ": an address cannot hold a login; use --user and --password-file");
+        }
+    }
+
+    /**
+     * Reads the files and the environment.
+     *
+     * @throws IllegalArgumentException if a file is unusable, or a user has no password
+     */
+    public ServerLogin read() {
+        return read(System.getenv());
+    }
+
+    ServerLogin read(Map<String, String> environment) {
+        String name = user != null
+                ? user
+                : environment.getOrDefault(USER_VARIABLE, "").strip();
+        if (!name.isEmpty() && !User.isName(name)) {
+            throw new IllegalArgumentException("--user: this is not the name of a user");
+        }
+        String password = password(environment);
+        if (password.isEmpty() && !name.isEmpty() && !name.equals(SessionUser.DEFAULT_NAME)) {
+            throw new IllegalArgumentException("--user needs a password; set --password-file or " + PASSWORD_VARIABLE);
+        }
+        return new ServerLogin(
+                name.isEmpty() ? SessionUser.DEFAULT_NAME : name, password, ca == null ? null : trusting(ca));
+    }
+
+    private String password(Map<String, String> environment) {
+        try {
+            return passwordFile == null
+                    ? environment.getOrDefault(PASSWORD_VARIABLE, "").strip()
+                    : SecretText.readPassword(passwordFile);
+        } catch (IOException unusable) {
+            throw new IllegalArgumentException("--password-file: " + unusable.getMessage(), unusable);
+        }
+    }
+
+    private static SSLContext trusting(Path file) {
+        try {
+            TrustManager trust = CaTrust.newPkixTrust(PemFile.read(file).certificates());
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(new KeyManager[0], new TrustManager[] {trust}, null);
+            return context;
+        } catch (IOException | GeneralSecurityException unusable) {
+            throw new IllegalArgumentException("--tls-ca: " + unusable.getMessage(), unusable);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.login;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.connect.FailureText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads small files with secrets, as editors save them. No message shows the content. */
+final class SecretText {
+
+    private static final int BYTES_MAX = 1 << 20;
+
+    private SecretText() {}
+
+    /** @throws IOException with a message that names the file and the reason */
+    static byte[] read(Path file) throws IOException {
+        String problem = FailureText.whyUnreadable(file);
+        if (problem != null) {
+            throw new IOException(file + ": " + problem);
+        }
+        byte[] content;
+        try (InputStream in = Files.newInputStream(file)) {
+            content = in.readNBytes(BYTES_MAX + 1);
+        } catch (IOException failed) {
+            throw new IOException(file + ": " + FailureText.of(failed), failed);
+        }
+        if (content.length > BYTES_MAX) {
+            throw new IOException(file + ": is larger than " + BYTES_MAX + " bytes");
+        }
+        return content;
+    }
+
+    /** Returns UTF-16 if the content begins with its byte order mark, and otherwise UTF-8. */
+    static Charset charsetOf(byte[] content) {
+        int mark = content.length < 2
+                ? 0
+                : Short.toUnsignedInt(ByteBuffer.wrap(content).getShort());
+        return mark == 0xfeff ? StandardCharsets.UTF_16BE : mark == 0xfffe ? StandardCharsets.UTF_16LE : UTF_8;
+    }
+
+    /** Returns the text without byte order marks. Files that were joined can have several. */
+    static String decode(byte[] content) {
+        return new String(content, charsetOf(content)).replace("\ufeff", "");
+    }
+
+    /**
+     * Returns the only line of a file, without the blanks around it.
+     *
+     * @throws IOException if the file is unreadable, or holds anything else
+     */
+    static String readPassword(Path file) throws IOException {
+        try {
+            return passwordOf(read(file));
+        } catch (IllegalArgumentException invalid) {
+            throw new IOException(file + ": " + invalid.getMessage(), invalid);
+        }
+    }
+
+    static String passwordOf(byte[] content) {
+        String password = decode(content).strip();
+        if (password.isEmpty() || password.lines().count() > 1) {
+            throw new IllegalArgumentException("expected one line with the password");
+        }
+        if (password.indexOf(0xfffd) >= 0 || password.indexOf(0) >= 0) {
+            throw new IllegalArgumentException("the text is not UTF-8; save the file as UTF-8");
+        }
+        if (password.getBytes(UTF_8).length > ClientMessage.Login.PASSWORD_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "the password is longer than " + ClientMessage.Login.PASSWORD_BYTES_MAX + " bytes");
+        }
+        return password;
+    }
+}

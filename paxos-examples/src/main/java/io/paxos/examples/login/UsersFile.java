@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.login;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paxos.EndpointStatus;
+import io.paxos.transport.netty.ClientGuard;
+import io.paxos.transport.netty.ClientLogin;
+import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.guard.RateLimitedLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The users of a running server. If a changed file is unusable, the old users stay in force. One thread at a time
+ * calls {@link #reload}. Any thread may call the other methods.
+ */
+public final class UsersFile implements ClientGuard, EndpointStatus {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UsersFile.class);
+    private static final Logger AUDIT = LoggerFactory.getLogger("io.paxos.audit");
+
+    private final Path file;
+    private final boolean needsLogins;
+    private final RateLimitedLog refusals = new RateLimitedLog(AUDIT, System::nanoTime);
+    private volatile UserList users;
+    private volatile String rejection = "";
+    private byte[] lastContent;
+
+    /**
+     * Reads the file.
+     *
+     * @param needsLogins whether the file is unusable if it admits clients without a password
+     * @throws IOException with a message that names the file and the reason
+     */
+    public UsersFile(Path file, boolean needsLogins) throws IOException {
+        this.file = file;
+        this.needsLogins = needsLogins;
+        this.lastContent = read();
+        this.users = parse(lastContent);
+    }
+
+    private byte[] read() throws IOException {
+        if (Files.exists(file) && !Files.isRegularFile(file)) { // a pipe could block, and has its content only once
+            throw new IOException(file + ": is not a regular file");
+        }
+        return SecretText.read(file);
+    }
+
+    private UserList parse(byte[] content) throws IOException {
+        UserList parsed;
+        try {
+            parsed = UserList.parse(content);
+        } catch (IllegalArgumentException invalid) {
+            throw new IOException(file + ": " + invalid.getMessage(), invalid);
+        }
+        if (parsed.byName().isEmpty()) {
+            throw new IOException(file + ": has no user; add one with 'paxos-kv user add'");
+        }
+        if (needsLogins && parsed.allowsAnonymous()) {
+            throw new IOException(file + ": the user default has no password, which --protected-mode forbids");
+        }
+        return parsed;
+    }
+
+    /**
+     * Reads the file. Its content counts once two consecutive calls have read it, because an editor may be writing it.
+     *
+     * @return whether the users have changed
+     */
+    public boolean reload() {
+        try {
+            byte[] previous = lastContent;
+            lastContent = read();
+            if (!Arrays.equals(previous, lastContent)) {
+                return false;
+            }
+            UserList loaded = parse(lastContent);
+            boolean hasChanged = !loaded.equals(users);
+            boolean wasRejected = !rejection.isEmpty();
+            users = loaded;
+            rejection = "";
+            if (hasChanged || wasRejected) {
+                report();
+            }
+            return hasChanged;
+        } catch (IOException unusable) {
+            reject(String.valueOf(unusable.getMessage()));
+        } catch (RuntimeException | OutOfMemoryError unexpected) { // an uncaught failure would end all later reloads
+            reject(file + ": " + unexpected.getClass().getName());
+        }
+        return false;
+    }
+
+    private void reject(String reason) {
+        if (!reason.equals(rejection)) {
+            LOG.warn("kept the old users: {}", reason);
+        }
+        rejection = reason;
+    }
+
+    /** Logs the number of users. */
+    public void report() {
+        UserList current = users;
+        LOG.info(
+                "loaded {}, users: {}, login {}",
+                file,
+                current.byName().size(),
+                current.allowsAnonymous() ? "optional" : "required");
+    }
+
+    /** Returns whether clients need no password. */
+    public boolean allowsAnonymous() {
+        return users.allowsAnonymous();
+    }
+
+    /** Returns the user's right, or empty if there is no such user or the password is wrong. */
+    public Optional<ClientRight> rightOf(String name, PasswordHash password) {
+        return users.rightOf(name, password);
+    }
+
+    /** Like {@link #rightOf}, and writes a refusal to the audit log. */
+    public Optional<ClientRight> logIn(String name, PasswordHash password, String address) {
+        UserList current = users;
+        Optional<ClientRight> right = current.rightOf(name, password);
+        if (right.isEmpty()) {
+            String user = current.byName().containsKey(name) ? "user '" + name + "'" : "an unknown user";
+            refusals.warn(RateLimitedLog.Kind.REFUSED, "refused the login of " + user + " from " + address);
+        }
+        return right;
+    }
+
+    /** Writes a command that needs the right admin to the audit log. */
+    public void auditCommand(String name, String command, String address) {
+        AUDIT.info("user '{}' from {} sends {}", name, address, command);
+    }
+
+    @Override
+    public Optional<ClientRight> check(ClientLogin login) {
+        return login.isAnonymous()
+                ? rightOf(login.user(), PasswordHash.EMPTY)
+                : logIn(
+                        login.user(),
+                        PasswordHash.of(login.password().getBytes(UTF_8)),
+                        login.address().toString());
+    }
+
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return Optional.empty();
+    }
+
+    @Override
+    public List<String> problems() {
+        String reason = rejection;
+        return reason.isEmpty() ? List.of() : List.of("kept the old users: " + reason);
+    }
+}
