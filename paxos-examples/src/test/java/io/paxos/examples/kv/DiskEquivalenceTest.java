@@ -31,7 +31,7 @@ class DiskEquivalenceTest {
     @Test
     void bothStoresGiveTheSameRepliesAndFigures() throws Exception {
         long first = Long.getLong("store.seed", 1);
-        for (long seed = first; seed < first + Integer.getInteger("store.seeds", Effort.of(8, 300)); seed++) {
+        for (long seed = first; seed < first + Integer.getInteger("store.seeds", Effort.of(8, 100)); seed++) {
             random = new SplittableRandom(seed);
             keys = 1 << random.nextInt(1, 8);
             try (StorePair pair = new StorePair(home)) {

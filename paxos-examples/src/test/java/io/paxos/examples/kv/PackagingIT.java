@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
@@ -137,6 +138,23 @@ class PackagingIT {
                     assertTrue(packages.stream().anyMatch(name::contains), "META-INF/NOTICE does not cover " + name);
                 }
             }
+        }
+    }
+
+    @Test
+    void theServerJarAloneRunsInMemoryAndNamesTheDownloadForAStoreOnDisk() throws IOException {
+        String alone = Files.copy(Path.of("target/paxos-kv.jar"), home.resolve("paxos-kv.jar")).toString();
+        String library = "rocksdbjni-" + RocksLibrary.VERSION;
+        try (KvCluster cluster = new KvCluster(home)) {
+            cluster.start(0, List.of("-jar", alone), List.of());
+            cluster.start(1, List.of("-jar", alone), List.of("--store=disk"));
+            KvCluster.await("refusal", () -> !cluster.isAlive(1));
+            assertTrue(cluster.logText(1).contains("download " + library + ".jar"), cluster.logText(1));
+            KvCluster.await("start", () -> cluster.logText(0).contains("clients connect to"));
+        }
+        try (JarFile jar = new JarFile(alone)) {
+            String classPath = jar.getManifest().getMainAttributes().getValue("Class-Path");
+            assertEquals(library + "-linux64.jar " + library + ".jar", classPath);
         }
     }
 

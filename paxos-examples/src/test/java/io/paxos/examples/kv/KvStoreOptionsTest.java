@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class KvStoreOptionsTest {
+
+    @TempDir
+    Path data;
+
+    @Test
+    void existingStoreIsUsedWithoutTheOption() throws Exception {
+        assertEquals(KvStateMachine.class, options().createMachine(data).getClass());
+        Files.createDirectory(data.resolve("store"));
+        assertEquals(DiskKvStateMachine.class, options().createMachine(data).getClass());
+        assertEquals(KvStateMachine.class, options("--store=memory").createMachine(data).getClass());
+    }
+
+    @Test
+    void memoryIsRefusedOnADirectoryWithAStore() throws IOException {
+        Files.createDirectories(data.resolve("store/current"));
+        server("--store=memory").assertFailed(1, "holds this node's state on disk. Omit the option");
+        assertFalse(Files.exists(data.resolve("identity")));
+    }
+
+    @Test
+    void invalidValuesAreNamed() {
+        server("--store=ssd").assertFailed(2, "expected memory or disk, but got 'ssd'");
+        server("--store-cache-bytes=1").assertFailed(2, "--store-cache-bytes");
+        server("--store-bytes-max=0").assertFailed(2, "--store-bytes-max");
+    }
+
+    @Test
+    void defaultLimitFollowsTheMedium() throws IOException {
+        Path absent = data.resolve("a/b");
+        CommandLine command = new CommandLine(new KvStoreOptions());
+        assertEquals(StoreBound.ofThisHeap(), options().bound(command, absent));
+        assertEquals(
+                new StoreBound(Files.getFileStore(data).getTotalSpace() / 3),
+                options("--store=disk").bound(command, absent));
+        assertEquals(new StoreBound(7), options("--store=disk", "--store-bytes-max=7").bound(command, absent));
+    }
+
+    private static KvStoreOptions options(String... arguments) {
+        return CommandLine.populateCommand(new KvStoreOptions(), arguments);
+    }
+
+    private CommandRun server(String option) {
+        int[] ports = KvCluster.freePorts(2);
+        return CommandRun.of(
+                "server", "--id=n1", "--cluster=n1=127.0.0.1:" + ports[0], "--port=" + ports[1], "--data=" + data, option);
+    }
+}
