@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
-/** The options of {@code server} that choose and limit its store. */
+/** The options of {@code server} that depend on the kind of its store. */
 final class KvStoreOptions {
 
     private static final long BYTES_LIMIT = 1L << 50;
@@ -51,9 +51,23 @@ final class KvStoreOptions {
             description = "Read cache of --store disk, in bytes outside the heap (default: ${DEFAULT-VALUE}).")
     private long cacheBytes;
 
+    @Option(
+            names = "--snapshot-every",
+            paramLabel = "BYTES",
+            description = "Bytes of log between snapshots, varied by up to 25%%. The node keeps two snapshots and the"
+                    + " log after the older one. A store on disk is flushed instead (default: 64 MiB, or 16 MiB with"
+                    + " --store disk; 0: only on BGSAVE).")
+    private @Nullable Long snapshotEvery;
+
+    /** Returns the bytes of log between two snapshots or flushes. A flush is cheaper, and a replay on disk slower. */
+    long snapshotEveryBytes(Path data) {
+        return snapshotEvery != null ? snapshotEvery : isOnDisk(data) ? 16 << 20 : 64 << 20;
+    }
+
     /** Checks the options, and returns the limit of the store. */
     StoreBound bound(CommandLine command, Path data) throws IOException {
         OptionRange.require(command, "--store-cache-bytes", cacheBytes, 8 << 20, BYTES_LIMIT);
+        OptionRange.require(command, "--snapshot-every", snapshotEveryBytes(data), 0, BYTES_LIMIT);
         if (bytesMax != null) {
             OptionRange.require(command, "--store-bytes-max", bytesMax, 1, BYTES_LIMIT);
             return new StoreBound(bytesMax);

@@ -25,9 +25,9 @@ final class LogOptions {
     @Option(
             names = "--log-retained-bytes",
             paramLabel = "BYTES",
-            defaultValue = "0",
-            description = "Minimum bytes of log kept for readers (default: ${DEFAULT-VALUE}).")
-    private long retainedBytes;
+            description = "Minimum bytes of log kept for readers and lagging members (default: 0, or 1 GiB with"
+                    + " --store disk).")
+    private @Nullable Long retainedBytes;
 
     @Option(
             names = "--log-retained-age",
@@ -49,9 +49,10 @@ final class LogOptions {
         if (allowsReads && !hasClientPort) {
             throw new ParameterException(command, "--log-reads: readers connect to --client-port; set it too");
         }
-        OptionRange.require(command, "--log-retained-bytes", retainedBytes, 0, BYTES_LIMIT);
+        long bytesMin = retainedBytes == null ? 0 : retainedBytes;
+        OptionRange.require(command, "--log-retained-bytes", bytesMin, 0, BYTES_LIMIT);
         if (retainedBytesMax != null) {
-            OptionRange.require(command, "--log-retained-bytes-max", retainedBytesMax, retainedBytes, BYTES_LIMIT);
+            OptionRange.require(command, "--log-retained-bytes-max", retainedBytesMax, bytesMin, BYTES_LIMIT);
         }
         try {
             parseAge();
@@ -66,7 +67,10 @@ final class LogOptions {
 
     /** Sets the retention of a node, and returns its builder. */
     NodeBuilder applyTo(NodeBuilder builder) {
-        builder.logRetainedBytes(retainedBytes).logRetainedAge(parseAge());
+        if (retainedBytes != null) {
+            builder.logRetainedBytes(retainedBytes);
+        }
+        builder.logRetainedAge(parseAge());
         return retainedBytesMax == null ? builder : builder.logRetainedBytesMax(retainedBytesMax);
     }
 

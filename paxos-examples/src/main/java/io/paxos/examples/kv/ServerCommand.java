@@ -170,14 +170,6 @@ final class ServerCommand implements Callable<Integer> {
     private @Nullable Long clientBufferBytes;
 
     @Option(
-            names = "--snapshot-every",
-            paramLabel = "BYTES",
-            defaultValue = "67108864",
-            description = "Bytes of log between snapshots, varied by up to 25%%. The node keeps two snapshots and the"
-                    + " log after the older one (default: ${DEFAULT-VALUE}; 0: only on BGSAVE).")
-    private long snapshotEvery;
-
-    @Option(
             names = "--snapshot-rate",
             paramLabel = "BYTES",
             defaultValue = "0",
@@ -271,7 +263,8 @@ final class ServerCommand implements Callable<Integer> {
                 store,
                 storeBound,
                 clientBufferBytes == null ? 0 : clientBufferBytes,
-                new KvServer.SnapshotSettings(snapshotEvery, snapshotRate, snapshotWritePercent, snapshotRetained),
+                new KvServer.SnapshotSettings(
+                        store.snapshotEveryBytes(data), snapshotRate, snapshotWritePercent, snapshotRetained),
                 log,
                 Main.Version.text());
         return KvServer.start(settings, tls, security.load(id, host, tls), admin);
@@ -306,7 +299,6 @@ final class ServerCommand implements Callable<Integer> {
         if (clientBufferBytes != null) {
             OptionRange.require(spec.commandLine(), "--client-buffer-bytes", clientBufferBytes, 1 << 20, 1L << 40);
         }
-        OptionRange.require(spec.commandLine(), "--snapshot-every", snapshotEvery, 0, BYTES_LIMIT);
         OptionRange.require(spec.commandLine(), "--snapshot-rate", snapshotRate, 0, BYTES_LIMIT);
         OptionRange.require(spec.commandLine(), "--snapshot-write-percent", snapshotWritePercent, 1, 100);
         OptionRange.require(spec.commandLine(), "--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);

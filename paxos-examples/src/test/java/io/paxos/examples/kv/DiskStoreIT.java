@@ -34,7 +34,10 @@ class DiskStoreIT {
     @Test
     void repliesRepeatAfterAllServersAreKilledAndNoneFetchesTheState() throws IOException {
         List<String> jvm = List.of(
-                "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + home.resolve("absent"));
+                "-Xmx256m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + home.resolve("absent"));
         try (KvCluster cluster = new KvCluster(home, jvm);
                 KvClient client = new KvClient()) {
             cluster.restartStopped(
@@ -130,14 +133,20 @@ class DiskStoreIT {
                 KvClient client = new KvClient()) {
             assertEquals(":1", client.callUntilAnswered(ports[0], increment(1)));
             client.callUntilAnswered(ports[0], "BGSAVE");
-            KvCluster.await("a snapshot", () -> !client.callUntilAnswered(ports[0], "LASTSAVE").equals(":0"));
+            KvCluster.await("a snapshot", () -> !client.callUntilAnswered(ports[0], "LASTSAVE")
+                    .equals(":0"));
             client.callUntilAnswered(ports[0], "SET expiring v EX 10000");
             CommandRun.of("backup", "--data=" + home.resolve("first"), "--to", backup, "--server=127.0.0.1:" + ports[0])
                     .assertSucceeded();
         }
         for (String source : List.of("backup", "first")) {
             String name = "from-" + source;
-            CommandRun.of("restore", "--from=" + home.resolve(source), "--to=" + home.resolve(name), "--id=n1", "--cluster-name=" + name)
+            CommandRun.of(
+                            "restore",
+                            "--from=" + home.resolve(source),
+                            "--to=" + home.resolve(name),
+                            "--id=n1",
+                            "--cluster-name=" + name)
                     .assertSucceeded();
             KvServer restored = serve(name, ports[1], "--store=disk");
             try (restored;
@@ -177,7 +186,13 @@ class DiskStoreIT {
         Files.delete(pointer);
         List<String> tables = filesNamed(0, ".*sst");
 
-        CommandRun.of("server", "--id=n1", "--cluster=n1=127.0.0.1:" + ports[1], "--cluster-name=n1", "--data=" + data(0), "--port=" + ports[0])
+        CommandRun.of(
+                        "server",
+                        "--id=n1",
+                        "--cluster=n1=127.0.0.1:" + ports[1],
+                        "--cluster-name=n1",
+                        "--data=" + data(0),
+                        "--port=" + ports[0])
                 .assertFailed(1, "current cannot be opened");
 
         assertFalse(tables.isEmpty() || Files.exists(pointer));

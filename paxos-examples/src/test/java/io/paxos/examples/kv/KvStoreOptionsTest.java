@@ -21,7 +21,9 @@ class KvStoreOptionsTest {
         assertEquals(KvStateMachine.class, options().createMachine(data).getClass());
         Files.createDirectory(data.resolve("store"));
         assertEquals(DiskKvStateMachine.class, options().createMachine(data).getClass());
-        assertEquals(KvStateMachine.class, options("--store=memory").createMachine(data).getClass());
+        assertEquals(
+                KvStateMachine.class,
+                options("--store=memory").createMachine(data).getClass());
     }
 
     @Test
@@ -39,14 +41,18 @@ class KvStoreOptionsTest {
     }
 
     @Test
-    void defaultLimitFollowsTheMedium() throws IOException {
+    void defaultsFollowTheMedium() throws IOException {
         Path absent = data.resolve("a/b");
+        assertEquals(64 << 20, options().snapshotEveryBytes(absent));
+        assertEquals(16 << 20, options("--store=disk").snapshotEveryBytes(absent));
         CommandLine command = new CommandLine(new KvStoreOptions());
         assertEquals(StoreBound.ofThisHeap(), options().bound(command, absent));
         assertEquals(
                 new StoreBound(Files.getFileStore(data).getTotalSpace() / 3),
                 options("--store=disk").bound(command, absent));
-        assertEquals(new StoreBound(7), options("--store=disk", "--store-bytes-max=7").bound(command, absent));
+        assertEquals(
+                new StoreBound(7),
+                options("--store=disk", "--store-bytes-max=7").bound(command, absent));
     }
 
     private static KvStoreOptions options(String... arguments) {
@@ -56,6 +62,11 @@ class KvStoreOptionsTest {
     private CommandRun server(String option) {
         int[] ports = KvCluster.freePorts(2);
         return CommandRun.of(
-                "server", "--id=n1", "--cluster=n1=127.0.0.1:" + ports[0], "--port=" + ports[1], "--data=" + data, option);
+                "server",
+                "--id=n1",
+                "--cluster=n1=127.0.0.1:" + ports[0],
+                "--port=" + ports[1],
+                "--data=" + data,
+                option);
     }
 }

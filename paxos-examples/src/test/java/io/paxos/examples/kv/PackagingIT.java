@@ -143,7 +143,8 @@ class PackagingIT {
 
     @Test
     void theServerJarAloneRunsInMemoryAndNamesTheDownloadForAStoreOnDisk() throws IOException {
-        String alone = Files.copy(Path.of("target/paxos-kv.jar"), home.resolve("paxos-kv.jar")).toString();
+        String alone = Files.copy(Path.of("target/paxos-kv.jar"), home.resolve("paxos-kv.jar"))
+                .toString();
         String library = "rocksdbjni-" + RocksLibrary.VERSION;
         try (KvCluster cluster = new KvCluster(home)) {
             cluster.start(0, List.of("-jar", alone), List.of());
