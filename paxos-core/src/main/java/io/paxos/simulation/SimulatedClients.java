@@ -24,6 +24,11 @@ final class SimulatedClients<I, O> {
 
     private static final int IN_FLIGHT_MAX = 1_000_000;
     private static final long RETRY_MICROS_MAX = 50_000;
+
+    /** After this many refusals, clients slow down. At a high rate, their history would exhaust the heap. */
+    private static final int REFUSALS_AT_FULL_RATE_MAX = 20_000;
+
+    private static final long PAUSE_AFTER_FAULTS_MICROS_MAX = 5_000;
     private static final long IDLE_MICROS = 20_000;
 
     /**
@@ -78,7 +83,7 @@ final class SimulatedClients<I, O> {
     void endFaults() {
         faultsEnded = true;
         remoteSessions.values().forEach(SimulatedSession::endFaults);
-        pauseMicrosMax = Math.min(pauseMicrosMax, 5_000);
+        pauseMicrosMax = Math.min(pauseMicrosMax, PAUSE_AFTER_FAULTS_MICROS_MAX);
         operationsLeft = Math.max(operationsLeft, config.clients());
     }
 
@@ -128,6 +133,9 @@ final class SimulatedClients<I, O> {
         submit(client, node, 0, outcome -> {
             if (outcome instanceof CommandOutcome.Refused) {
                 operationsLeft++; // a refused operation does not count towards the total
+                if (counts.refused > REFUSALS_AT_FULL_RATE_MAX) {
+                    pauseMicrosMax = Math.max(pauseMicrosMax, PAUSE_AFTER_FAULTS_MICROS_MAX);
+                }
             }
             if (!config.isOpenLoop()) {
                 scheduleNext(client);
