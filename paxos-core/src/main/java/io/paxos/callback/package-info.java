@@ -5,6 +5,8 @@
  * <p>In: tasks that complete one future each, from any thread. Out: each task runs exactly once, on the application's
  * executor or on a thread of the library.
  *
+ * <p>{@code BackgroundCall} gives {@code StateMachineCheck} a second thread for a store. No simulated run uses it.
+ *
  * <p>What must never happen: a blocked callback stalls the protocol, or prevents another future from completing.
  */
 @NullMarked

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.DiskStateMachine;
 import io.paxos.StateMachine;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -14,21 +15,52 @@ import org.jspecify.annotations.Nullable;
  * @param machines creates fresh instances
  * @param digest returns the state of an instance as bytes; empty if the user gave no function
  * @param seed the seed from which the random commands are generated
- * @param equalSnapshots whether snapshots of equal states must have equal bytes
+ * @param requiresEqualSnapshots whether the user expects equal bytes in snapshots of equal states
  * @param warnings receives findings that may be harmless, and the reasons for skipped checks
  * @param progress the progress of the current {@code assert} call
+ * @param stores holds the stores of machines on disk
  */
 record CheckSubject<M extends StateMachine>(
         Supplier<M> machines,
         Function<? super M, byte[]> digest,
         long seed,
-        boolean equalSnapshots,
+        boolean requiresEqualSnapshots,
         Consumer<String> warnings,
-        CheckProgress progress) {
+        CheckProgress progress,
+        TemporaryStores stores) {
 
     GuardedMachine newMachine() {
-        M machine = Objects.requireNonNull(machines.get(), "the supplier of state machines returned null");
-        return new GuardedMachine(machine, () -> digest.apply(machine), progress::reportIfDue);
+        M machine = create();
+        return guard(machine, stores.adapt(machine));
+    }
+
+    /** Creates a machine on disk that commits after each batch of this size. */
+    GuardedMachine newMachineWithBatches(int commands) {
+        M machine = create();
+        return guard(machine, new AdaptedDiskMachine((DiskStateMachine) machine, stores, () -> commands));
+    }
+
+    /** Creates a machine on disk whose store is closed. */
+    DiskInstance newDiskInstance() {
+        M machine = create();
+        return new DiskInstance(guard(machine, machine), new GuardedStore((DiskStateMachine) machine, stores));
+    }
+
+    private M create() {
+        return Objects.requireNonNull(machines.get(), "the supplier of state machines returned null");
+    }
+
+    private GuardedMachine guard(M machine, StateMachine adapted) {
+        return new GuardedMachine(adapted, () -> digest.apply(machine), progress::reportIfDue);
+    }
+
+    /** Returns whether the machine is a {@link DiskStateMachine}. This is known after {@link #newMachine}. */
+    boolean isOnDisk() {
+        return stores.hasSeenDiskMachine();
+    }
+
+    boolean equalSnapshots() {
+        return requiresEqualSnapshots && !isOnDisk();
     }
 
     AssertionError failure(String finding, String advice) {

@@ -72,7 +72,11 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
 
     @Override
     public StateMachine newStateMachine() {
-        return new ObservedMachine(subject.machines().get());
+        return newStateMachine(subject.stores());
+    }
+
+    StateMachine newStateMachine(TemporaryStores stores) {
+        return new ObservedMachine(stores.adapt(subject.machines().get()));
     }
 
     @Override
@@ -188,7 +192,11 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
 
         @Override
         public void restore(DataInput in) throws IOException {
-            machine.restore(in);
+            try {
+                machine.restore(in);
+            } catch (MachineCallException ofStore) {
+                throw remember(ofStore);
+            }
         }
 
         @Override

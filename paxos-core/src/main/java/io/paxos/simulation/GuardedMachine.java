@@ -51,7 +51,11 @@ final class GuardedMachine {
     /** Returns whether the machine overrides {@code validate}. */
     boolean hasValidation() {
         try {
-            return machine.getClass().getMethod("validate", byte[].class).getDeclaringClass() != StateMachine.class;
+            return AdaptedDiskMachine.unwrap(machine)
+                            .getClass()
+                            .getMethod("validate", byte[].class)
+                            .getDeclaringClass()
+                    != StateMachine.class;
         } catch (NoSuchMethodException impossible) {
             throw new IllegalStateException(impossible);
         }
@@ -87,15 +91,19 @@ final class GuardedMachine {
      * {@link StateMachine#digest()} if the machine has one.
      */
     byte[] digest() {
+        OptionalLong machineDigest = guard("digest", machine::digest); // first, because it opens an adapter's store
         byte[] state = guard("the function of withDigest", stateBytes::get);
-        OptionalLong machineDigest = guard("digest", machine::digest);
         ByteBuffer both = ByteBuffer.allocate(state.length + (machineDigest.isPresent() ? Long.BYTES : 0))
                 .put(state);
         machineDigest.ifPresent(both::putLong);
         return both.array();
     }
 
+    /** Returns false for a machine on disk, whose snapshots are only numbers. {@link CheckpointCheck} covers it. */
     boolean takesSnapshots() {
+        if (machine instanceof AdaptedDiskMachine) {
+            return false;
+        }
         try {
             release(capture());
             return true;

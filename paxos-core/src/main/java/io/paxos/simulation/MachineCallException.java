@@ -23,6 +23,8 @@ final class MachineCallException extends RuntimeException {
         T result;
         try {
             result = call.call();
+        } catch (MachineCallException ofAdapter) {
+            throw ofAdapter;
         } catch (Exception | Error thrown) { // includes OutOfMemoryError, as from a huge length in a bad command
             throw new MachineCallException(method + " threw " + thrown + " " + circumstances.get(), thrown);
         }

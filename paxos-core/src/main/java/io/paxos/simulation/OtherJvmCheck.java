@@ -87,7 +87,7 @@ final class OtherJvmCheck {
     private @Nullable String differenceBetweenJvms(MachineRecipe recipe) {
         GuardedMachine validator = subject.newMachine();
         List<ScriptedCommand> variants = CommandVariants.withOtherLetters(commands, validator);
-        try (OtherJvms jvms = new OtherJvms(subject.progress())) {
+        try (OtherJvms jvms = new OtherJvms(subject.progress(), subject.isOnDisk())) {
             jvms.prepare(recipe, commands, variants, List.of(subject.machines().getClass(), machineClass));
             return compare(jvms);
         } catch (IOException | MachineCallException failure) {
@@ -117,7 +117,8 @@ final class OtherJvmCheck {
     }
 
     private MachineOutputs outputsOf(StateMachine machine) {
-        return MachineOutputs.ofAllMethods(OtherJvmMain.guard(machine, subject.progress()::reportIfDue), commands);
+        return MachineOutputs.ofAllMethods(
+                OtherJvmMain.guard(subject.stores().adapt(machine), subject.progress()::reportIfDue), commands);
     }
 
     private @Nullable String compare(OtherJvms jvms) throws IOException, InterruptedException {

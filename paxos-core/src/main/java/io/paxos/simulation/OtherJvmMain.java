@@ -114,10 +114,11 @@ final class OtherJvmMain {
         job.properties.forEach(System.getProperties()::putIfAbsent);
         StateMachine machine = (StateMachine) job.recipe.create(OtherJvmMain.class.getClassLoader());
         AtomicLong startedCommands = new AtomicLong();
+        TemporaryStores stores = new TemporaryStores(instance, directory);
         GuardedMachine guarded = guard(
-                machine,
+                stores.adapt(machine),
                 () -> ShiftedClock.setShiftMillis(environment.clockShiftMillis(startedCommands.incrementAndGet())));
-        try {
+        try (stores) {
             MachineOutputs outputs = MachineOutputs.ofAllMethods(guarded, job.commands);
             MachineOutputs variantOutputs =
                     MachineOutputs.ofVariants(guarded, instance == 0 ? job.variants : List.of());

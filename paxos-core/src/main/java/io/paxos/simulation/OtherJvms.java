@@ -40,9 +40,11 @@ final class OtherJvms implements AutoCloseable {
 
     private final Path directory;
     private final CheckProgress progress;
+    private final boolean hasStores;
     private int startedJvms;
 
-    OtherJvms(CheckProgress progress) throws IOException {
+    OtherJvms(CheckProgress progress, boolean hasStores) throws IOException {
+        this.hasStores = hasStores;
         this.progress = progress;
         directory = Files.createTempDirectory("paxos-check-").toAbsolutePath();
     }
@@ -192,6 +194,10 @@ final class OtherJvms implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "-XX:TieredStopAtLevel=1"));
+        if (hasStores) {
+            // Stores unpack native libraries there, and the JVM halts without deleting them.
+            command.add("-Djava.io.tmpdir=" + directory);
+        }
         command.addAll(environment.jvmOptions(directory.resolve(AGENT_FILE).toString()));
         command.addAll(List.of(
                 "-cp",

@@ -128,7 +128,9 @@ public final class Simulation<S, I, O> {
 
     /** Runs one seed to its end, or to its first violation. */
     public SimulationResult run(long seed) {
-        return new Run(seed).execute();
+        try (TemporaryStores stores = new TemporaryStores(seed, null)) {
+            return new Run(seed, new AdaptedWorkload<>(workload, stores)).execute();
+        }
     }
 
     private final class Run {
@@ -153,7 +155,7 @@ public final class Simulation<S, I, O> {
         private long recoveryMillis = -1;
         private @Nullable String undecidedReason;
 
-        Run(long seed) {
+        Run(long seed, Workload<S, I, O> adapted) {
             this.seed = seed;
             this.scheduler = new VirtualTimeScheduler(seed);
             this.config =
@@ -162,15 +164,15 @@ public final class Simulation<S, I, O> {
             checked.add(new AgreedTimeFollowsRealTime(config.driftPartsPerMillionMax()));
             this.recorder = new EventRecorder(scheduler, new Trace(options.traceEventsMax()), new Judges(checked));
             if (workload instanceof CheckedWorkload<?, ?, ?> user && user.needsReferenceMachine()) {
-                recorder.compareResultsWith(workload.newStateMachine());
+                recorder.compareResultsWith(adapted.newStateMachine());
             }
-            this.cluster = new SimulatedCluster(scheduler, recorder, config, workload::newStateMachine);
+            this.cluster = new SimulatedCluster(scheduler, recorder, config, adapted::newStateMachine);
             this.clients = new SimulatedClients<>(cluster, workload);
             this.reads = new SimulatedReads<>(
                     cluster, workload, clients.historyBuilder(), new SplittableRandom(seed ^ READS_SALT));
             this.logReaders = new SimulatedLogReaders(cluster);
             this.membershipFaults = new MembershipFaults(cluster);
-            this.restoreFaults = new RestoreFaults(cluster, workload, seed);
+            this.restoreFaults = new RestoreFaults(cluster, adapted, seed);
             clients.setSlotListener(reads::onAcknowledged);
         }
 

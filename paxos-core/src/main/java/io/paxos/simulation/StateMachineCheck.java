@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.DiskStateMachine;
 import io.paxos.StateMachine;
 import io.paxos.typed.Codec;
 import io.paxos.wallclock.RealTime;
@@ -28,7 +29,11 @@ import org.jspecify.annotations.Nullable;
  * run, cause warnings on {@code System.err}. {@link #strict} turns them into failures. A long check reports its
  * progress there every ten seconds.
  *
- * <p>Instances are immutable. The checks run on the caller's thread. For a deterministic state machine, the same seeds,
+ * <p>Pass a {@link DiskStateMachine} closed. The check opens each instance in a temporary directory, and varies its
+ * batches. It closes all instances and deletes their directories, also after a failure.
+ *
+ * <p>Instances are immutable. The checks run on the caller's thread, except for {@code flush} and {@code checkpoint}.
+ * For a deterministic state machine, the same seeds,
  * options and workload give the same verdict, unless a search reaches its {@linkplain #withSearchTimeMax time limit}.
  *
  * @param <M> the state machine
@@ -112,7 +117,8 @@ public final class StateMachineCheck<M extends StateMachine> {
      * Returns a copy that also compares the states of instances in this JVM. {@link StateMachine#digest()} is always
      * compared, in other JVMs too.
      *
-     * @param bytes returns the whole state or a hash of it, without changing it
+     * @param bytes returns the whole state or a hash of it, without changing it. For a {@link DiskStateMachine}, it
+     *     must include the open transaction
      */
     public StateMachineCheck<M> withDigest(Function<? super M, byte[]> bytes) {
         return change(copy -> copy.digest = Objects.requireNonNull(bytes, "bytes"));
@@ -205,7 +211,7 @@ public final class StateMachineCheck<M extends StateMachine> {
     }
 
     /**
-     * Runs the five other {@code assert} methods of this class, with one difference. If the machine does not override
+     * Runs the other {@code assert} methods of this class, with one difference. If the machine does not override
      * {@link StateMachine#validate}, a malformed command that breaks {@code apply} causes only a warning. Such a
      * machine is correct if only trusted code submits commands.
      *
@@ -215,7 +221,11 @@ public final class StateMachineCheck<M extends StateMachine> {
         CheckSubject<M> subject = newSubject();
         checkDeterminism(subject);
         checkQueries(subject);
-        checkRestores(subject);
+        if (subject.isOnDisk()) {
+            checkRecovery(subject);
+        } else {
+            checkRestores(subject);
+        }
         checkValidation(subject, false);
         checkClusters(subject);
     }
@@ -223,7 +233,8 @@ public final class StateMachineCheck<M extends StateMachine> {
     /**
      * Gives several instances the same 500 commands, and compares their results, digests, queries and snapshots. The
      * instances run at different times, and in at least three new JVMs. This finds a dependence on clocks, randomness,
-     * static state or the iteration order of hash tables. The check takes at least one second.
+     * static state or the iteration order of hash tables. The check takes at least one second. Instances of a {@link
+     * DiskStateMachine} also commit after different commands.
      *
      * <p>The new JVMs differ in locale, charset, time zone, line separator, processor count and date. They also receive
      * variants of the commands with other letters, if {@link StateMachine#validate} accepts those.
@@ -254,10 +265,31 @@ public final class StateMachineCheck<M extends StateMachine> {
      * fields, a {@code restore} that keeps old state, and a snapshot that later commands modify. A machine without
      * snapshots passes.
      *
+     * <p>For a {@link DiskStateMachine}, this reopens stores and checkpoints instead, like {@link #assertRecovers}. Its
+     * optional {@code restore} is not tested.
+     *
      * @throws AssertionError if a restored instance differs
      */
     public void assertRestorable() {
         checkRestores(newSubject());
+    }
+
+    /**
+     * Checks that a {@link DiskStateMachine} survives crashes. A machine in memory passes.
+     *
+     * <p>The check copies the open store as a kill would leave it: after {@code apply}, during and after {@code
+     * commit}, and after {@code flush}. Each copy must open with the state and the metadata of one commit, which must
+     * not precede the last flush. The check also covers {@code close}, the reuse of an instance, and unusual metadata.
+     * It takes checkpoints on a second thread, while a transaction is open and while commits continue.
+     *
+     * <p>A copy lacks the writes that the process buffers, but includes those in the operating system's cache. So the
+     * check <b>cannot prove that {@code flush} calls fsync</b>. Within {@code commit}, it copies only while the machine
+     * reads the metadata. It compares states through results, queries and digests, so provide a digest.
+     *
+     * @throws AssertionError that names the mistake
+     */
+    public void assertRecovers() {
+        checkRecovery(newSubject());
     }
 
     /**
@@ -274,6 +306,7 @@ public final class StateMachineCheck<M extends StateMachine> {
     /**
      * Simulates one cluster per seed, with crashes, partitions, lost messages, torn writes and drifting clocks. The
      * replicas must agree. The answers to commands and queries must be linearizable according to the workload's model.
+     * A {@link DiskStateMachine} restarts from its checkpoints. Its real files meet no simulated faults.
      *
      * @throws AssertionError for the first seed that fails or stays undecided; the message explains how to replay it
      */
@@ -288,11 +321,13 @@ public final class StateMachineCheck<M extends StateMachine> {
                 settings.firstSeed,
                 settings.requiresEqualSnapshots,
                 settings.warnings,
-                new CheckProgress(settings.clock, settings.progress));
+                new CheckProgress(settings.clock, settings.progress),
+                new TemporaryStores(settings.firstSeed, null));
     }
 
     private void checkDeterminism(CheckSubject<M> subject) {
         run(subject, "comparing instances", script -> {
+            BatchCheck.run(subject, script);
             DeterminismCheck inThisJvm = new DeterminismCheck(subject, script);
             inThisJvm.run();
             if (settings.usesOtherJvms) {
@@ -307,7 +342,30 @@ public final class StateMachineCheck<M extends StateMachine> {
     }
 
     private void checkRestores(CheckSubject<M> subject) {
-        run(subject, "restoring snapshots", script -> RestoreCheck.run(subject, workload));
+        run(subject, "restoring snapshots", script -> {
+            if (subject.isOnDisk()) {
+                ExpectedOutputs expected = new ExpectedOutputs(subject, script);
+                new RecoveryCheck(subject, expected).reopen();
+                new CheckpointCheck(subject, expected).run();
+            } else {
+                RestoreCheck.run(subject, workload);
+            }
+        });
+    }
+
+    private void checkRecovery(CheckSubject<M> subject) {
+        run(subject, "reopening copies of the store", script -> {
+            if (subject.isOnDisk()) {
+                MetadataCheck metadata = new MetadataCheck(subject);
+                metadata.run();
+                ExpectedOutputs expected = new ExpectedOutputs(subject, script);
+                RecoveryCheck recovery = new RecoveryCheck(subject, expected);
+                recovery.reopen();
+                metadata.reopen();
+                recovery.killAndClose();
+                new CheckpointCheck(subject, expected).run();
+            }
+        });
     }
 
     private void checkValidation(CheckSubject<M> subject, boolean requiresValidate) {
@@ -322,12 +380,14 @@ public final class StateMachineCheck<M extends StateMachine> {
 
     private void run(CheckSubject<M> subject, String activity, Consumer<CommandScript<?>> check) {
         subject.progress().begin(activity);
-        try {
+        TemporaryStores stores = subject.stores();
+        try (stores) {
             CommandScript<?> script = CommandScript.draw(subject, workload);
             try {
                 check.accept(script);
             } catch (AssertionError failure) {
                 // A nondeterministic apply fails every check. Report the cause instead of the symptom.
+                BatchCheck.run(subject, script);
                 new DeterminismCheck(subject, script).compareResults();
                 throw failure;
             }

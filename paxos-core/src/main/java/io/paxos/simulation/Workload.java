@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Workload<S, I, O> {
 
-    /** Creates a state machine in its initial state. The simulator calls this at each start of a node. */
+    /**
+     * Creates a state machine in its initial state. The simulator calls this at each start of a node. It opens a {@link
+     * io.paxos.DiskStateMachine} in a temporary directory, and closes it by the end of the run.
+     */
     StateMachine newStateMachine();
 
     /**

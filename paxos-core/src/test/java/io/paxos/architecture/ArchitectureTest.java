@@ -68,6 +68,7 @@ class ArchitectureTest {
     @Test
     void realTimeStaysOutOfSimulatedRuns() {
         rules.simulatedRunsUseNoRealTime().check(library);
+        rules.simulatedRunsUseOneThread().check(library);
         rules.realTimeNeedsNoThread().check(library);
     }
 

@@ -79,6 +79,16 @@ final class LayerRules {
                 .dependOnClassesThat(areIn("wallclock", Set.of("wallclock")));
     }
 
+    /** Only the check of a store's {@code flush} and {@code checkpoint} has a second thread. */
+    ArchRule simulatedRunsUseOneThread() {
+        return noClasses()
+                .that(areIn("simulation", Set.of("simulation")))
+                .and()
+                .doNotHaveSimpleName("StoreUnderTest")
+                .should()
+                .dependOnClassesThat(areIn("callback", Set.of("callback")));
+    }
+
     ArchRule realTimeNeedsNoThread() {
         return classes()
                 .that(areIn("wallclock", Set.of("wallclock")))

@@ -46,6 +46,7 @@ final class LayerTable {
         Set<String> simulated = new HashSet<>(MAY_USE.keySet());
         simulated.add(HOST);
         MAY_USE.put("callback", Set.of());
+        simulated.add("callback"); // LayerRules keeps it out of simulated runs.
         MAY_USE.put("runtime", Set.copyOf(MAY_USE.keySet()));
         MAY_USE.put(HOST, Set.copyOf(MAY_USE.keySet()));
         MAY_USE.put("wallclock", Set.of());

@@ -481,7 +481,13 @@ class CheckFindingsTest {
     @Test
     void wrappersForwardEveryMethodOfTheirInterfaces() throws Exception {
         CheckSubject<Adder> subject = new CheckSubject<>(
-                Adder::new, machine -> new byte[0], 1, true, warnings::add, new CheckProgress(clock, line -> {}));
+                Adder::new,
+                machine -> new byte[0],
+                1,
+                true,
+                warnings::add,
+                new CheckProgress(clock, line -> {}),
+                new TemporaryStores(1, null));
         Workload<?, ?, ?> workload = new CheckedWorkload<>(subject, new CounterWorkload());
 
         for (Object wrapper : List.of(workload, workload.newStateMachine())) {

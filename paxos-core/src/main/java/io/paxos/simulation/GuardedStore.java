@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.DiskStateMachine;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the methods that {@link DiskStateMachine} adds. Reports exceptions as {@link MachineCallException}. */
+final class GuardedStore {
+
+    @FunctionalInterface
+    private interface StoreCall {
+        void run() throws Exception;
+    }
+
+    private final DiskStateMachine machine;
+    private final TemporaryStores stores;
+    private @Nullable Path directory;
+    private boolean isOpen;
+    private String origin = "";
+
+    GuardedStore(DiskStateMachine machine, TemporaryStores stores) {
+        this.machine = machine;
+        this.stores = stores;
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    Path directory() {
+        return Objects.requireNonNull(directory);
+    }
+
+    void openEmpty() {
+        open(stores.newDirectory(), "a new store");
+    }
+
+    /** @param description names the files in messages, such as "a checkpoint" */
+    void open(Path files, String description) {
+        origin = description;
+        call("open", () -> machine.open(files));
+        directory = files;
+        isOpen = true;
+        stores.onOpened(this);
+    }
+
+    void commit(Map<Long, byte[]> metadata) {
+        call("commit", () -> machine.commit(metadata));
+    }
+
+    byte @Nullable [] metadata(long key) {
+        return MachineCallException.guard(
+                        "metadata",
+                        () -> "for key " + key + " of " + origin,
+                        () -> Optional.ofNullable(machine.metadata(key)))
+                .orElse(null);
+    }
+
+    void flush() {
+        call("flush", machine::flush);
+    }
+
+    void checkpoint(Path emptyDirectory) {
+        call("checkpoint", () -> machine.checkpoint(emptyDirectory));
+    }
+
+    /** Has no effect on a closed store. */
+    void close() {
+        if (isOpen) {
+            isOpen = false;
+            stores.onClosed(this);
+            call("close", machine::close);
+        }
+    }
+
+    private void call(String method, StoreCall call) {
+        MachineCallException.guard(method, () -> "for " + origin, () -> {
+            call.run();
+            return method;
+        });
+    }
+}
