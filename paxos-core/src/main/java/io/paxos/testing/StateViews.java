@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.testing;
 
+import io.paxos.DiskStateMachine;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import java.io.ByteArrayOutputStream;
@@ -23,6 +24,10 @@ final class StateViews {
         OptionalLong digest = machine.digest();
         if (digest.isPresent()) {
             return digest.getAsLong();
+        }
+        if (machine instanceof DiskStateMachine) {
+            throw new IllegalStateException(
+                    "the state machine on disk has no digest; pass a function to awaitEqualState");
         }
         Snapshot snapshot;
         try {

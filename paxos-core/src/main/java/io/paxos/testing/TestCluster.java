@@ -213,7 +213,10 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
         startOf(idOf(node)).node.close();
     }
 
-    /** Stops a node without notice to the others, as a crash does. They elect a new leader after their timeout. */
+    /**
+     * Stops a node without notice to the others, as a crash does. They elect a new leader after their timeout. A store
+     * on disk is closed normally; {@code StateMachineCheck} tests its crashes.
+     */
     public void kill(PaxosNode node) {
         startOf(idOf(node)).node.configuration().transport().close();
         stop(node);
@@ -295,7 +298,8 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
 
     /**
      * Waits until all running nodes have applied every acknowledged command, and checks that their states are equal. It
-     * compares {@link StateMachine#digest}, or else the bytes of snapshots. No node may be isolated, and the test must
+     * compares {@link StateMachine#digest}, or else the bytes of snapshots. A state machine on disk needs a
+     * digest. No node may be isolated, and the test must
      * have stopped submitting commands.
      *
      * @throws AssertionError if the states differ, or a node has failed

@@ -10,6 +10,9 @@ import java.util.Objects;
  * {@link #execute}, and also {@link #snapshot} and {@link #restore}. If the state is an immutable value,
  * {@link ValueMachine} needs less code.
  *
+ * <p><b>State on disk.</b> A subclass can implement {@link io.paxos.DiskStateMachine} instead of snapshots. It throws a
+ * storage error from {@link #execute} as an unchecked exception, which stops only this node.
+ *
  * <p><b>Commands that cannot be decoded.</b> The node that receives a command decodes it, and refuses it on failure. So
  * every command in the log was decoded by some node. If this node cannot decode one, that node ran another release, and
  * has applied it. Skipping the command would lose an acknowledged write, so <em>this node stops</em> until it runs a
@@ -30,7 +33,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
     }
 
     /**
-     * Applies one command. Must be deterministic, and must not throw: return a business failure as a result.
+     * Applies one command. Must be deterministic. Return a business failure as a result, and throw only storage errors.
      *
      * @param entry the command's position, agreed time and session
      * @return never null

@@ -114,9 +114,13 @@ class DiskCheckTest {
 
     @Test
     void simulationOnDiskRepeatsAndInstallsCheckpoints() {
-        var simulation = Simulation.of(new DiskCounters()).with(SMALL);
+        FaultPlan faults = FaultPlan.none()
+                .with(FaultClass.SNAPSHOTS)
+                .with(FaultClass.KILLS)
+                .with(FaultClass.PARTITIONS);
+        var simulation = Simulation.of(new DiskCounters()).with(SMALL.withFaults(faults));
         long installed = 0;
-        for (long seed = 1; seed <= 6; seed++) {
+        for (long seed = 1; seed <= 50 && installed == 0; seed++) {
             SimulationResult result = simulation.run(seed);
             result.assertGood();
             installed += result.metrics().snapshotsInstalled();
