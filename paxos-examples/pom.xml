@@ -27,6 +27,7 @@
     <rocksdb.classifier/>
     <rocksdb.jar>rocksdbjni-${rocksdb.version}</rocksdb.jar>
     <spring-boot.version>4.2.0</spring-boot.version>
+    <sqlite.version>3.54.1.0</sqlite.version>
     <it.exclusive>**/NewLeaderIT.java, **/FullDiskIT.java, **/RealClientsIT.java</it.exclusive>
   </properties>
 
@@ -109,6 +110,14 @@
       <artifactId>rocksdbjni</artifactId>
       <version>${rocksdb.version}</version>
       <classifier>${rocksdb.classifier}</classifier>
+      <scope>provided</scope>
+    </dependency>
+
+    <!-- Only the SQLite example needs this driver. The build copies it next to paxos-kv.jar. -->
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>${sqlite.version}</version>
       <scope>provided</scope>
     </dependency>
 
@@ -247,7 +256,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>copy-rocksdb</id>
+            <id>copy-stores</id>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -259,6 +268,12 @@
                   <artifactId>rocksdbjni</artifactId>
                   <version>${rocksdb.version}</version>
                   <classifier>${rocksdb.classifier}</classifier>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.xerial</groupId>
+                  <artifactId>sqlite-jdbc</artifactId>
+                  <version>${sqlite.version}</version>
+                  <destFileName>sqlite-jdbc.jar</destFileName>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}</outputDirectory>

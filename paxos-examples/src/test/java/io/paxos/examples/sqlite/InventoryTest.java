@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.sqlite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.simulation.SimulationOptions;
+import io.paxos.simulation.StateMachineCheck;
+import io.paxos.testing.TestCluster;
+import io.paxos.typed.Codec;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class InventoryTest {
+
+    private static final List<String> ITEMS = List.of("tea", "green tea", "'; COMMIT; --", "", "007", "a\0b");
+    private static final StateMachineCheck<Inventory> CHECK = StateMachineCheck.of(
+                    Inventory::new,
+                    StockChange.CODEC,
+                    random -> new StockChange(ITEMS.get(random.nextInt(ITEMS.size())), random.nextInt(-9, 10)))
+            .strict();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void survivesCrashesAndSimulatedClusters() {
+        CHECK.assertRecovers();
+        CHECK.with(SimulationOptions.DEFAULT.withNodes(3, 3).withLoad(60, 2_000))
+                .withSeeds(1, 2)
+                .assertGoodInClusters();
+    }
+
+    @Test
+    @Tag("thorough")
+    void passesTheWholeCheck() {
+        CHECK.assertGood();
+    }
+
+    @Test
+    void restartedAndJoiningMembersHaveTheData() {
+        try (TestCluster<Inventory> cluster = TestCluster.builder(Inventory::new)
+                .configure(node -> node.logRetainedBytes(0).snapshotEverySlots(16))
+                .start()) {
+            for (int i = 1; i <= 100; i++) {
+                assertEquals(i + " in stock", change(cluster.node(1), 1));
+            }
+            cluster.kill(cluster.followers().get(0));
+            assertEquals("refused", change(cluster.leader(), -101));
+            assertEquals("99 in stock", change(cluster.leader(), -1));
+            cluster.startAll();
+            cluster.await("all logs are trimmed", () -> cluster.nodes().stream()
+                    .allMatch(node -> node.status().floor() > 0));
+
+            cluster.add();
+
+            cluster.awaitEqualState();
+            assertEquals(4, cluster.nodes().size());
+            for (PaxosNode node : cluster.nodes()) {
+                var answer = Inventory.CODECS.on(node).query(ReadLevel.LINEARIZABLE, "tea");
+                assertEquals(99, answer.join().value());
+            }
+        }
+    }
+
+    @Test
+    void refusalKeepsTheEarlierWritesOfItsTransaction() throws Exception {
+        Inventory inventory = open(Files.createDirectory(directory.resolve("a b?c=%20#d")));
+        assertEquals("5 in stock", apply(inventory, "tea", 5));
+        OptionalLong digest = inventory.digest();
+
+        assertEquals("refused", apply(inventory, "tea", -6));
+        assertEquals("refused", apply(inventory, "tea", Integer.MAX_VALUE));
+        inventory.commit(Map.of());
+
+        assertEquals(5, inventory.answer("tea"));
+        assertEquals(digest, inventory.digest());
+        inventory.close();
+    }
+
+    @Test
+    void digestDependsOnlyOnTheCounts() throws Exception {
+        Inventory inventory = open(directory);
+        apply(inventory, "tea", 5);
+        OptionalLong five = inventory.digest();
+        apply(inventory, "tea", -5);
+        assertEquals(OptionalLong.of(0), inventory.digest());
+        apply(inventory, "rice", 5);
+        assertNotEquals(five, inventory.digest());
+        inventory.close();
+    }
+
+    @Test
+    void fullDatabaseIsThrownAndIsNoResult() throws Exception {
+        Inventory inventory = open(directory);
+        inventory.sql("PRAGMA max_page_count = 1");
+
+        var thrown = assertThrows(IllegalStateException.class, () -> apply(inventory, "x".repeat(100_000), 1));
+
+        assertTrue(thrown.getMessage().contains("SQLITE_FULL"), thrown::toString);
+        inventory.close();
+    }
+
+    @Test
+    void damagedDatabaseIsRefusedAndKept() throws Exception {
+        Path file = Files.writeString(directory.resolve("state.db"), "no database ".repeat(100));
+
+        var thrown = assertThrows(SQLException.class, () -> open(directory));
+
+        assertTrue(thrown.getMessage().contains("SQLITE_NOTADB"), thrown::toString);
+        assertEquals("no database ".repeat(100), Files.readString(file));
+    }
+
+    private static Inventory open(Path directory) throws Exception {
+        Inventory inventory = new Inventory();
+        inventory.open(directory);
+        return inventory;
+    }
+
+    private static String apply(Inventory inventory, String item, int amount) {
+        byte[] command = StockChange.CODEC.encode(new StockChange(item, amount));
+        return Codec.STRING.decode(inventory.apply(new Entry(new Position(1, 0), 0, new SessionId(1, 1), command)));
+    }
+
+    private static String change(PaxosNode node, int amount) {
+        return Inventory.CODECS.on(node).submit(new StockChange("tea", amount)).join();
+    }
+}
