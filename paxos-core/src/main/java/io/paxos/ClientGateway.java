@@ -136,7 +136,7 @@ public interface ClientGateway {
         return Optional.empty();
     }
 
-    /** Returns the reader of this node's log, or empty if this gateway has none. */
+    /** Returns the reader of this node's log, or empty if this gateway has none. It needs a {@link #founding}. */
     default Optional<LogReader> logReader() {
         return Optional.empty();
     }

@@ -2,10 +2,13 @@
 package io.paxos;
 
 import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 
 /**
@@ -15,19 +18,57 @@ import java.util.concurrent.Flow;
  * <p>A reader gets exactly the entries that {@link StateMachine#apply} gets. It sees no duplicates of retried commands,
  * and no internal commands. A position means the same entry on every member, also after restarts.
  *
+ * <p>A position belongs to one log. Store the {@link #logId} with it, and call {@link #requireLog} before you continue.
+ *
  * <p>Nodes trim their logs. {@link NodeBuilder#logRetainedBytes}, {@link NodeBuilder#logRetainedAge} and {@link #hold}
  * keep more. Callbacks of the futures may block.
  */
 public interface LogReader {
     /**
-     * Reads about 1 MiB of entries, from a position inclusive. Never blocks.
+     * Returns whether a call that has failed may succeed if it is repeated on the same reader. Unlike
+     * {@link PaxosException#isTransient}, this is false if the reader's node or client has stopped.
+     *
+     * @param failure the exception of the call, also inside the exception of {@code join} or {@code get}
+     */
+    static boolean canRetry(Throwable failure) {
+        boolean isWrapped = failure instanceof CompletionException || failure instanceof ExecutionException;
+        return (isWrapped ? failure.getCause() : failure) instanceof PaxosException cause
+                && cause.isTransient()
+                && !(cause instanceof NodeClosedException || cause instanceof NodeFailedException);
+    }
+
+    /**
+     * Returns the id of the log, which is the cluster's founding id. A restored cluster has another one.
+     *
+     * <p>A reader stays with the log that first answers it. If its client changes to another cluster, all calls fail
+     * with an {@link OtherLogException}.
+     */
+    CompletableFuture<FoundingId> logId();
+
+    /** Fails with an {@link OtherLogException} unless {@link #logId} is the given one. Check once per reader. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles every outcome.
+    default CompletableFuture<Void> requireLog(FoundingId expected) {
+        Objects.requireNonNull(expected, "expected");
+        CompletableFuture<Void> checked = new CompletableFuture<>(); // A derived future would wrap the failure.
+        logId().whenComplete((actual, thrown) -> {
+            if (expected.equals(actual)) {
+                checked.complete(null);
+            } else {
+                checked.completeExceptionally(thrown == null ? new OtherLogException(expected, actual) : thrown);
+            }
+        });
+        return checked;
+    }
+
+    /**
+     * Reads about 1 MiB of entries, from a position inclusive. Never blocks. Cancelling the future ends the read.
      *
      * @param from {@link Position#FIRST}, the position of an entry, or a result of {@link LogPage#next}, {@link #first}
      *     or {@link #end}
      * @param wait how long to wait if no entry is applied yet, from 0 to 1 day. The page is then empty
      * @return the page, or a {@link PaxosException}: {@link LogTrimmedException} if the position is trimmed, and
      *     {@link NoLeaderException} in place of an empty page that may be outdated. A position beyond the end of the
-     *     log fails with an {@link IllegalArgumentException}, because it comes from another cluster
+     *     log fails with an {@link IllegalArgumentException}
      */
     CompletableFuture<LogPage> read(Position from, Duration wait);
 
@@ -38,8 +79,8 @@ public interface LogReader {
      * Returns a publisher of all entries from a position inclusive. Each subscriber starts at that position, and holds
      * at most one page. The next page is read only when the subscriber has demand.
      *
-     * <p>The publisher retries transient failures, and never completes. Other failures reach {@code onError}, and so
-     * does the end of the node or client. Signals run like callbacks of a future, or inside {@code request}.
+     * <p>The publisher never completes. It retries a failure if {@link #canRetry} allows it. Other failures reach
+     * {@code onError}. Signals run like callbacks of a future, or inside {@code request}.
      */
     default Flow.Publisher<Entry> follow(Position from) {
         Objects.requireNonNull(from, "from");
@@ -59,11 +100,12 @@ public interface LogReader {
      * reaches. A node has at most 1,024 holds. It drops a hold that exceeds {@link NodeBuilder#logRetainedBytesMax}.
      *
      * @param name 1 to 64 ASCII letters, digits, dots, hyphens and underscores
-     * @return completes when the hold is durable, or fails with a {@link LogTrimmedException} that changes nothing
+     * @return completes when the hold is durable on at least one node. A trimmed position, or one beyond the end, fails
+     *     as in {@link #read} and changes nothing
      * @throws IllegalArgumentException if the name is invalid
      */
-    CompletableFuture<Void> hold(String name, Position from);
+    CompletableFuture<HoldResult> hold(String name, Position from);
 
-    /** Removes the hold of that name, if there is one. */
-    CompletableFuture<Void> release(String name);
+    /** Removes the hold of that name, if there is one. The members that the result names may still have it. */
+    CompletableFuture<HoldResult> release(String name);
 }

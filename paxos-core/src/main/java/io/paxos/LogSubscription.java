@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,7 +25,6 @@ import org.slf4j.LoggerFactory;
 final class LogSubscription implements Flow.Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
 
-    /** A cancelled subscription leaves its read open for at most this long. */
     private static final Duration WAIT = Duration.ofSeconds(2);
 
     private static final long RETRY_MILLIS = 100;
@@ -38,6 +38,7 @@ final class LogSubscription implements Flow.Subscription {
     /** Null once the subscription has ended. */
     private volatile Flow.@Nullable Subscriber<? super Entry> subscriber;
 
+    private volatile @Nullable CompletableFuture<LogPage> lastRead;
     private volatile @Nullable LogPage arrived;
     private volatile @Nullable Throwable failure;
 
@@ -105,6 +106,7 @@ final class LogSubscription implements Flow.Subscription {
         }
         if (subscriber == null) {
             entries = Collections.emptyIterator();
+            cancelRead();
         } else if (wantsEntries() && !entries.hasNext() && !isReading) {
             isReading = true;
             read(next);
@@ -133,9 +135,22 @@ final class LogSubscription implements Flow.Subscription {
             return;
         }
         try {
-            reader.read(from, WAIT).whenComplete((page, thrown) -> onRead(from, page, thrown));
+            CompletableFuture<LogPage> read = reader.read(from, WAIT);
+            lastRead = read;
+            read.whenComplete((page, thrown) -> onRead(from, page, thrown));
+            if (subscriber == null) { // a concurrent cancellation may have missed this read
+                read.cancel(false);
+            }
         } catch (RuntimeException thrown) {
             onRead(from, null, thrown);
+        }
+    }
+
+    private void cancelRead() {
+        CompletableFuture<LogPage> read = lastRead;
+        lastRead = null;
+        if (read != null) {
+            read.cancel(false);
         }
     }
 
@@ -143,19 +158,12 @@ final class LogSubscription implements Flow.Subscription {
         Throwable cause = thrown instanceof CompletionException wrapper ? wrapper.getCause() : thrown;
         if (page != null) {
             arrived = page;
-        } else if (isWorthRetrying(cause)) {
+        } else if (cause != null && LogReader.canRetry(cause)) {
             RetryTimer.schedule(RETRY_MILLIS, () -> read(from));
             return;
         } else {
             failure = cause == null ? thrown : cause;
         }
         onEvent();
-    }
-
-    /** A stopped node counts as transient, because another node could answer. This reader never will. */
-    private static boolean isWorthRetrying(@Nullable Throwable thrown) {
-        return thrown instanceof PaxosException failed
-                && failed.isTransient()
-                && !(failed instanceof NodeClosedException || failed instanceof NodeFailedException);
     }
 }

@@ -4,35 +4,41 @@ package io.paxos;
 import io.paxos.apply.ReadFailure;
 import io.paxos.driver.LogAnswer;
 import io.paxos.driver.LogRead;
-import io.paxos.driver.RetainedLog;
 import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
+import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.runtime.NodeRuntime;
+import io.paxos.runtime.RetryTimer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the log of this process's node. The completion executor decodes the pages. */
 final class NodeLogReader implements LogReader {
     /** Bounds the memory of the pages that wait for the completion executor. */
     static final int READS_MAX = 256;
 
-    /** A longer wait takes several requests, so that a cancelled read ends soon. */
+    /** A longer wait takes several requests, each of which has its own timeout for the journal. */
     private static final long REQUEST_WAIT_MILLIS_MAX = 1_000;
 
+    private static final long STATUS_POLL_MILLIS = 10;
     private static final Duration WAIT_MAX = Duration.ofDays(1);
 
     private final PaxosNode node;
     private final NodeRuntime runtime;
     private final OutcomeMapper outcomeMapper;
     private final Semaphore capacity = new Semaphore(READS_MAX);
+
+    /** The calls of {@link #hold} that wait for {@link #checkEnd}. A later call with the same name replaces one. */
+    private final Map<HoldName, CompletableFuture<HoldResult>> uncheckedHolds = new ConcurrentHashMap<>();
 
     NodeLogReader(PaxosNode node, NodeRuntime runtime, OutcomeMapper outcomeMapper) {
         this.node = node;
@@ -51,7 +57,7 @@ final class NodeLogReader implements LogReader {
                     node.configuration().node() + " has " + READS_MAX + " open reads of its log; try again later"));
         }
         PageRead read = new PageRead(runtime.instruments().uptimeNanos() + wait.toNanos());
-        read.request(from);
+        read.start(from);
         return read.page;
     }
 
@@ -67,11 +73,39 @@ final class NodeLogReader implements LogReader {
     }
 
     @Override
+    public CompletableFuture<FoundingId> logId() {
+        CompletableFuture<FoundingId> id = new CompletableFuture<>();
+        completeLogId(id);
+        return id;
+    }
+
+    /** A node that can find the end of the log has adopted the id, but may not have published it yet. */
+    private void completeLogId(CompletableFuture<FoundingId> id) {
+        FoundingId founding = node.status().founding();
+        if (founding.isNone()) {
+            checkEnd(
+                    Position.FIRST,
+                    () -> RetryTimer.schedule(STATUS_POLL_MILLIS, () -> completeLogId(id)),
+                    id::completeExceptionally);
+        } else {
+            id.complete(founding);
+        }
+    }
+
+    @Override
     public CompletableFuture<Position> first() {
-        return request(
-                Position.FIRST,
-                (log, completion) -> completion.accept(new LogAnswer.Done(log.firstSlot())),
-                first -> first);
+        CompletableFuture<Position> first = new CompletableFuture<>();
+        runtime.requestLog(
+                (driver, completion) ->
+                        completion.accept(new LogAnswer.Done(driver.log().firstSlot())),
+                answer -> {
+                    if (answer instanceof LogAnswer.Done done) {
+                        first.complete(new Position(done.firstSlot(), 0));
+                    } else {
+                        first.completeExceptionally(exceptionOf(Position.FIRST, answer));
+                    }
+                });
+        return first;
     }
 
     @Override
@@ -88,49 +122,129 @@ final class NodeLogReader implements LogReader {
         return end;
     }
 
-    @Override
-    public CompletableFuture<Void> hold(String name, Position from) {
-        HoldName holdName = new HoldName(name);
-        long slot = from.slot();
-        return request(from, (log, completion) -> log.hold(holdName, slot, completion), first -> null);
-    }
-
-    @Override
-    public CompletableFuture<Void> release(String name) {
-        HoldName holdName = new HoldName(name);
-        return request(Position.FIRST, (log, completion) -> log.release(holdName, completion), first -> null);
-    }
-
-    /** Runs a request that reads no slots. Its result is a function of the first readable position. */
-    private <T extends @Nullable Object> CompletableFuture<T> request(
-            Position from,
-            BiConsumer<RetainedLog, Consumer<LogAnswer>> request,
-            Function<Position, @Nullable T> resultOf) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        runtime.requestLog((driver, completion) -> request.accept(driver.log(), completion), answer -> {
-            if (answer instanceof LogAnswer.Done done) {
-                result.complete(resultOf.apply(new Position(done.firstSlot(), 0)));
+    /** Accepting a position beyond the end would silently skip the entries that are written before it. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles every outcome.
+    private void checkEnd(Position position, Runnable onValid, Consumer<Throwable> onFailure) {
+        end().whenComplete((end, thrown) -> {
+            if (thrown != null) {
+                onFailure.accept(thrown);
+            } else if (position.compareTo(end) > 0) {
+                onFailure.accept(new IllegalArgumentException("position " + position
+                        + " is beyond the end of the log, which is " + end + "; it does not come from this cluster"));
             } else {
-                result.completeExceptionally(exceptionOf(from, answer));
+                onValid.run();
             }
         });
+    }
+
+    @Override
+    public CompletableFuture<HoldResult> hold(String name, Position from) {
+        HoldName holdName = new HoldName(name);
+        long requiredSlot = from.index() == 0 ? from.slot() - 1 : from.slot();
+        CompletableFuture<HoldResult> result = new CompletableFuture<>();
+        runtime.requestLog(
+                (driver, completion) -> {
+                    if (driver.log().isKnownChosen(requiredSlot)) {
+                        uncheckedHolds.remove(holdName);
+                        driver.log().hold(holdName, from.slot(), completion);
+                    } else {
+                        uncheckedHolds.put(holdName, result);
+                        completion.accept(new LogAnswer.Ahead());
+                    }
+                },
+                answer -> {
+                    if (answer instanceof LogAnswer.Ahead) {
+                        holdAfterCheck(holdName, from, result);
+                    } else {
+                        completeChange(result, from, answer);
+                    }
+                });
         return result;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback only removes the entry.
+    private void holdAfterCheck(HoldName name, Position from, CompletableFuture<HoldResult> result) {
+        result.whenComplete((done, thrown) -> uncheckedHolds.remove(name, result));
+        Runnable hold = () -> runtime.requestLog(
+                (driver, completion) -> {
+                    if (uncheckedHolds.remove(name, result)) {
+                        driver.log().hold(name, from.slot(), completion);
+                    } else {
+                        String detail = "a later call has replaced this change of the hold " + name.text();
+                        completion.accept(new LogAnswer.Failed(ReadFailure.of(ReadFailure.Kind.TIMED_OUT, detail)));
+                    }
+                },
+                answer -> completeChange(result, from, answer));
+        checkEnd(from, hold, result::completeExceptionally);
+    }
+
+    @Override
+    public CompletableFuture<HoldResult> release(String name) {
+        HoldName holdName = new HoldName(name);
+        CompletableFuture<HoldResult> result = new CompletableFuture<>();
+        runtime.requestLog(
+                (driver, completion) -> {
+                    uncheckedHolds.remove(holdName);
+                    driver.log().release(holdName, completion);
+                },
+                answer -> completeChange(result, Position.FIRST, answer));
+        return result;
+    }
+
+    private void completeChange(CompletableFuture<HoldResult> result, Position from, LogAnswer answer) {
+        if (answer instanceof LogAnswer.Done) {
+            result.complete(new HoldResult(otherMembers()));
+        } else {
+            result.completeExceptionally(exceptionOf(from, answer));
+        }
+    }
+
+    private List<NodeId> otherMembers() {
+        return node.status().membership().members().stream()
+                .map(MemberStatus::node)
+                .filter(member -> !member.equals(node.configuration().node()))
+                .sorted()
+                .toList();
     }
 
     private PaxosException exceptionOf(Position from, LogAnswer answer) {
         return answer instanceof LogAnswer.Trimmed trimmed
                 ? new LogTrimmedException(
-                        from, trimmed.firstSlot(), List.of(node.configuration().node()))
+                        from, trimmed.firstSlot(), List.of(node.configuration().node()), otherMembers())
                 : outcomeMapper.exceptionOf(((LogAnswer.Failed) answer).failure());
     }
 
     /** Repeats its request until it has an entry, or until it has reached the end of the log and of the wait. */
     private final class PageRead {
         private final CompletableFuture<LogPage> page = new CompletableFuture<>();
+        private final AtomicBoolean hasPermit = new AtomicBoolean(true);
         private final long waitEndNanos;
+
+        /** Whether an answer waits for the completion executor. It needs the permit even if the caller has left. */
+        private volatile boolean isAnswerQueued;
+
+        /** Whether the position lies inside a slot that may not exist yet. The read must not wait for that slot. */
+        private volatile boolean needsCheck;
 
         PageRead(long waitEndNanos) {
             this.waitEndNanos = waitEndNanos;
+        }
+
+        @SuppressWarnings("FutureReturnValueIgnored") // The callback only releases the permit.
+        void start(Position from) {
+            needsCheck = from.index() > 0;
+            page.whenComplete((result, thrown) -> {
+                if (!isAnswerQueued) {
+                    releasePermit();
+                }
+            });
+            request(from);
+        }
+
+        private void releasePermit() {
+            if (hasPermit.getAndSet(false)) {
+                capacity.release();
+            }
         }
 
         private long waitLeftMillis() {
@@ -138,27 +252,40 @@ final class NodeLogReader implements LogReader {
                     0, Math.floorDiv(waitEndNanos - runtime.instruments().uptimeNanos() + 999_999, 1_000_000));
         }
 
-        void request(Position from) {
+        private void request(Position from) {
             if (page.isDone()) { // the caller has cancelled it
-                capacity.release();
+                releasePermit();
                 return;
             }
-            long waitMillis = Math.min(waitLeftMillis(), REQUEST_WAIT_MILLIS_MAX);
+            long waitMillis = needsCheck ? 0 : Math.min(waitLeftMillis(), REQUEST_WAIT_MILLIS_MAX);
             long timeoutMillis = node.configuration().submitTimeout().toMillis();
             runtime.requestLog(
-                    (driver, completion) ->
-                            driver.readLog(new LogRead(from.slot(), waitMillis, timeoutMillis, completion)),
+                    (driver, completion) -> driver.readLog(new LogRead(
+                            from.slot(),
+                            waitMillis,
+                            timeoutMillis,
+                            answer -> {
+                                isAnswerQueued = true;
+                                completion.accept(answer);
+                            },
+                            page::isDone)),
                     answer -> onAnswer(from, answer));
         }
 
         private void onAnswer(Position from, LogAnswer answer) {
-            boolean lacksLeader = answer instanceof LogAnswer.Failed failed
-                    && failed.failure().kind() == ReadFailure.Kind.NO_LEADER;
-            if (answer instanceof LogAnswer.Slots slots) {
+            isAnswerQueued = false;
+            boolean isAtEnd = answer instanceof LogAnswer.AtEnd
+                    || (answer instanceof LogAnswer.Failed failed
+                            && failed.failure().kind() == ReadFailure.Kind.NO_LEADER);
+            boolean isUnchecked = answer instanceof LogAnswer.Ahead || (isAtEnd && needsCheck);
+            needsCheck = false;
+            if (page.isDone()) {
+                releasePermit();
+            } else if (answer instanceof LogAnswer.Slots slots) {
                 onSlots(from, slots);
-            } else if (answer instanceof LogAnswer.Ahead) {
-                checkEnd(from);
-            } else if ((lacksLeader || answer instanceof LogAnswer.AtEnd) && waitLeftMillis() > 0) {
+            } else if (isUnchecked) {
+                checkEnd(from, () -> request(from), this::fail);
+            } else if (isAtEnd && waitLeftMillis() > 0) {
                 request(from);
             } else if (answer instanceof LogAnswer.AtEnd atEnd) {
                 complete(new LogPage(List.of(), from, atEnd.appliedSlot()));
@@ -176,28 +303,13 @@ final class NodeLogReader implements LogReader {
             }
         }
 
-        /** Waiting for a position of another cluster would silently skip the entries before it. */
-        @SuppressWarnings("FutureReturnValueIgnored") // The callback handles every outcome.
-        private void checkEnd(Position from) {
-            end().whenComplete((end, thrown) -> {
-                if (thrown != null) {
-                    fail(thrown);
-                } else if (from.slot() > end.slot()) {
-                    fail(new IllegalArgumentException("position " + from + " is beyond the end of the log, which is "
-                            + end + "; it does not come from this cluster"));
-                } else {
-                    request(from);
-                }
-            });
-        }
-
         private void complete(LogPage result) {
-            capacity.release();
+            releasePermit();
             page.complete(result);
         }
 
         private void fail(Throwable thrown) {
-            capacity.release();
+            releasePermit();
             page.completeExceptionally(thrown);
         }
     }

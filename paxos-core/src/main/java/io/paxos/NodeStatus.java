@@ -6,6 +6,7 @@ import io.paxos.driver.SnapshotStatus;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
+import io.paxos.model.HoldName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -190,6 +191,11 @@ public final class NodeStatus {
     /** Returns the last slot that was trimmed from the log and exists only in snapshots, or 0. */
     public long floor() {
         return status.floor();
+    }
+
+    /** Returns the names of this node's {@linkplain LogReader#hold holds}, in ascending order. */
+    public List<String> holds() {
+        return status.log().holds().keySet().stream().map(HoldName::text).toList();
     }
 
     /** Returns the slot of this node's newest snapshot, or 0. A node with a store keeps one only after a request. */

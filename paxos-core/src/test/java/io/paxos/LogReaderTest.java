@@ -15,12 +15,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.LogReaders.Forgetful;
 import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.testing.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -155,6 +158,88 @@ class LogReaderTest {
             cluster.stop(cluster.leader());
             failureOf(NodeClosedException.class, reads.get(1));
             failureOf(NodeClosedException.class, reader.first());
+        }
+    }
+
+    @Test
+    void theIdOfAnotherLogIsRefused() {
+        try (var cluster = TestCluster.of(3, Forgetful::new)) {
+            FoundingId id = cluster.leader().reader().logId().join();
+            assertEquals(cluster.leader().status().founding(), id);
+            LogReader reader = cluster.followers().get(0).reader();
+            reader.requireLog(FoundingId.parse(id.toString())).join();
+            FoundingId other = new FoundingId(id.high() + 1, id.low());
+            assertFalse(LogReader.canRetry(failureOf(OtherLogException.class, reader.requireLog(other))));
+        }
+    }
+
+    @Test
+    void aPositionInsideAFutureSlotIsRefused() {
+        try (var cluster = TestCluster.of(1, Forgetful::new)) {
+            write(cluster.leader(), 1, 1);
+            LogReader reader = cluster.leader().reader();
+            Position inside = new Position(reader.end().join().slot(), 5);
+            failureOf(IllegalArgumentException.class, reader.read(inside, Duration.ZERO));
+            failureOf(IllegalArgumentException.class, reader.read(inside, Duration.ofDays(1)));
+        }
+    }
+
+    @Test
+    void aHoldBeyondTheEndIsRefusedAndChangesNothing() {
+        try (var cluster = TestCluster.of(1, Forgetful::new)) {
+            write(cluster.leader(), 1, 1);
+            LogReader reader = cluster.leader().reader();
+            Position end = reader.end().join();
+            reader.hold("audit", end).join();
+            for (Position beyond : List.of(new Position(end.slot(), 1), new Position(end.slot() + 1_000, 0))) {
+                failureOf(IllegalArgumentException.class, reader.hold("audit", beyond));
+            }
+            writeWithSnapshots(cluster, 2, 41);
+            assertEquals(numbers(2, 41), texts(read(cluster.leader(), end)));
+        }
+    }
+
+    @Test
+    void aLaggingNodeSetsAHoldUnlessALaterCallReplacesIt() {
+        try (var cluster = TestCluster.of(3, Forgetful::new)) {
+            PaxosNode follower = cluster.followers().get(0);
+            cluster.isolate(follower);
+            write(cluster.leader(), 1, 1);
+            Position end = cluster.leader().reader().end().join();
+            CompletableFuture<HoldResult> kept = follower.reader().hold("kept", end);
+            CompletableFuture<HoldResult> replaced = follower.reader().hold("released", end);
+            follower.reader().release("released").join();
+            cluster.heal();
+            failureOf(ReadTimedOutException.class, replaced);
+            assertEquals(2, kept.join().missed().size());
+            cluster.await("only one hold", () -> follower.status().holds().equals(List.of("kept")));
+        }
+    }
+
+    @Test
+    void abandonedReadsFreeTheirCapacityAtOnce() throws Exception {
+        try (var cluster = TestCluster.of(1, Forgetful::new)) {
+            write(cluster.leader(), 1, 1);
+            LogReader reader = cluster.leader().reader();
+            Position end = reader.end().join();
+            for (int i = 0; i < 2 * NodeLogReader.READS_MAX; i++) {
+                assertTrue(reader.read(end, Duration.ofDays(1)).completeExceptionally(new TimeoutException()));
+            }
+            assertEquals(
+                    numbers(1, 1),
+                    texts(reader.readAndWait(Position.FIRST, TIMEOUT).entries()));
+        }
+    }
+
+    @Test
+    void aStoppedNodeEndsTheRetries() {
+        try (var cluster = TestCluster.of(1, Forgetful::new)) {
+            LogReader reader = cluster.leader().reader();
+            cluster.stop(cluster.leader());
+            assertFalse(LogReader.canRetry(assertThrows(CompletionException.class, reader.first()::join)));
+            assertFalse(LogReader.canRetry(
+                    assertThrows(NodeClosedException.class, () -> reader.readAndWait(Position.FIRST, TIMEOUT))));
+            assertTrue(LogReader.canRetry(new CompletionException(new NoLeaderException("no leader"))));
         }
     }
 }

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
@@ -131,6 +132,14 @@ class LogSubscriptionTest {
     }
 
     @Test
+    void cancellingEndsTheOpenRead() throws Exception {
+        Flow.Subscription subscription = subscribe();
+        subscription.request(1);
+        subscription.cancel();
+        assertTrue(reader.awaitRead(at(1)).isCancelled());
+    }
+
+    @Test
     void aFailureAfterCancellationIsNotSignalled() throws Exception {
         Flow.Subscription subscription = subscribe();
         subscription.request(1);
@@ -181,7 +190,7 @@ class LogSubscriptionTest {
 
     static Stream<RuntimeException> permanentFailures() {
         return Stream.of(
-                new LogTrimmedException(at(2), 9, List.of(new NodeId(1))),
+                new LogTrimmedException(at(2), 9, List.of(new NodeId(1)), List.of()),
                 new NodeClosedException("closed"),
                 new NodeFailedException("failed", null, false),
                 new IllegalArgumentException("beyond the end"));

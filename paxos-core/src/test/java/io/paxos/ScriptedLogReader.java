@@ -4,6 +4,7 @@ package io.paxos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -63,12 +64,17 @@ final class ScriptedLogReader implements LogReader {
     }
 
     @Override
-    public CompletableFuture<Void> hold(String name, Position from) {
+    public CompletableFuture<HoldResult> hold(String name, Position from) {
         throw new AssertionError("a subscription only reads");
     }
 
     @Override
-    public CompletableFuture<Void> release(String name) {
+    public CompletableFuture<HoldResult> release(String name) {
+        throw new AssertionError("a subscription only reads");
+    }
+
+    @Override
+    public CompletableFuture<FoundingId> logId() {
         throw new AssertionError("a subscription only reads");
     }
 }

@@ -62,10 +62,11 @@ MESSAGES = {
     20: ("founded", u64(0x0102030405060708) + u64(-2)),
     21: ("fetch", u64(9) + position(1000, 2) + u32(1000)),
     22: ("locate", u64(10) + u8(1)),
-    23: ("hold", u64(11) + text("billing") + position(1000, 2)),
+    23: ("hold", u64(11) + text("billing") + position(1000, 2) + u64(3) + u64(-4)),
     24: ("page", u64(9) + u8(1) + position(1002, 0) + u64(1005) + text("") + u32(2)
          + position(1000, 2) + u64(123_456) + SESSION + data(b"add 5")
-         + position(1001, 0) + u64(123_457) + SESSION + data(b"")),
+         + position(1001, 0) + u64(123_457) + SESSION + data(b"")
+         + u64(3) + u64(-4) + u32(2) + u32(2) + u32(5)),
     25: ("login", text("billing") + data("s\u00e9same".encode("utf-8"))),
     26: ("logged_in", u8(2)),
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -10,5 +11,13 @@ import java.util.function.Consumer;
  * @param waitMillis how long to wait for the slot to be applied
  * @param timeoutMillis how much longer the journal may take
  * @param completion called once during an iteration, unless the node stops; must return at once
+ * @param isAbandoned returns whether the caller has stopped waiting. The next iteration then fails the request
  */
-public record LogRead(long slot, long waitMillis, long timeoutMillis, Consumer<LogAnswer> completion) {}
+public record LogRead(
+        long slot, long waitMillis, long timeoutMillis, Consumer<LogAnswer> completion, BooleanSupplier isAbandoned) {
+
+    /** Creates a request whose caller waits for the answer. */
+    public LogRead(long slot, long waitMillis, long timeoutMillis, Consumer<LogAnswer> completion) {
+        this(slot, waitMillis, timeoutMillis, completion, () -> false);
+    }
+}

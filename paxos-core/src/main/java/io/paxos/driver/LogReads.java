@@ -120,6 +120,9 @@ final class LogReads {
     private @Nullable LogAnswer answerFromMemory(OpenRead read, RecentSlots slots, boolean followsLeader) {
         long slot = read.request.slot();
         long overdueMillis = clock.iterationMillis() - read.waitEndMillis;
+        if (read.request.isAbandoned().getAsBoolean()) {
+            return failure(ReadFailure.Kind.TIMED_OUT, "the caller has stopped waiting");
+        }
         if (slot < log.firstSlot()) {
             return new LogAnswer.Trimmed(log.firstSlot());
         }

@@ -66,6 +66,11 @@ public final class RetainedLog {
         return Math.max(floor, index.start()) + 1;
     }
 
+    /** Returns whether this node knows that the slot is chosen. */
+    public boolean isKnownChosen(long slot) {
+        return slot <= feed.knownChosen();
+    }
+
     long floor() {
         return floor;
     }

@@ -15,6 +15,18 @@ public record FoundingId(long high, long low) {
     /** The id that a member reports until it has learned its cluster's id. */
     public static final FoundingId NONE = new FoundingId(0, 0);
 
+    /**
+     * Parses the 32 hexadecimal digits of {@link #toString()}.
+     *
+     * @throws IllegalArgumentException if the text has another format
+     */
+    public static FoundingId parse(String text) {
+        if (!text.matches("[0-9a-fA-F]{32}")) {
+            throw new IllegalArgumentException("founding id: \"" + text + "\" is not 32 hexadecimal digits");
+        }
+        return new FoundingId(HexFormat.fromHexDigitsToLong(text, 0, 16), HexFormat.fromHexDigitsToLong(text, 16, 32));
+    }
+
     public boolean isNone() {
         return high == 0 && low == 0;
     }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
+import io.paxos.HoldResult;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,9 +32,22 @@ public final class TypedLogReader<C> {
         this.reader = reader;
     }
 
+    /** See {@link LogReader#logId}. */
+    public CompletableFuture<FoundingId> logId() {
+        return reader.logId();
+    }
+
+    /** See {@link LogReader#requireLog}. */
+    public CompletableFuture<Void> requireLog(FoundingId expected) {
+        return reader.requireLog(expected);
+    }
+
     /** See {@link LogReader#read}. */
     public CompletableFuture<TypedLogPage<C>> read(Position from, Duration wait) {
-        return TypedLog.convert(reader.read(from, wait), this::decodePage);
+        CompletableFuture<LogPage> page = reader.read(from, wait);
+        CompletableFuture<TypedLogPage<C>> decoded = TypedLog.convert(page, this::decodePage);
+        var unused = decoded.whenComplete((result, thrown) -> page.cancel(false)); // ends an abandoned read
+        return decoded;
     }
 
     /** See {@link LogReader#readAndWait}. */
@@ -57,12 +72,12 @@ public final class TypedLogReader<C> {
     }
 
     /** See {@link LogReader#hold}. */
-    public CompletableFuture<Void> hold(String name, Position from) {
+    public CompletableFuture<HoldResult> hold(String name, Position from) {
         return reader.hold(name, from);
     }
 
     /** See {@link LogReader#release}. */
-    public CompletableFuture<Void> release(String name) {
+    public CompletableFuture<HoldResult> release(String name) {
         return reader.release(name);
     }
 

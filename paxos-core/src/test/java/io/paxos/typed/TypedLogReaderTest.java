@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Outcome;
 import io.paxos.RecordingSubscriber;
@@ -30,6 +31,16 @@ class TypedLogReaderTest {
     @AfterEach
     void stopCluster() {
         cluster.close();
+    }
+
+    @Test
+    void cancelledReadsFreeTheirCapacity() {
+        append(7);
+        Position end = reader.end().join();
+        for (int i = 0; i < 600; i++) {
+            assertTrue(reader.read(end, Duration.ofDays(1)).cancel(false));
+        }
+        assertEquals(1, reader.read(Position.FIRST, TIMEOUT).join().entries().size());
     }
 
     @Test

@@ -24,7 +24,8 @@ public final class OptionTime {
     public static long parseMillis(String option, String text) {
         Matcher time = TIME.matcher(text);
         if (!time.matches()) {
-            throw new IllegalArgumentException(option + ": '" + text + "' is not a time such as 500ms or 2s");
+            throw new IllegalArgumentException(
+                    option + ": '" + text + "' is not a time such as 500ms, 2s, 30m, 12h or 7d");
         }
         return Long.parseLong(time.group(1)) * UNIT_MILLIS.getOrDefault(time.group(2), 0L);
     }

@@ -8,6 +8,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -17,9 +18,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -28,11 +32,11 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A text file that stores entries atomically with the position of the next read. Not thread-safe.
+ * A text file that stores entries atomically with the id of the log and the next position. Not thread-safe.
  * <pre>
- *   # paxos log copy 1
+ *   # paxos log copy 2
  *   7:0 SET "tea" "green"
- *   # next 8:0 crc32c 5d1c09aa
+ *   # next 8:0 log 6f1c0d52a9e84b7793d0c1e5b2a47f08 crc32c 5d1c09aa
  * </pre>
  *
  * <p>A <em>block</em> is the lines of one page, and a last line with the position and the block's checksum. Each block
@@ -40,13 +44,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CopyFile implements Closeable {
 
-    private static final String HEADER = "# paxos log copy 1\n";
-    private static final Pattern LAST_LINE = Pattern.compile("(# next (\\d+:\\d+) crc32c )(\\p{XDigit}{8})\n");
+    private static final String HEADER = "# paxos log copy 2\n";
+    private static final Pattern LAST_LINE =
+            Pattern.compile("(# next (\\d+:\\d+) log (\\p{XDigit}{32}) crc32c )(\\p{XDigit}{8})\n");
 
     private final Path path;
     private final FileChannel channel;
     private final Function<Entry, String> format;
     private @Nullable Position next;
+    private @Nullable FoundingId logId;
+
+    /** Identifies the opened file, so that a replacement at its path is noticed. Some file systems have no keys. */
+    private @Nullable Object fileKey;
 
     private CopyFile(Path path, FileChannel channel, Function<Entry, String> format) {
         this.path = path;
@@ -61,6 +70,9 @@ public final class CopyFile implements Closeable {
      * @throws IOException if the file is no copy, is damaged, or is open in another process. It then stays unchanged
      */
     public static CopyFile open(Path path, Function<Entry, String> format) throws IOException {
+        if (Files.exists(path) && !Files.isRegularFile(path)) {
+            throw new IOException(path + " is not a regular file, so it cannot store the position of a copy");
+        }
         CopyFile file;
         try {
             file = new CopyFile(path, FileChannel.open(path, CREATE, READ, WRITE), format);
@@ -76,26 +88,66 @@ public final class CopyFile implements Closeable {
         }
     }
 
-    /** Returns the position of the next read. It is empty until the first {@link #append}. */
+    /** Returns the position of the next read. It is empty until {@link #begin}. */
     public Optional<Position> next() {
         return Optional.ofNullable(next);
     }
 
-    /** Stores the entries and the position, and forces them. After an exception, close the file and open it again. */
+    /** Returns the log that the positions belong to. It is empty until {@link #begin}. */
+    public Optional<FoundingId> logId() {
+        return Optional.ofNullable(logId);
+    }
+
+    /** Stores the log and the position at which a new copy begins. */
+    public void begin(FoundingId log, Position start) throws IOException {
+        if (next != null) {
+            throw new IllegalStateException(path + " has already begun");
+        }
+        logId = log;
+        append(List.of(), start);
+    }
+
+    /**
+     * Stores the entries and the position, and forces them. After an exception, close the file and open it again.
+     *
+     * @throws IOException also if another process has truncated, extended, renamed or removed the file
+     */
     public void append(List<Entry> entries, Position newNext) throws IOException {
+        if (logId == null) {
+            throw new IllegalStateException(path + " has not begun");
+        }
+        requireUnchanged();
         if (entries.isEmpty() && newNext.equals(next)) {
             return;
         }
         StringBuilder block = new StringBuilder();
         entries.forEach(entry -> block.append(format.apply(entry)).append('\n'));
-        byte[] checked =
-                block.append("# next " + newNext + " crc32c ").toString().getBytes(UTF_8);
+        byte[] checked = block.append("# next " + newNext + " log " + logId + " crc32c ")
+                .toString()
+                .getBytes(UTF_8);
         CRC32C checksum = new CRC32C();
         checksum.update(checked);
         write(checked);
         write((hexOf(checksum) + "\n").getBytes(UTF_8));
-        channel.force(false);
+        force(false);
+        requireUnchanged();
         next = newNext;
+    }
+
+    /** A truncation just before a write leaves the expected size, but zeros in place of the header. */
+    private void requireUnchanged() throws IOException {
+        if (!Files.exists(path) || !Objects.equals(fileKey, readFileKey())) {
+            throw new IOException(path + " was renamed or removed during the copy; stop the copy before you move it");
+        }
+        ByteBuffer start = ByteBuffer.allocate(1);
+        channel.read(start, 0);
+        if (channel.size() != channel.position() || start.get(0) != HEADER.charAt(0)) {
+            throw new IOException(path + " was truncated or changed by another process; a copy cannot be rotated");
+        }
+    }
+
+    private @Nullable Object readFileKey() throws IOException {
+        return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
     }
 
     @Override
@@ -104,6 +156,7 @@ public final class CopyFile implements Closeable {
     }
 
     private void recover() throws IOException {
+        fileKey = readFileKey();
         if (channel.tryLock() == null) {
             throw new IOException(path + " is open in another process; stop that process, or choose another file");
         }
@@ -120,13 +173,13 @@ public final class CopyFile implements Closeable {
             write(HEADER.getBytes(UTF_8));
         }
         // A killed process may have left a complete block, or the file itself, only in the page cache.
-        channel.force(true);
+        force(true);
         try (FileChannel directory = FileChannel.open(path.toRealPath().resolveSibling("."), READ)) {
             directory.force(true);
         }
     }
 
-    /** Sets {@link #next}, and returns the offset after the last intact block. */
+    /** Sets {@link #next} and {@link #logId}, and returns the offset after the last intact block. */
     private long readBlocks(InputStream in) throws IOException {
         long intactBytes = HEADER.length();
         long offset = intactBytes;
@@ -136,8 +189,9 @@ public final class CopyFile implements Closeable {
             Matcher last = LAST_LINE.matcher(line);
             boolean endsBlock = last.matches();
             checksum.update((endsBlock ? last.group(1) : line).getBytes(ISO_8859_1));
-            if (endsBlock && last.group(3).equals(hexOf(checksum))) {
+            if (endsBlock && last.group(4).equals(hexOf(checksum))) {
                 next = Position.parse(last.group(2));
+                logId = FoundingId.parse(last.group(3));
                 intactBytes = offset;
                 checksum.reset();
             } else if (endsBlock && offset < channel.size()) {
@@ -162,9 +216,26 @@ public final class CopyFile implements Closeable {
 
     private void write(byte[] bytes) throws IOException {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        while (buffer.hasRemaining()) {
-            channel.write(buffer);
+        try {
+            while (buffer.hasRemaining()) {
+                channel.write(buffer);
+            }
+        } catch (IOException failure) {
+            throw cannotWrite(failure);
         }
+    }
+
+    private void force(boolean withMetadata) throws IOException {
+        try {
+            channel.force(withMetadata);
+        } catch (IOException failure) {
+            throw cannotWrite(failure);
+        }
+    }
+
+    private IOException cannotWrite(IOException failure) {
+        return new IOException(
+                "cannot write " + path + ": " + Objects.requireNonNullElse(failure.getMessage(), failure), failure);
     }
 
     private static String hexOf(CRC32C checksum) {

@@ -4,6 +4,7 @@ package io.paxos.examples.consumer;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.PaxosException;
+import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,7 +35,7 @@ public final class LogCopier {
      * Copies at least the entries before {@code end}, and retries transient failures. The hold remains afterwards.
      *
      * @param start the position at which a new file begins
-     * @throws PaxosException if a failure is not transient, such as a trimmed position
+     * @throws PaxosException if a retry cannot help, as for a trimmed position or a file of another log
      */
     public void copy(Position start, Position end) throws IOException, InterruptedException {
         while (true) {
@@ -44,24 +45,22 @@ public final class LogCopier {
                 }
                 copyPages(end);
                 return;
-            } catch (CompletionException wrapper) {
-                pauseOrThrow(wrapper.getCause() instanceof RuntimeException cause ? cause : wrapper);
-            } catch (PaxosException failure) {
+            } catch (RuntimeException failure) {
                 pauseOrThrow(failure);
             }
         }
     }
 
     /** A restart must not choose a later start, because the entries in between would be missing. */
-    private void storeStart(Position start) throws IOException, InterruptedException {
-        reader.readAndWait(start, Duration.ZERO); // fails if the position is trimmed or beyond the end
-        reader.hold(name, start).join();
-        file.append(List.of(), start);
+    private void storeStart(Position start) throws IOException {
+        reader.hold(name, start).join(); // fails if the position is trimmed or beyond the end
+        file.begin(reader.logId().join(), start);
     }
 
     private void copyPages(Position end) throws IOException, InterruptedException {
+        reader.requireLog(file.logId().orElseThrow()).join();
         Position from = file.next().orElseThrow();
-        reader.hold(name, from).join();
+        warnAbout(reader.hold(name, from).join().missed());
         while (from.compareTo(end) < 0) {
             LogPage page = reader.readAndWait(from, Duration.ofSeconds(1));
             file.append(page.entries(), page.next()); // atomic and durable, so each entry counts once
@@ -70,11 +69,21 @@ public final class LogCopier {
         }
     }
 
-    private void pauseOrThrow(RuntimeException failure) throws InterruptedException {
-        if (!(failure instanceof PaxosException known && known.isTransient())) {
-            throw failure;
+    private void warnAbout(List<NodeId> missed) {
+        if (!missed.isEmpty()) {
+            LOG.warn("{}: the hold has not reached {}, which may trim entries that the copy lacks", name, missed);
         }
-        LOG.warn("{}: cannot read the log, retrying: {}", name, failure.getMessage());
+    }
+
+    private void pauseOrThrow(RuntimeException failure) throws InterruptedException {
+        RuntimeException cause =
+                failure instanceof CompletionException && failure.getCause() instanceof RuntimeException wrapped
+                        ? wrapped
+                        : failure;
+        if (!LogReader.canRetry(cause)) {
+            throw cause;
+        }
+        LOG.warn("{}: cannot read the log, retrying: {}", name, cause.getMessage());
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
     }
 }

@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.LogReader;
 import io.paxos.examples.consumer.CopyFile;
 import io.paxos.examples.consumer.LogCopier;
+import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -22,7 +24,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Appends each entry of the log to a file exactly once, in the format of 'log tail'.",
-            "An existing copy continues at its stored position, and ignores --from."
+            "An existing copy continues at its stored position, and ignores --from. It refuses another cluster.",
+            "To accept a gap or another cluster, copy into a new file."
         },
         footer = {"", "Exit code: 0 done; 1 failed; 2 invalid flags."})
 final class LogCopyCommand implements Callable<Integer> {
@@ -49,18 +52,17 @@ final class LogCopyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (path.toString().equals("-")) {
+            throw new ParameterException(spec.commandLine(), "FILE: a copy needs a file; 'log tail' prints the log");
+        }
         return servers.run(spec.commandLine(), this::copy);
     }
 
     private int copy(LogReader reader) throws IOException, InterruptedException {
+        HoldName name = new HoldName(hold); // An invalid name must not create the file.
         try (CopyFile file = CopyFile.open(path, EntryText::of)) {
             Position from = file.next().orElseGet(() -> range.start(reader));
-            Position end = range.end(reader);
-            if (from.compareTo(end) > 0) {
-                throw new IllegalArgumentException("position " + from + " is beyond the end of the log at " + end
-                        + "; check that it comes from this cluster");
-            }
-            new LogCopier(reader, hold, file).copy(from, end);
+            new LogCopier(reader, name.text(), file).copy(from, range.end(reader));
             return CommandLine.ExitCode.OK;
         }
     }

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.model.NodeId;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,9 +19,9 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Removes the hold of a reader that has stopped permanently, so that the nodes can trim their logs.",
-            "A node that is unreachable keeps the hold. Repeat the command when that node runs again."
+            "A member that is not reached keeps the hold, and the command fails. Repeat it when that member runs."
         },
-        footer = {"", "Exit code: 0 released, or no such hold; 1 failed; 2 invalid flags."})
+        footer = {"", "Exit code: 0 no member has the hold; 1 failed, or missed a member; 2 invalid flags."})
 final class LogReleaseCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "NAME", description = "The name of the hold.")
@@ -32,7 +36,12 @@ final class LogReleaseCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         return servers.run(spec.commandLine(), reader -> {
-            reader.release(name).join();
+            List<NodeId> missed = reader.release(name).join().missed();
+            if (!missed.isEmpty()) {
+                throw new OperatorException("the hold " + name + " may remain on "
+                        + missed.stream().map(NodeId::toString).collect(Collectors.joining(", "))
+                        + "; repeat the command when all members run with --log-reads and are in --servers");
+            }
             return CommandLine.ExitCode.OK;
         });
     }

@@ -25,14 +25,14 @@ final class LogServers {
     /** The work of one command. */
     interface ReaderTask {
         /** Returns the exit code. */
-        int run(LogReader reader) throws IOException, InterruptedException;
+        int run(LogReader reader) throws IOException, InterruptedException, OperatorException;
     }
 
     @Option(
             names = "--servers",
             required = true,
             paramLabel = "HOST:PORT",
-            description = "The --client-port addresses of the nodes, separated by commas.")
+            description = "The --client-port addresses of all nodes, separated by commas.")
     private List<String> servers = new ArrayList<>();
 
     @Mixin
@@ -61,7 +61,8 @@ final class LogServers {
         return builder.connect();
     }
 
-    private static int runUnwrapped(ReaderTask task, LogReader reader) throws IOException, InterruptedException {
+    private static int runUnwrapped(ReaderTask task, LogReader reader)
+            throws IOException, InterruptedException, OperatorException {
         try {
             return task.run(reader);
         } catch (CompletionException wrapper) {

@@ -24,7 +24,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "tail",
         sortOptions = false,
-        description = "Prints one line for each entry of the log: its position and its command.",
+        description = {
+            "Prints one line for each entry of the log: its position and its command.",
+            "Commands appear as the store applies them: INCR is ADD, and a TICK expires keys."
+        },
         footer = {"", "Exit code: 0 done; 1 failed; 2 invalid flags; 3 the output is closed or full."})
 final class LogTailCommand implements Callable<Integer> {
 
@@ -82,7 +85,7 @@ final class LogTailCommand implements Callable<Integer> {
             try {
                 return reader.readAndWait(from, range.follows() ? FOLLOW_WAIT : END_WAIT);
             } catch (PaxosException failure) {
-                if (!range.follows() || !failure.isTransient()) {
+                if (!range.follows() || !LogReader.canRetry(failure)) {
                     throw failure;
                 }
                 LOG.warn("cannot read the log, retrying: {}", failure.getMessage());

@@ -11,8 +11,10 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -112,6 +114,18 @@ final class MemberClient {
         }
         Collections.rotate(servers, -servers.indexOf(source));
         return newest;
+    }
+
+    /** Returns the holds of each node that answers, as a list of names. The text is empty if the node has none. */
+    Map<String, String> holdsByNode() {
+        Map<String, String> holds = new HashMap<>();
+        for (ServerAddress server : servers) {
+            listingOf(server, ask(server, null))
+                    .map(MemberListing::summary)
+                    .ifPresent(summary ->
+                            holds.put(summary.getOrDefault("seen_by", ""), summary.getOrDefault("holds", "")));
+        }
+        return holds;
     }
 
     /**

@@ -56,6 +56,11 @@ final class MemberCommand implements Runnable {
         private boolean force;
 
         @Option(
+                names = "--ignore-holds",
+                description = "Remove a node although it has holds. Readers may lose entries that only it has.")
+        private boolean ignoresHolds;
+
+        @Option(
                 names = "--wait",
                 paramLabel = "SECONDS",
                 description = "Time to wait for completion (default: 600, or less if you must act first).")
@@ -169,9 +174,18 @@ final class MemberCommand implements Runnable {
         MemberListing before = client.list();
         long base = options.baseVersion == null ? before.version() : options.baseVersion;
         Duration wait = options.waitSeconds == null ? null : Duration.ofSeconds(options.waitSeconds);
+        String name = spec.qualifiedName() + " " + edit.get(0);
+        DepartingHolds holds = DepartingHolds.find(edit, before, client);
+        if (!holds.held().isEmpty() && !options.ignoresHolds) {
+            printToError(name + ": refused: " + String.join("; ", holds.held())
+                    + ". Let these readers catch up on the remaining members, and then add --ignore-holds");
+            return ChangeEnd.REFUSED.exitCode;
+        }
+        holds.held().forEach(text -> printToError("warning: " + text));
+        holds.unchecked()
+                .forEach(node -> printToError("holds on " + node + " are not checked: it is down, or not in --server"));
         printToError("changing version " + base);
         ChangeReport report = client.change(request + " BASE " + base, wait, text -> printToError("waiting: " + text));
-        String name = spec.qualifiedName() + " " + edit.get(0);
         if (report.end() == ChangeEnd.DONE) {
             printResult(report, before, client);
         } else if (report.end() == ChangeEnd.REFUSED) {

@@ -3,10 +3,13 @@ package io.paxos.examples.consumer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import java.io.IOException;
@@ -15,11 +18,16 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyFileTest {
+
+    private static final FoundingId LOG = new FoundingId(1, -2);
 
     private Path path;
 
@@ -32,15 +40,17 @@ class CopyFileTest {
     void anEmptyPageIsStoredOnlyIfItAdvancesThePosition() throws IOException {
         try (CopyFile file = open()) {
             assertEquals(Optional.empty(), file.next());
+            file.begin(LOG, at(1));
             file.append(List.of(entry(1, "tea")), at(2));
             file.append(List.of(), at(2));
             file.append(List.of(), at(5));
         }
         assertEquals(
-                "# paxos log copy 1\ntea\n# next 2:0\n# next 5:0\n",
-                Files.readString(path).replaceAll(" crc32c \\w{8}", ""));
+                "# paxos log copy 2\n# next 1:0\ntea\n# next 2:0\n# next 5:0\n",
+                Files.readString(path).replaceAll(" log " + LOG + " crc32c \\w{8}", ""));
         try (CopyFile file = open()) {
             assertEquals(Optional.of(at(5)), file.next());
+            assertEquals(Optional.of(LOG), file.logId());
         }
     }
 
@@ -69,12 +79,63 @@ class CopyFileTest {
         complete();
         assertRefused(
                 Files.readString(path).replace("tea", "sea"),
-                " is damaged between bytes 19 and 56; restore it, or choose a new file");
+                " is damaged between bytes 83 and 157; restore it, or choose a new file");
     }
 
     @Test
     void anotherFileIsRefused() throws IOException {
         assertRefused("notes\n", " is not a copy of a log; choose a new file");
+    }
+
+    @Test
+    void aStoredCopyIsRead() throws IOException {
+        Files.writeString(
+                path, "# paxos log copy 2\ntea\n# next 8:0 log 0000000000000001fffffffffffffffe crc32c 5dda05e9\n");
+        try (CopyFile file = open()) {
+            assertEquals(Optional.of(at(8)), file.next());
+            assertEquals(Optional.of(LOG), file.logId());
+        }
+    }
+
+    @Test
+    void aDirectoryOrDeviceIsRefused() throws IOException {
+        Files.createDirectory(path);
+        assertEquals(
+                path + " is not a regular file, so it cannot store the position of a copy",
+                assertThrows(IOException.class, this::open).getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"truncated", "zeroed", "extended", "removed", "replaced"})
+    void aFileThatChangesDuringTheCopyAcceptsNoPage(String change) throws IOException {
+        byte[] whole = complete();
+        try (CopyFile file = open()) {
+            switch (change) {
+                case "truncated" -> Files.write(path, new byte[0]);
+                case "zeroed" -> Files.write(path, new byte[whole.length]);
+                case "extended" -> Files.write(path, Arrays.copyOf(whole, whole.length + 1));
+                case "removed" -> Files.delete(path);
+                default -> Files.copy(Files.move(path, path.resolveSibling("old")), path);
+            }
+            long length = path.toFile().length();
+            assertThrows(IOException.class, () -> file.append(List.of(), at(4)));
+            IOException failure = assertThrows(IOException.class, () -> file.append(List.of(entry(4, "jam")), at(5)));
+            assertTrue(failure.getMessage().startsWith(path + " was "), failure.getMessage());
+            assertEquals(Optional.of(at(4)), file.next());
+            assertEquals(length, path.toFile().length());
+        }
+    }
+
+    @Test
+    void aFailedWriteNamesTheFile() throws IOException {
+        AtomicReference<CopyFile> file = new AtomicReference<>();
+        file.set(CopyFile.open(path, entry -> {
+            assertDoesNotThrow(file.get()::close);
+            return "tea";
+        }));
+        file.get().begin(LOG, at(1));
+        IOException failure = assertThrows(IOException.class, () -> file.get().append(List.of(entry(1, "")), at(2)));
+        assertTrue(failure.getMessage().startsWith("cannot write " + path + ": "), failure.getMessage());
     }
 
     private void assertRefused(String content, String reason) throws IOException {
@@ -87,6 +148,9 @@ class CopyFileTest {
     private byte[] complete() throws IOException {
         try (CopyFile file = open()) {
             if (file.next().isEmpty()) {
+                file.begin(LOG, at(1));
+            }
+            if (file.next().equals(Optional.of(at(1)))) {
                 file.append(List.of(entry(1, "tea"), entry(2, "café")), at(3));
             }
             if (file.next().equals(Optional.of(at(3)))) {

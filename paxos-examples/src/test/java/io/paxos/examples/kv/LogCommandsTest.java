@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -110,6 +111,35 @@ class LogCommandsTest {
         String third = add(3);
         log(copy()).assertSucceeded();
         assertEquals(List.of(second, third), copiedLines());
+    }
+
+    @Test
+    void copyRefusesAClusterThatWasFoundedAgain() throws Exception {
+        start("--log-reads");
+        String first = add(1);
+        log(copy()).assertSucceeded();
+        stopServer();
+        Files.move(home.resolve("n1"), home.resolve("old"));
+        start("--log-reads");
+        for (int i = 0; i < 10; i++) {
+            add(i);
+        }
+        log(copy()).assertFailed(FAILED, "but the reader expects log");
+        log(copy() + " --follow").assertFailed(FAILED, "but the reader expects log");
+        assertEquals(List.of(first), copiedLines());
+    }
+
+    @Test
+    void invalidArgumentsOfCopyCreateNoFile() {
+        log("copy - --hold a").assertFailed(USAGE, "a copy needs a file");
+        log(copy() + "/b").assertFailed(USAGE, "name");
+        assertFalse(Files.exists(Path.of("-")) || Files.exists(home.resolve("copy")));
+    }
+
+    @Test
+    void aTimeWithoutAUnitGetsExamplesOfAllUnits() {
+        CommandRun.of(("server " + serverOptions() + " --log-retained-age 7").split(" ", -1))
+                .assertFailed(USAGE, "such as 500ms, 2s, 30m, 12h or 7d");
     }
 
     @Test

@@ -44,7 +44,7 @@ class LogCopyIT {
     /** A command has more than 20 bytes, so each phase spans several snapshot intervals. */
     private static final int SNAPSHOT_BYTES = ENTRIES / PHASES * 5;
 
-    private static final Pattern STORED_POSITION = Pattern.compile("# next (\\S+) crc32c \\w{8}\n\\z");
+    private static final Pattern STORED_POSITION = Pattern.compile("# next (\\S+) log \\w{32} crc32c \\w{8}\n\\z");
 
     private final List<NumberedWriter> writers = new ArrayList<>();
     private KvCluster cluster;
@@ -165,7 +165,7 @@ class LogCopyIT {
             return "";
         }
         try (RandomAccessFile file = new RandomAccessFile(copy().toFile(), "r")) {
-            byte[] bytes = new byte[64];
+            byte[] bytes = new byte[128];
             file.seek(Math.max(0, file.length() - bytes.length));
             return new String(bytes, 0, Math.max(0, file.read(bytes)), StandardCharsets.UTF_8);
         } catch (IOException e) {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.HoldResult;
 import io.paxos.LogPage;
+import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +24,10 @@ sealed interface LogCall {
     /** Locates the first position of the log, or its end. */
     record Bound(boolean isEnd, long deadlineMillis, CompletableFuture<Position> future) implements LogCall {}
 
+    /** Finds the id of the log. */
+    record Identify(long deadlineMillis, CompletableFuture<FoundingId> future) implements LogCall {}
+
     /** Sets a hold, or releases it if {@code from} is null. */
-    record HoldChange(HoldName name, @Nullable Position from, long deadlineMillis, CompletableFuture<Void> future)
+    record HoldChange(HoldName name, @Nullable Position from, long deadlineMillis, CompletableFuture<HoldResult> future)
             implements LogCall {}
 }

@@ -8,8 +8,11 @@ import io.paxos.ReadRefusal;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.client.wire.ClientMessage.Page;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +62,22 @@ final class LogCompleter {
     }
 
     /** @param firstByNode the first readable position of each node that has trimmed the position */
-    static LogTrimmedException trimmed(Position from, Map<NodeId, Position> firstByNode) {
+    static LogTrimmedException trimmed(Position from, Map<NodeId, Position> firstByNode, Collection<Page> answers) {
         return new LogTrimmedException(
                 from,
                 Collections.min(firstByNode.values()).slot(),
-                firstByNode.keySet().stream().sorted().toList());
+                firstByNode.keySet().stream().sorted().toList(),
+                membersExcept(firstByNode.keySet(), answers));
+    }
+
+    /** Returns the members that the answers name, without the given nodes. */
+    static List<NodeId> membersExcept(Set<NodeId> nodes, Collection<Page> answers) {
+        return answers.stream()
+                .flatMap(answer -> answer.otherMembers().stream())
+                .filter(member -> !nodes.contains(member))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** The core creates its exceptions only from outcomes. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.OtherLogException;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Fetch;
@@ -27,17 +29,32 @@ final class LogLinks {
     /** The time before a request goes again to a node that has refused it. */
     static final int PAUSE_MILLIS = 100;
 
+    /** Maximum number of fetches that wait at one node. The others stay free for reads that may need no wait. */
+    static final int WAITING_MAX = Fetch.OPEN_MAX - 4;
+
+    /** The kinds of requests, by the limits that apply to them. */
+    enum RequestKind {
+        LOCATE_OR_HOLD,
+        FETCH,
+        WAITING_FETCH
+    }
+
     /** Receives the outcome of one request. */
     interface Receiver {
-        /** Gets the answer, or null if the connection has closed, or the node does not serve its log. */
+        /** Gets the answer, or null if the connection has closed, or the node does not serve this log. */
         void onAnswer(@Nullable Page answer, long nowMillis);
     }
 
-    private record Request(boolean isFetch, long dueMillis, Receiver receiver) {}
+    private record Request(RequestKind kind, long dueMillis, Receiver receiver) {}
 
     private static final class LinkState {
         private final Map<Long, Request> requests = new HashMap<>();
         private int fetches;
+        private int waitingFetches;
+
+        /** The log that the node serves, if it is not the reader's. */
+        private @Nullable FoundingId otherLog;
+
         private @Nullable Page refusal;
 
         /** Whether the node served its log at its last answer. It stays set while the node is disconnected. */
@@ -55,6 +72,9 @@ final class LogLinks {
 
     private int current = NONE;
     private long lastId;
+
+    /** The log of the first answer that named one. It never changes afterwards, even if the client's cluster does. */
+    private FoundingId logId = FoundingId.NONE;
 
     LogLinks(List<NodeConnection> links, int answerMillis, Supplier<@Nullable String> loginRefusal) {
         this.loginRefusal = loginRefusal;
@@ -74,8 +94,28 @@ final class LogLinks {
         return links.get(link).node();
     }
 
-    /** Returns whether the node is connected, and has not refused to serve its log. */
+    FoundingId logId() {
+        return logId;
+    }
+
+    /** Returns the failure of all calls if the connected nodes serve only another log, or else null. */
+    @Nullable
+    OtherLogException otherLogFailure() {
+        FoundingId other = null;
+        for (int link = 0; link < size(); link++) {
+            if (serves(link)) {
+                return null;
+            }
+            other = other == null ? states.get(link).otherLog : other;
+        }
+        return other == null ? null : new OtherLogException(logId, other);
+    }
+
+    /** Returns whether the node is connected, and has not refused to serve the reader's log. */
     boolean serves(int link) {
+        if (states.get(link).otherLog != null) {
+            return false;
+        }
         return links.get(link).isOpen() && links.get(link).supportsLog() && states.get(link).refusal == null;
     }
 
@@ -121,25 +161,29 @@ final class LogLinks {
         return Objects.requireNonNullElse(states.get(refusing).refusal, Page.disabled(0, node(refusing)));
     }
 
-    boolean hasCapacity(int link, boolean isFetch) {
+    boolean hasCapacity(int link, RequestKind kind) {
         LinkState state = states.get(link);
-        return (isFetch ? state.fetches : state.requests.size() - state.fetches) < Fetch.OPEN_MAX;
+        return switch (kind) {
+            case LOCATE_OR_HOLD -> state.requests.size() - state.fetches < Fetch.OPEN_MAX;
+            case FETCH -> state.fetches < Fetch.OPEN_MAX;
+            case WAITING_FETCH -> state.fetches < Fetch.OPEN_MAX && state.waitingFetches < WAITING_MAX;
+        };
     }
 
     /** Returns the best of the allowed nodes, or {@link #NONE}. Among equal nodes, the previous choice stays. */
-    int choose(IntPredicate isAllowed, boolean isFetch, long nowMillis) {
+    int choose(IntPredicate isAllowed, RequestKind kind, long nowMillis) {
         int start = current == NONE ? (int) ClientSettings.randomBelow(size()) : current;
         int best = NONE;
         for (int i = 0; i < size(); i++) {
             int link = (start + i) % size();
             if (serves(link)
-                    && hasCapacity(link, isFetch)
+                    && hasCapacity(link, kind)
                     && isAllowed.test(link)
                     && (best == NONE || rank(link, nowMillis) < rank(best, nowMillis))) {
                 best = link;
             }
         }
-        if (best != NONE && (current == NONE || hasCapacity(current, isFetch))) {
+        if (best != NONE && (current == NONE || hasCapacity(current, kind))) {
             current = best;
         }
         return best;
@@ -174,17 +218,36 @@ final class LogLinks {
         ClientMessage message = request.apply(++lastId);
         long dueMillis = nowMillis + answerMillis + (message instanceof Fetch fetch ? fetch.waitMillis() : 0);
         LinkState state = states.get(link);
-        state.requests.put(lastId, new Request(message instanceof Fetch, dueMillis, receiver));
-        state.fetches += message instanceof Fetch ? 1 : 0;
+        RequestKind kind = kindOf(message);
+        state.requests.put(lastId, new Request(kind, dueMillis, receiver));
+        count(state, kind, 1);
         links.get(link).send(message);
         return dueMillis;
+    }
+
+    private static RequestKind kindOf(ClientMessage request) {
+        if (request instanceof Fetch fetch) {
+            return fetch.waitMillis() > 0 ? RequestKind.WAITING_FETCH : RequestKind.FETCH;
+        }
+        return RequestKind.LOCATE_OR_HOLD;
+    }
+
+    private static void count(LinkState state, RequestKind kind, int change) {
+        state.fetches += kind == RequestKind.LOCATE_OR_HOLD ? 0 : change;
+        state.waitingFetches += kind == RequestKind.WAITING_FETCH ? change : 0;
     }
 
     void onAnswer(int link, Page answer, long nowMillis) {
         LinkState state = states.get(link);
         Request request = state.requests.remove(answer.id());
         if (request != null) {
-            state.fetches -= request.isFetch ? 1 : 0;
+            count(state, request.kind, -1);
+            logId = logId.isNone() ? answer.log() : logId;
+            if (!answer.log().isNone() && !answer.log().equals(logId)) {
+                state.otherLog = answer.log();
+                request.receiver.onAnswer(null, nowMillis);
+                return;
+            }
             state.hasServed = answer.status() != LogStatus.DISABLED;
             state.refusal = state.hasServed ? null : answer;
             request.receiver.onAnswer(state.hasServed ? answer : null, nowMillis);
@@ -196,6 +259,8 @@ final class LogLinks {
         List<Request> lost = List.copyOf(state.requests.values());
         state.hasServed |= state.fetches > 0;
         state.requests.clear();
+        state.otherLog = null;
+        state.waitingFetches = 0;
         state.fetches = 0;
         state.refusal = null;
         lost.forEach(request -> request.receiver.onAnswer(null, nowMillis));

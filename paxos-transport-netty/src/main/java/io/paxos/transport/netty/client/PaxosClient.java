@@ -347,9 +347,10 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
      *
      * <p>The reader stays with one node, preferably not the leader. After a failure, it asks the next node, until the
      * wait and the {@link PaxosClientBuilder#timeout} have passed. It reports a trimmed position only if no connected
-     * node has it. Holds and releases go to all nodes, and again after each reconnect.
+     * node has it. Holds and releases go to all nodes, and again after each reconnect. The reader never follows the
+     * client to another cluster; connect a new client to read that log.
      *
-     * <p>Each call counts towards {@link PaxosClientBuilder#inFlightReadsMax}. At most 16 reads wait at each node.
+     * <p>Each call counts towards {@link PaxosClientBuilder#inFlightReadsMax}. At most 12 reads wait at each node.
      * Further reads alternate with them, and can see an entry some seconds late.
      */
     @Override

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client;
 import io.paxos.LogPage;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
+import io.paxos.transport.netty.client.LogLinks.RequestKind;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Fetch;
 import io.paxos.transport.netty.client.wire.ClientMessage.Locate;
@@ -17,11 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call for a page, or for a bound of the log. It asks one node after the other until it has an answer. For the first
- * position, it asks all nodes at once. Runs on the event loop.
+ * A call for a page, or for a bound or the id of the log. It asks one node after the other until it has an answer. For
+ * the first position, it asks all nodes at once. Runs on the event loop.
  *
  * <p>A long wait is divided into several fetches. The client thus notices a node that is silent or has lost its leader.
- * A late answer still counts, because a large page can take long on a slow link.
+ * A late answer still counts, because a large page can take long on a slow link. If too many fetches wait, a read
+ * asks without waiting when it begins and when its wait ends. In between, it takes turns with the others.
  */
 final class PendingFetch {
 
@@ -41,6 +43,9 @@ final class PendingFetch {
     /** The first readable position of each node that has reported one. */
     private final Map<NodeId, Position> firstByNode = new HashMap<>();
 
+    /** The answers that reported a trimmed position. */
+    private final Map<NodeId, Page> trimmedByNode = new HashMap<>();
+
     /** The links whose last answer was that they know no leader. */
     private final BitSet leaderless = new BitSet();
 
@@ -48,6 +53,7 @@ final class PendingFetch {
     private int lastLink = LogLinks.NONE;
     private long answerDueMillis = Long.MIN_VALUE;
     private @Nullable Page lastRefusal;
+    private boolean hasReachedEnd;
     private boolean isDone;
 
     PendingFetch(LogCall call, LogLinks links, LogCompleter completer) {
@@ -63,17 +69,23 @@ final class PendingFetch {
 
     /** Sends the next request or ends the call, if either is due. Returns whether it has sent to a chosen node. */
     boolean advance(long nowMillis) {
+        if (call.future().isDone()) { // the caller has cancelled it, or has set a timeout
+            abandon();
+        }
         if (isDone || (nowMillis < answerDueMillis && nowMillis < call.deadlineMillis())) {
             return false;
         }
         Page refusal = links.refusalOfAll();
-        if (refusal != null) {
+        RuntimeException otherLog = links.otherLogFailure();
+        if (otherLog != null) {
+            fail(otherLog);
+        } else if (refusal != null) {
             fail(completer.failureOf(refusal));
         } else if (call instanceof LogCall.Bound bound && !bound.isEnd()) {
             askAll(bound, nowMillis);
         } else if (isTrimmed(nowMillis)) {
-            fail(LogCompleter.trimmed(from, firstByNode));
-        } else if (nowMillis >= call.deadlineMillis() || call.future().isCancelled()) {
+            fail(LogCompleter.trimmed(from, firstByNode, trimmedByNode.values()));
+        } else if (nowMillis >= call.deadlineMillis()) {
             fail(completer.failureOf(lastRefusal));
         } else {
             return askNext(nowMillis);
@@ -102,13 +114,20 @@ final class PendingFetch {
     }
 
     private boolean askNext(long nowMillis) {
-        int link = links.choose(each -> mayAsk(each, nowMillis), call instanceof LogCall.Read, nowMillis);
+        int link = links.choose(each -> mayAsk(each, nowMillis), requiredKind(nowMillis), nowMillis);
         if (link == LogLinks.NONE) {
             return false;
         }
         lastLink = link;
         answerDueMillis = ask(link, nowMillis);
         return true;
+    }
+
+    private RequestKind requiredKind(long nowMillis) {
+        if (call instanceof LogCall.Read read) {
+            return hasReachedEnd && nowMillis < read.waitUntilMillis() ? RequestKind.WAITING_FETCH : RequestKind.FETCH;
+        }
+        return RequestKind.LOCATE_OR_HOLD;
     }
 
     private void askAll(LogCall.Bound bound, long nowMillis) {
@@ -123,7 +142,9 @@ final class PendingFetch {
             fail(completer.failureOf(lastRefusal));
         } else {
             for (int link = 0; link < links.size(); link++) {
-                if (links.serves(link) && links.hasCapacity(link, false) && mayAsk(link, nowMillis)) {
+                if (links.serves(link)
+                        && links.hasCapacity(link, RequestKind.LOCATE_OR_HOLD)
+                        && mayAsk(link, nowMillis)) {
                     ask(link, nowMillis);
                 }
             }
@@ -133,13 +154,16 @@ final class PendingFetch {
     private long ask(int link, long nowMillis) {
         asked.set(link);
         return links.send(
-                link, id -> request(id, nowMillis), (answer, millis) -> onAnswer(link, answer, millis), nowMillis);
+                link,
+                id -> request(link, id, nowMillis),
+                (answer, millis) -> onAnswer(link, answer, millis),
+                nowMillis);
     }
 
-    private ClientMessage request(long id, long nowMillis) {
+    private ClientMessage request(int link, long id, long nowMillis) {
         if (call instanceof LogCall.Read read) {
             long waitMillis = Math.max(0, Math.min(WAIT_MILLIS_MAX, read.waitUntilMillis() - nowMillis));
-            return new Fetch(id, from, (int) waitMillis);
+            return new Fetch(id, from, links.hasCapacity(link, RequestKind.WAITING_FETCH) ? (int) waitMillis : 0);
         }
         return new Locate(id, call instanceof LogCall.Bound bound && bound.isEnd());
     }
@@ -160,6 +184,7 @@ final class PendingFetch {
                 links.avoid(link, nowMillis);
                 if (answer.next().compareTo(from) > 0) { // a late answer can refer to an earlier position
                     firstByNode.put(links.node(link), answer.next());
+                    trimmedByNode.put(links.node(link), answer);
                 }
             }
             default -> {
@@ -172,12 +197,16 @@ final class PendingFetch {
 
     private void onSuccess(int link, Page answer, long nowMillis) {
         if (call instanceof LogCall.Read read) {
+            hasReachedEnd = true;
             if (!answer.entries().isEmpty() || nowMillis >= read.waitUntilMillis()) {
                 complete(read.future(), new LogPage(answer.entries(), answer.next(), answer.appliedSlot()));
             } else if (answer.next().compareTo(from) > 0) {
                 from = answer.next();
                 firstByNode.clear();
+                trimmedByNode.clear();
             }
+        } else if (call instanceof LogCall.Identify identify) {
+            complete(identify.future(), answer.log());
         } else if (call instanceof LogCall.Bound bound && bound.isEnd()) {
             complete(bound.future(), answer.next());
         } else {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.HoldResult;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
+import io.paxos.transport.netty.client.LogLinks.RequestKind;
 import io.paxos.transport.netty.client.wire.ClientMessage.Hold;
 import io.paxos.transport.netty.client.wire.ClientMessage.LogStatus;
 import io.paxos.transport.netty.client.wire.ClientMessage.Page;
@@ -13,6 +15,8 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +34,9 @@ final class RemoteHold {
         private final List<LogCall.HoldChange> calls = new ArrayList<>();
         private final Map<Integer, Page> answerByLink = new HashMap<>();
         private final Map<Integer, Long> retryMillisByLink = new HashMap<>();
+
+        /** Unlike {@link #answerByLink}, this keeps the answer of a node that has connected again. */
+        private final Map<Integer, Page> answersWithMembers = new HashMap<>();
 
         /** Null for a release. */
         private @Nullable Position from;
@@ -97,7 +104,7 @@ final class RemoteHold {
 
     private boolean isDue(Change change, int link, long nowMillis) {
         return links.serves(link)
-                && links.hasCapacity(link, false)
+                && links.hasCapacity(link, RequestKind.LOCATE_OR_HOLD)
                 && !asked.get(link)
                 && !change.hasStatus(link, LogStatus.ANSWERED)
                 && (change.isAccepted || !change.hasStatus(link, LogStatus.TRIMMED))
@@ -110,7 +117,7 @@ final class RemoteHold {
         asked.set(link);
         links.send(
                 link,
-                id -> new Hold(id, name, from),
+                id -> new Hold(id, name, from, links.logId()),
                 (answer, millis) -> onAnswer(change, link, answer, millis),
                 nowMillis);
     }
@@ -121,6 +128,9 @@ final class RemoteHold {
             return;
         }
         change.answerByLink.put(link, answer);
+        if (!answer.otherMembers().isEmpty()) {
+            change.answersWithMembers.put(link, answer);
+        }
         if (answer.status() == LogStatus.ANSWERED) {
             change.isAccepted = true;
         } else if (answer.status() != LogStatus.TRIMMED) {
@@ -137,7 +147,8 @@ final class RemoteHold {
                 return false;
             }
             target = change;
-            change.calls.forEach(call -> completer.complete(call.future(), null));
+            HoldResult result = resultOf(change);
+            change.calls.forEach(call -> completer.complete(call.future(), result));
         } else {
             RuntimeException failure = failureOf(change, isLate, nowMillis);
             if (failure == null) {
@@ -154,12 +165,24 @@ final class RemoteHold {
         return true;
     }
 
+    private HoldResult resultOf(Change change) {
+        Set<NodeId> confirmed = change.answerByLink.keySet().stream()
+                .filter(link -> change.hasStatus(link, LogStatus.ANSWERED))
+                .map(links::node)
+                .collect(Collectors.toSet());
+        return new HoldResult(LogCompleter.membersExcept(confirmed, change.answersWithMembers.values()));
+    }
+
     private boolean isSettled(Change change, int link, long nowMillis) {
         return (change.answerByLink.containsKey(link) && !change.hasStatus(link, LogStatus.TRIMMED))
                 || links.isSilent(link, nowMillis);
     }
 
     private @Nullable RuntimeException failureOf(Change change, boolean isLate, long nowMillis) {
+        RuntimeException otherLog = links.otherLogFailure();
+        if (otherLog != null) {
+            return otherLog;
+        }
         Page refusal = links.refusalOfAll();
         if (refusal != null) {
             return completer.failureOf(refusal);
@@ -174,7 +197,7 @@ final class RemoteHold {
                 && !firstByNode.isEmpty()
                 && links.allServing(link -> change.hasStatus(link, LogStatus.TRIMMED))
                 && (isLate || !links.expectsConnection(nowMillis))) {
-            return LogCompleter.trimmed(change.from, firstByNode);
+            return LogCompleter.trimmed(change.from, firstByNode, change.answersWithMembers.values());
         }
         boolean isInvalid = change.lastRefusal != null && change.lastRefusal.status() == LogStatus.BEYOND_END;
         return isLate || isInvalid ? completer.failureOf(change.lastRefusal) : null;

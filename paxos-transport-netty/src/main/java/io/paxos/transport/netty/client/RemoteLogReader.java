@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.HoldResult;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
+import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.connect.SettingRange;
@@ -28,6 +30,13 @@ final class RemoteLogReader implements LogReader {
         this.timeoutMillis = timeoutMillis;
         this.prepareToWait = prepareToWait;
         this.tooManyReads = tooManyReads;
+    }
+
+    @Override
+    public CompletableFuture<FoundingId> logId() {
+        LogCall.Identify call = new LogCall.Identify(loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
+        submit(call);
+        return call.future();
     }
 
     @Override
@@ -73,16 +82,16 @@ final class RemoteLogReader implements LogReader {
     }
 
     @Override
-    public CompletableFuture<Void> hold(String name, Position from) {
+    public CompletableFuture<HoldResult> hold(String name, Position from) {
         return changeHold(name, Objects.requireNonNull(from, "from"));
     }
 
     @Override
-    public CompletableFuture<Void> release(String name) {
+    public CompletableFuture<HoldResult> release(String name) {
         return changeHold(name, null);
     }
 
-    private CompletableFuture<Void> changeHold(String name, @Nullable Position from) {
+    private CompletableFuture<HoldResult> changeHold(String name, @Nullable Position from) {
         LogCall.HoldChange call = new LogCall.HoldChange(
                 new HoldName(name), from, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
         submit(call);

@@ -7,6 +7,7 @@ import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
 import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -45,6 +46,7 @@ class PendingFetchTest {
     }
 
     private NettyClientEndpoint serve(FakeCluster cluster, int number) throws IOException {
+        cluster.founding = new FoundingId(1, 2);
         cluster.node(number).logReader = (LogReader) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {LogReader.class},
@@ -60,7 +62,7 @@ class PendingFetchTest {
         firstAsked = firstAsked == 0 ? number : firstAsked;
         long firstSlot = number == firstAsked ? 5 : hasAdvanced ? 9 : 1;
         if (from.slot() < firstSlot) {
-            throw new LogTrimmedException(from, firstSlot, List.of(new NodeId(number)));
+            throw new LogTrimmedException(from, firstSlot, List.of(new NodeId(number)), List.of());
         }
         if (number == firstAsked) {
             return new LogPage(List.of(new Entry(SEVEN, 0, SessionId.NONE, new byte[1])), new Position(8, 0), 7);

@@ -11,12 +11,14 @@ import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
 import io.paxos.NodeClosedException;
+import io.paxos.OtherLogException;
 import io.paxos.Outcome;
 import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.testing.TestCluster;
@@ -38,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -255,7 +258,7 @@ class RemoteLogTest {
 
         trim(3);
         List<NodeId> all = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
-        String expected = new LogTrimmedException(Position.FIRST, lowest.slot(), all).getMessage();
+        String expected = new LogTrimmedException(Position.FIRST, lowest.slot(), all, List.of()).getMessage();
         assertEquals(
                 expected,
                 failureOf(LogTrimmedException.class, reader.read(Position.FIRST, TIMEOUT))
@@ -320,6 +323,107 @@ class RemoteLogTest {
         reader.end().join(); // only n3 can answer, and it gets the holds first
         serve(1, true);
         serve(2, true);
+    }
+
+    @Test
+    void readerAndItsHoldsDoNotFollowTheClientToAnotherCluster() throws Exception {
+        start(true, true, true);
+        Position end = write(1, 4);
+        LogReader reader = reader();
+        FoundingId id = reader.logId().join();
+        reader.hold("billing", Position.FIRST).join();
+        BlockingQueue<Object> signals = new LinkedBlockingQueue<>();
+        reader.follow(end).subscribe(new QueueSubscriber(signals));
+        endpoints.values().forEach(NettyClientEndpoint::close);
+
+        try (var other = TestCluster.<StateMachine>builder(Stateless::new).build()) {
+            other.startAll();
+            for (int i = 0; i < 10; i++) {
+                other.leader().submitAndWait(new byte[4], TIMEOUT);
+            }
+            PaxosNode node = other.leader();
+            endpoints.put(
+                    1,
+                    NettyClientEndpoint.on("127.0.0.1", ports.get(1))
+                            .gateway(node.clients())
+                            .logReads(true)
+                            .start());
+            String expected = new OtherLogException(id, node.reader().logId().join()).getMessage();
+            assertEquals(
+                    expected,
+                    assertInstanceOf(OtherLogException.class, signals.take()).getMessage());
+            for (CompletableFuture<?> call : List.of(
+                    reader.first(),
+                    reader.end(),
+                    reader.logId(),
+                    reader.hold("billing", end),
+                    reader().requireLog(id))) {
+                assertEquals(expected, failureOf(OtherLogException.class, call).getMessage());
+            }
+            node.reader().hold("marker", Position.FIRST).join();
+            other.await("only the marker", () -> node.status().holds().equals(List.of("marker")));
+        }
+    }
+
+    @Test
+    void membersThatAreDownOrNotListedAreNamed() throws Exception {
+        start(true, true, true);
+        trim(1);
+        Position first = trim(2);
+        assertEquals(List.of(), reader().hold("billing", first).join().missed());
+
+        endpoints.get(3).close();
+        List<NodeId> third = List.of(new NodeId(3));
+        LogReader down = reader();
+        proxies.remove(3).close();
+        for (LogReader reader : List.of(down, reader())) {
+            assertEquals(third, reader.hold("billing", first).join().missed());
+            assertEquals(third, reader.release("billing").join().missed());
+            for (var call : List.of(reader.read(Position.FIRST, TIMEOUT), reader.hold("late", Position.FIRST))) {
+                LogTrimmedException trimmed = failureOf(LogTrimmedException.class, call);
+                assertEquals(third, trimmed.uncheckedMembers());
+                assertTrue(trimmed.getMessage().contains("Not reached: n3, which may still have it"));
+            }
+        }
+    }
+
+    @Test
+    void positionsBeyondTheEndAreRefused() throws Exception {
+        start(true, true, true);
+        Position end = write(1, 4);
+        LogReader reader = reader();
+        reader.readAndWait(end, Duration.ofMillis(50));
+        for (Position beyond : List.of(new Position(end.slot(), 5), new Position(end.slot() + 1_000, 0))) {
+            failureOf(IllegalArgumentException.class, reader.read(beyond, TIMEOUT));
+            failureOf(IllegalArgumentException.class, reader.hold("billing", beyond));
+        }
+    }
+
+    @Test
+    void waitingReadsDoNotDelayOtherReads() throws Exception {
+        start(true, false, false);
+        Position end = write(1, 4);
+        LogReader reader =
+                connect(builder -> builder.timeout(Duration.ofSeconds(5))).reader();
+        List<CompletableFuture<LogPage>> waiting = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            waiting.add(reader.read(end, Duration.ofDays(1)));
+        }
+        assertEquals(List.of(0), numbersOf(reader.readAndWait(Position.FIRST, Duration.ZERO)));
+        assertEquals(List.of(), numbersOf(reader.readAndWait(end, Duration.ofMillis(50))));
+        write(1, 4);
+        waiting.forEach(page -> assertEquals(List.of(1), numbersOf(page.join())));
+    }
+
+    @Test
+    void readsThatTheCallerHasTimedOutFreeTheirCapacity() throws Exception {
+        start(true, true, true);
+        Position end = write(1, 4);
+        LogReader reader = connect(builder -> builder.inFlightReadsMax(1)).reader();
+        assertTrue(reader.read(end, Duration.ofDays(1)).completeExceptionally(new TimeoutException()));
+        cluster.await(
+                "a free read",
+                () -> reader.first().handle((first, thrown) -> thrown == null).join());
     }
 
     @Test

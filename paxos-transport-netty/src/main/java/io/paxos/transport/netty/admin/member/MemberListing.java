@@ -29,6 +29,7 @@ public record MemberListing(Map<String, String> summary, List<Map<String, String
 
     private static final String ABSENT = "-";
     private static final String LOST = "lost";
+    private static final int HOLDS_SHOWN_MAX = 16;
 
     /**
      * Describes the membership as one node sees it.
@@ -49,6 +50,11 @@ public record MemberListing(Map<String, String> summary, List<Map<String, String
         summary.put("leader", status.leader().map(NodeId::toString).orElse("none"));
         summary.put("seen_by", status.node().toString());
         summary.put("confirmed", yesOrNo(confirmed));
+        List<String> holds = status.holds();
+        if (!holds.isEmpty()) {
+            String shown = holds.stream().limit(HOLDS_SHOWN_MAX).collect(Collectors.joining(","));
+            summary.put("holds", holds.size() > HOLDS_SHOWN_MAX ? shown + ",..." : shown);
+        }
         return new MemberListing(
                 summary,
                 membership.members().stream()

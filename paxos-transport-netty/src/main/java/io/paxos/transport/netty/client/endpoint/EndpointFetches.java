@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client.endpoint;
 import io.netty.channel.Channel;
 import io.paxos.ClientGateway;
 import io.paxos.LogPage;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage.Fetch;
@@ -66,7 +67,9 @@ final class EndpointFetches {
 
         /** A first read finds out an unknown applied slot, and whether a distant position is valid. */
         boolean isDue(long appliedSlot) {
-            return isExpired || appliedSlot >= from.slot() || (!wasRead && from.slot() != appliedSlot + 1);
+            return isExpired
+                    || appliedSlot >= from.slot()
+                    || (!wasRead && (from.slot() != appliedSlot + 1 || from.index() > 0));
         }
 
         void cancelTimer() {
@@ -76,6 +79,7 @@ final class EndpointFetches {
         }
     }
 
+    private final FoundingId logId;
     private final ServedLog log;
     private final PageBudget budget;
     private final EndpointConnection connection;
@@ -96,6 +100,7 @@ final class EndpointFetches {
             EndpointConnection connection,
             Channel channel,
             MemoryAccount memory) {
+        this.logId = gateway.founding();
         this.log = log;
         this.budget = log.pages();
         this.connection = connection;
@@ -223,7 +228,7 @@ final class EndpointFetches {
         long bytes = ClientCodec.encodedLength(page);
         budget.endRead(bytes);
         state = State.SENDING;
-        connection.sendNow(page, () -> onSent(bytes));
+        connection.sendNow(page.withLog(logId), () -> onSent(bytes));
         if (state == State.SENDING) {
             scheduleProgressCheck();
         }

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client.endpoint;
 
 import io.netty.channel.Channel;
 import io.paxos.LogReader;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.wire.ClientMessage.Fetch;
@@ -54,19 +55,27 @@ final class EndpointLog {
     }
 
     void locate(Locate locate) {
-        forward(locate.id(), locate.isEnd() ? LogReader::end : LogReader::first);
+        forward(locate.id(), FoundingId.NONE, reader -> (locate.isEnd() ? reader.end() : reader.first())
+                .thenApply(position -> Page.at(locate.id(), position)));
     }
 
     void hold(Hold hold) {
         String name = hold.name().text();
         Position from = hold.from();
-        forward(hold.id(), reader -> (from == null ? reader.release(name) : reader.hold(name, from))
-                .thenApply(done -> Position.FIRST));
+        forward(hold.id(), hold.log(), reader -> (from == null ? reader.release(name) : reader.hold(name, from))
+                .thenApply(result -> Page.at(hold.id(), Position.FIRST).withOtherMembers(result.missed())));
     }
 
-    private void forward(long id, Function<LogReader, CompletableFuture<Position>> request) {
+    /** @param expected the log that the request is meant for, or none for any log */
+    private void forward(long id, FoundingId expected, Function<LogReader, CompletableFuture<Page>> request) {
         ServedLog log = logOrRefuse(id);
         if (log == null) {
+            return;
+        }
+        FoundingId logId = endpoint.gateway().founding();
+        if (!expected.isNone() && !expected.equals(logId)) {
+            String text = endpoint.gateway().node() + " serves another log than " + expected;
+            connection.enqueue(Page.failed(id, LogStatus.FAILED, text).withLog(logId));
             return;
         }
         if (shortRequests.get() >= Fetch.OPEN_MAX || !log.shortRequests().tryAcquire()) {
@@ -74,10 +83,10 @@ final class EndpointLog {
             return;
         }
         shortRequests.incrementAndGet();
-        var unused = log.call(request).whenComplete((position, thrown) -> {
+        var unused = log.call(request).whenComplete((page, thrown) -> {
             shortRequests.decrementAndGet();
             log.shortRequests().release();
-            connection.enqueue(thrown == null ? Page.at(id, position) : ServedLog.answerOf(id, thrown));
+            connection.enqueue((thrown == null ? page : ServedLog.answerOf(id, thrown)).withLog(logId));
         });
     }
 
@@ -90,6 +99,10 @@ final class EndpointLog {
         ServedLog log = endpoint.log();
         if (log == null) {
             connection.enqueue(Page.disabled(id, endpoint.gateway().node()));
+        } else if (endpoint.gateway().founding().isNone()) { // the client could not check an answer without the id
+            String text = endpoint.gateway().node() + " belongs to no cluster yet";
+            connection.enqueue(Page.failed(id, LogStatus.NO_LEADER, text));
+            return null;
         }
         return log;
     }

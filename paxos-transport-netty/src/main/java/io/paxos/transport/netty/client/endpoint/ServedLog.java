@@ -44,7 +44,8 @@ record ServedLog(LogReader reader, PageBudget pages, Semaphore shortRequests) {
         Throwable cause =
                 thrown instanceof CompletionException ? Objects.requireNonNullElse(thrown.getCause(), thrown) : thrown;
         if (cause instanceof LogTrimmedException trimmed) {
-            return new Page(id, LogStatus.TRIMMED, trimmed.first(), 0, "", List.of());
+            return new Page(id, LogStatus.TRIMMED, trimmed.first(), 0, "", List.of())
+                    .withOtherMembers(trimmed.uncheckedMembers());
         }
         return Page.failed(id, statusOf(cause), Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
     }

@@ -164,8 +164,9 @@ public sealed interface ClientMessage {
      * Sets, moves or releases a hold on the log. Requires protocol version 4.
      *
      * @param from null to release the hold
+     * @param log the log that the position belongs to, or none for any log
      */
-    record Hold(long id, HoldName name, @Nullable Position from) implements ClientMessage {}
+    record Hold(long id, HoldName name, @Nullable Position from, FoundingId log) implements ClientMessage {}
 
     /**
      * Answers a {@link Fetch}, {@link Locate} or {@link Hold}.
@@ -174,12 +175,34 @@ public sealed interface ClientMessage {
      *     readable position. Otherwise it is {@link Position#FIRST}
      * @param appliedSlot the node's last applied slot; 0 unless a fetch is answered
      * @param text the explanation of a failure
+     * @param log the id of the node's log. It may be none if the node has refused the request
+     * @param otherMembers the members except this node; empty unless a hold is answered or a position is trimmed
      */
-    record Page(long id, LogStatus status, Position next, long appliedSlot, String text, List<Entry> entries)
+    record Page(
+            long id,
+            LogStatus status,
+            Position next,
+            long appliedSlot,
+            String text,
+            List<Entry> entries,
+            FoundingId log,
+            List<NodeId> otherMembers)
             implements ClientMessage {
 
         /** Maximum length of a frame with one entry. Such a frame may exceed the client's limit. */
         public static final int FRAME_BYTES_MAX = 65 << 20;
+
+        public Page(long id, LogStatus status, Position next, long appliedSlot, String text, List<Entry> entries) {
+            this(id, status, next, appliedSlot, text, entries, FoundingId.NONE, List.of());
+        }
+
+        public Page withLog(FoundingId newLog) {
+            return new Page(id, status, next, appliedSlot, text, entries, newLog, otherMembers);
+        }
+
+        public Page withOtherMembers(List<NodeId> members) {
+            return new Page(id, status, next, appliedSlot, text, entries, log, members);
+        }
 
         /** Returns a successful answer without entries. */
         public static Page at(long id, Position position) {

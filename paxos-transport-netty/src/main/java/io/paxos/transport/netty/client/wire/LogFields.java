@@ -4,7 +4,9 @@ package io.paxos.transport.netty.client.wire;
 import io.paxos.LogPage;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
+import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.client.wire.ClientMessage.Fetch;
 import io.paxos.transport.netty.client.wire.ClientMessage.Hold;
@@ -18,10 +20,11 @@ import java.util.List;
 /** Encodes and decodes the bodies of the messages about the log, for {@link ClientFields}. */
 public final class LogFields {
     private static final int POSITION_BYTES = 8 + 4;
+    private static final int LOG_ID_BYTES = 16;
     private static final int ENTRY_OVERHEAD_BYTES = POSITION_BYTES + 8 + 16 + 4;
 
-    /** The size of a page's body, without its text and entries. */
-    private static final int PAGE_OVERHEAD_BYTES = 8 + 1 + POSITION_BYTES + 8 + 4;
+    /** The size of a page's body, without its text, entries and members. */
+    private static final int PAGE_OVERHEAD_BYTES = 8 + 1 + POSITION_BYTES + 8 + 4 + LOG_ID_BYTES + 4;
 
     private static final LogStatus[] STATUSES = LogStatus.values();
 
@@ -47,14 +50,16 @@ public final class LogFields {
 
     static long length(ClientMessage message) {
         if (message instanceof Page page) {
-            long length = PAGE_OVERHEAD_BYTES + ClientFields.textLength(page.text());
+            long length = PAGE_OVERHEAD_BYTES
+                    + ClientFields.textLength(page.text())
+                    + 4L * page.otherMembers().size();
             for (Entry entry : page.entries()) {
                 length += lengthOf(entry);
             }
             return length;
         }
         if (message instanceof Hold hold) {
-            return 8 + ClientFields.textLength(hold.name().text()) + POSITION_BYTES;
+            return 8 + ClientFields.textLength(hold.name().text()) + POSITION_BYTES + LOG_ID_BYTES;
         }
         return message instanceof Fetch ? 8 + POSITION_BYTES + 4 : 8 + 1;
     }
@@ -72,6 +77,7 @@ public final class LogFields {
             out.putLong(hold.id());
             ClientFields.write(hold.name().text(), out);
             ClientFields.write(hold.from(), out);
+            out.putLong(hold.log().high()).putLong(hold.log().low());
         } else {
             throw new IllegalStateException("there is no encoding for " + message);
         }
@@ -89,6 +95,9 @@ public final class LogFields {
             ClientFields.write(entry.session(), out);
             out.putInt(entry.command().length).put(entry.command());
         }
+        out.putLong(page.log().high()).putLong(page.log().low());
+        out.putInt(page.otherMembers().size());
+        page.otherMembers().forEach(member -> out.putInt(member.number()));
     }
 
     static Fetch readFetch(ByteBuffer in) {
@@ -96,7 +105,8 @@ public final class LogFields {
     }
 
     static Hold readHold(ByteBuffer in) {
-        return new Hold(in.getLong(), new HoldName(ClientFields.readText(in)), ClientFields.readPosition(in));
+        return new Hold(
+                in.getLong(), new HoldName(ClientFields.readText(in)), ClientFields.readPosition(in), readLogId(in));
     }
 
     static Page readPage(ByteBuffer in) {
@@ -106,15 +116,34 @@ public final class LogFields {
                 requirePosition(in),
                 ClientFields.requireNotNegative("applied slot", in.getLong()),
                 ClientFields.readText(in),
-                readEntries(in));
+                readEntries(in),
+                readLogId(in),
+                readMembers(in));
+    }
+
+    private static FoundingId readLogId(ByteBuffer in) {
+        return new FoundingId(in.getLong(), in.getLong());
+    }
+
+    private static List<NodeId> readMembers(ByteBuffer in) {
+        List<NodeId> members = new ArrayList<>();
+        for (int left = readCount(in, "members", 4); left > 0; left--) {
+            members.add(new NodeId(in.getInt()));
+        }
+        return members;
+    }
+
+    private static int readCount(ByteBuffer in, String elements, int elementBytesMin) {
+        int count = in.getInt();
+        if (count < 0 || (long) count * elementBytesMin > in.remaining()) {
+            throw new MalformedFrameException(
+                    "count of " + elements + ": " + count + " with " + in.remaining() + " bytes remaining");
+        }
+        return count;
     }
 
     private static List<Entry> readEntries(ByteBuffer in) {
-        int count = in.getInt();
-        if (count < 0 || (long) count * ENTRY_OVERHEAD_BYTES > in.remaining()) {
-            throw new MalformedFrameException(
-                    "count of entries: " + count + " with " + in.remaining() + " bytes remaining");
-        }
+        int count = readCount(in, "entries", ENTRY_OVERHEAD_BYTES);
         List<Entry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             entries.add(new Entry(

@@ -42,8 +42,10 @@ final class EmbeddedClient implements AutoCloseable {
         channel.pipeline().fireChannelActive();
         send(new ClientMessage.Hello(1, versionMax, frameBytesMax, "", "test"));
         List<ClientMessage> said = received();
-        assertEquals(1, said.size(), said::toString);
-        welcome = assertInstanceOf(ClientMessage.Welcome.class, said.get(0));
+        boolean getsFounding = versionMax >= ClientCodec.VERSION_WITH_FOUNDING
+                && !endpoint.gateway().founding().isNone();
+        assertEquals(getsFounding ? 2 : 1, said.size(), said::toString);
+        welcome = assertInstanceOf(ClientMessage.Welcome.class, said.get(said.size() - 1));
     }
 
     static EndpointContext newEndpoint(ClientGateway node, EndpointLimits limits) {

@@ -71,16 +71,26 @@ class EndpointLogTest {
     }
 
     @Test
+    void fetchInsideTheNextSlotIsCheckedBeforeItWaits() {
+        EmbeddedClient client = connect();
+        client.send(new Fetch(1, Position.FIRST, 5_000));
+        assertEquals(List.of(), client.receivedWithin(100));
+        client.send(new Fetch(2, new Position(1, 5), 5_000));
+        client.receivedWithin(100);
+        assertEquals(2, node.reads);
+    }
+
+    @Test
     void emptyPageEndsTheWait() {
         EmbeddedClient client = connect();
         client.send(new Fetch(7, Position.FIRST, 300));
         assertEquals(List.of(), client.receivedWithin(299));
-        assertEquals(List.of(Page.at(7, Position.FIRST)), client.receivedWithin(1));
+        assertEquals(List.of(Page.at(7, Position.FIRST).withLog(ListGateway.LOG_ID)), client.receivedWithin(1));
     }
 
     @Test
     void pageIsCutToTheFrameButKeepsOneEntry() {
-        List.of(2_000, 1_961, 0, 9_000, 1).forEach(node::append);
+        List.of(2_000, 1_941, 0, 9_000, 1).forEach(node::append);
         EmbeddedClient client = connect();
         List<List<Long>> pages = new ArrayList<>();
         for (Position from = Position.FIRST; from.slot() <= 5; ) {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client.endpoint;
 
+import io.paxos.HoldResult;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import java.time.Duration;
@@ -16,6 +18,8 @@ import java.util.function.LongConsumer;
 
 /** A gateway whose log is a list, with one entry in each slot. It never waits. Not thread-safe. */
 class ListGateway extends SilentGateway implements LogReader {
+    static final FoundingId LOG_ID = new FoundingId(1, 2);
+
     final List<LongConsumer> watchers = new ArrayList<>();
 
     /** The completions of the reads that began while {@link #isSlow} was set. */
@@ -77,12 +81,22 @@ class ListGateway extends SilentGateway implements LogReader {
     }
 
     @Override
-    public CompletableFuture<Void> hold(String name, Position from) {
-        return CompletableFuture.completedFuture(null);
+    public CompletableFuture<HoldResult> hold(String name, Position from) {
+        return CompletableFuture.completedFuture(new HoldResult(List.of()));
     }
 
     @Override
-    public CompletableFuture<Void> release(String name) {
-        return CompletableFuture.completedFuture(null);
+    public CompletableFuture<HoldResult> release(String name) {
+        return CompletableFuture.completedFuture(new HoldResult(List.of()));
+    }
+
+    @Override
+    public FoundingId founding() {
+        return LOG_ID;
+    }
+
+    @Override
+    public CompletableFuture<FoundingId> logId() {
+        return CompletableFuture.completedFuture(LOG_ID);
     }
 }

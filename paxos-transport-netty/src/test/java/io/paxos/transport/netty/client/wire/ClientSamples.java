@@ -84,11 +84,23 @@ public final class ClientSamples {
         all.put("founded", new ClientMessage.Founded(new FoundingId(0x0102030405060708L, -2)));
         all.put("fetch", new ClientMessage.Fetch(9, new Position(1_000, 2), 1_000));
         all.put("locate", new ClientMessage.Locate(10, true));
-        all.put("hold", new ClientMessage.Hold(11, new HoldName("billing"), new Position(1_000, 2)));
+        all.put(
+                "hold",
+                new ClientMessage.Hold(11, new HoldName("billing"), new Position(1_000, 2), new FoundingId(3, -4)));
         List<Entry> entries = List.of(
                 new Entry(new Position(1_000, 2), 123_456, SESSION, ascii("add 5")),
                 new Entry(new Position(1_001, 0), 123_457, SESSION, new byte[0]));
-        all.put("page", new ClientMessage.Page(9, LogStatus.ANSWERED, new Position(1_002, 0), 1_005, "", entries));
+        all.put(
+                "page",
+                new ClientMessage.Page(
+                        9,
+                        LogStatus.ANSWERED,
+                        new Position(1_002, 0),
+                        1_005,
+                        "",
+                        entries,
+                        new FoundingId(3, -4),
+                        List.of(new NodeId(2), new NodeId(5))));
         all.put("login", new ClientMessage.Login("billing", "s\u00e9same".getBytes(StandardCharsets.UTF_8)));
         all.put("logged_in", new ClientMessage.LoggedIn(ClientRight.WRITE));
         return all;
