@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,7 +31,15 @@ final class KvLoad {
     static final int UNDER_WAY_EACH = 32;
 
     private static final int BUFFER_BYTES = 64 << 10;
-    private static final byte[] VALUE = "x".repeat(1_024).getBytes(StandardCharsets.US_ASCII);
+    static final int VALUE_BYTES = Integer.getInteger("value.bytes", 1_024);
+
+    /** Each value is a random part of these bytes, so that a store cannot compress it. */
+    private static final byte[] VALUES = new byte[16 << 20];
+
+    static {
+        new SplittableRandom(1).nextBytes(VALUES);
+    }
+
     private static final byte[] END = "\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private final long perSecond;
@@ -163,8 +172,8 @@ final class KvLoad {
                 byte[] key = ("key-" + keys.getAsLong()).getBytes(StandardCharsets.US_ASCII);
                 out.write(("*3\r\n$3\r\nSET\r\n$" + key.length + "\r\n").getBytes(StandardCharsets.US_ASCII));
                 out.write(key);
-                out.write(("\r\n$" + VALUE.length + "\r\n").getBytes(StandardCharsets.US_ASCII));
-                out.write(VALUE);
+                out.write(("\r\n$" + VALUE_BYTES + "\r\n").getBytes(StandardCharsets.US_ASCII));
+                out.write(VALUES, ThreadLocalRandom.current().nextInt(VALUES.length - VALUE_BYTES), VALUE_BYTES);
                 out.write(END);
             }
             out.flush();

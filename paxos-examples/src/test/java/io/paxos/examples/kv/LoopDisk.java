@@ -35,7 +35,7 @@ final class LoopDisk implements AutoCloseable {
             Tools.skip(test, "mounting takes root, and this is user " + user.output());
         }
         LoopDisk disk = new LoopDisk(mounted);
-        Path image = mounted.resolveSibling(mounted.getFileName() + ".img");
+        Path image = disk.image();
         try {
             Files.createDirectory(mounted);
         } catch (IOException e) {
@@ -49,6 +49,18 @@ final class LoopDisk implements AutoCloseable {
         }
         disk.isMounted = true;
         return disk;
+    }
+
+    private Path image() {
+        return mounted.resolveSibling(mounted.getFileName() + ".img");
+    }
+
+    /** Drops all writes that are not forced, and mounts the file system again. No process may have a file open. */
+    void losePower() {
+        String shutDownWithoutLogFlush = "open(D, '<', $ARGV[0]); $flags = pack('L', 2); ioctl(D, 0x8004587D, $flags) or die $!";
+        Tools.must("perl", "-e", shutDownWithoutLogFlush, mounted.toString());
+        Tools.must("umount", mounted.toString());
+        Tools.must("mount", "-o", "loop", image().toString(), mounted.toString());
     }
 
     private Path filler() {

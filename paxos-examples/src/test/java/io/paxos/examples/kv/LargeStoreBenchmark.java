@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.nio.file.Path;
+import java.io.UncheckedIOException;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/**
+ * Measures servers with {@code --store disk} and heaps of 256 MiB: joins, and restarts after kills and power losses.
+ * The arguments are a new directory and the size of the state in GiB. The disk needs six times that size. The power
+ * losses need root, for a loop mount. The program fails if a reply changes, or if a restart fetches the state.
+ */
+final class LargeStoreBenchmark {
+    private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseSerialGC");
+    private static final List<String> STORE = List.of("--store=disk", "--store-bytes-max=" + (1L << 40));
+
+    /** n1 alone receives the state, which saves time. n4 and n5 then join it. */
+    private static final List<Integer> VOTERS = List.of(0, 3, 4);
+
+    private static final int ROUNDS = 3;
+    private static final int WRITES_PER_SECOND = 1_000;
+    private static final long LOAD_MILLIS = 6_000;
+
+    private final Path home;
+    private final KvCluster cluster;
+    private final int keys;
+    private final AtomicInteger counter = new AtomicInteger();
+
+    private LargeStoreBenchmark(Path home, KvCluster cluster, int keys) {
+        this.home = home;
+        this.cluster = cluster;
+        this.keys = keys;
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        Path home = Files.createDirectory(Path.of(arguments[0])).toAbsolutePath();
+        long bytes = (long) (Double.parseDouble(arguments[1]) * (1 << 30));
+        try (KvCluster cluster = new KvCluster(home, JVM)) {
+            var benchmark = new LargeStoreBenchmark(home, cluster, (int) (bytes / KvLoad.VALUE_BYTES));
+            benchmark.fill();
+            benchmark.join(3, 0);
+            benchmark.join(4, WRITES_PER_SECOND);
+            benchmark.restart("a kill", () -> {});
+            try (LoopDisk disk = LoopDisk.mountOrSkip("power losses", home.resolve("disk"), 5 * bytes + (8L << 30))) {
+                benchmark.loseThePower(disk);
+            }
+        }
+    }
+
+    private void fill() throws InterruptedException {
+        cluster.restartStopped(STORE);
+        cluster.makeLeader(0);
+        for (int node = 1; node < KvCluster.NODES; node++) {
+            cluster.member(0, "remove n" + (node + 1) + " --force").assertSucceeded();
+            cluster.stop(node);
+        }
+        long begun = System.nanoTime();
+        long failed = KvLoad.fill(cluster.port(0), keys);
+        print("%d values of %d bytes in %.0f s; %d failed", keys, KvLoad.VALUE_BYTES, secondsSince(begun), failed);
+    }
+
+    private void awaitEndOfCompactions() {
+        Duration before;
+        do {
+            before = processorTime();
+            KvCluster.pause(1_000);
+        } while (processorTime().minus(before).toMillis() > 150);
+    }
+
+    private Duration processorTime() {
+        return cluster.handle(0).info().totalCpuDuration().orElseThrow();
+    }
+
+    private void join(int node, int writesPerSecond) throws Exception {
+        awaitEndOfCompactions();
+        double copySeconds = writesPerSecond == 0 ? timePlainCopy() : 0;
+        cluster.start(node, optionsOf(node));
+        KvCluster.await("the new server", () -> !cluster.info(node, "role").isEmpty());
+        KvLoad load = writesPerSecond == 0 ? null : KvLoad.random(cluster.port(0), writesPerSecond, keys);
+        long begun = System.nanoTime();
+        cluster.member(0, "add n" + (node + 1) + " " + cluster.memberAddress(node) + " --wait 3600")
+                .assertSucceeded();
+        double seconds = secondsSince(begun);
+        double mebibytes = (double) keys * KvLoad.VALUE_BYTES / (1 << 20);
+        print("n%d votes after %.1f s, %.0f MiB/s, %d transfers", node + 1, seconds, mebibytes / seconds, transfersTo(node));
+        if (load == null) {
+            print("  a plain forced copy takes %.1f s; the join takes %.1f times that", copySeconds, seconds / copySeconds);
+        } else {
+            load.stop();
+            print("  meanwhile: %s", load);
+        }
+    }
+
+    private double timePlainCopy() {
+        String copy = home.resolve("copy").toString();
+        Tools.must("sync");
+        long begun = System.nanoTime();
+        run("cp", "-r", "--reflink=never", home.resolve("n1/store/current").toString(), copy);
+        run("sync", "--file-system", copy);
+        double seconds = secondsSince(begun);
+        run("rm", "-r", copy);
+        return seconds;
+    }
+
+    private List<String> optionsOf(int node) {
+        return node == 0 ? STORE : cluster.joinOptions(node, STORE.toArray(String[]::new));
+    }
+
+    private long transfersTo(int node) {
+        return cluster.logText(node).lines().filter(line -> line.contains("receives snapshot")).count();
+    }
+
+    private void loseThePower(LoopDisk disk) throws Exception {
+        VOTERS.forEach(cluster::stop);
+        try {
+            for (int node : VOTERS) {
+                Path data = home.resolve("n" + (node + 1));
+                run("find", data.toString(), "-name", "snapshot-*", "-delete");
+                run("mv", data.toString(), home.resolve("disk").toString());
+                Files.createSymbolicLink(data, home.resolve("disk").resolve(data.getFileName()));
+            }
+            run("sync");
+            startVoters();
+            Path unforced = home.resolve("disk/unforced");
+            restart("a power loss", () -> {
+                Tools.must("sh", "-c", "echo unforced > \"$0\"", unforced.toString());
+                disk.losePower();
+                assertEquals(0, unforced.toFile().length(), "the power loss has kept a write that was not forced");
+            });
+        } finally {
+            cluster.close();
+        }
+    }
+
+    private void startVoters() {
+        VOTERS.forEach(node -> cluster.start(node, optionsOf(node)));
+        VOTERS.forEach(cluster::awaitReady);
+    }
+
+    /** Kills all servers under load, and measures the time until the last one is ready again. */
+    private void restart(String name, Runnable whileDown) throws Exception {
+        List<Long> transfers = VOTERS.stream().map(this::transfersTo).toList();
+        List<String> times = new ArrayList<>();
+        long residentMebibytes = 0;
+        for (int round = 0; round < ROUNDS; round++) {
+            KvLoad load = KvLoad.random(cluster.port(cluster.awaitLeader()), WRITES_PER_SECOND, keys);
+            var counting = CompletableFuture.runAsync(this::countUntilKilled, task -> new Thread(task).start());
+            KvCluster.pause(LOAD_MILLIS);
+            residentMebibytes = Math.max(residentMebibytes, highestResidentMebibytes());
+            VOTERS.forEach(node -> cluster.handle(node).destroyForcibly());
+            VOTERS.forEach(cluster::kill);
+            counting.join();
+            load.stop();
+            whileDown.run();
+            long begun = System.nanoTime();
+            startVoters();
+            times.add(String.format(Locale.ROOT, "%.1f", secondsSince(begun)));
+            checkReplies();
+        }
+        assertEquals(transfers, VOTERS.stream().map(this::transfersTo).toList(), "transfers of the state");
+        print("ready after %s: %s s; at most %d MiB resident; %d replies unchanged", name, times, residentMebibytes, counter.get());
+    }
+
+    private void countUntilKilled() {
+        try (KvClient client = new KvClient()) {
+            while (true) {
+                KvClient.Answer answer = client.call(cluster.port(0), increment(counter.get() + 1));
+                if (answer.outcome() == KvClient.Outcome.ACKNOWLEDGED) {
+                    assertEquals(":" + counter.incrementAndGet(), answer.reply());
+                } else if (!answer.reply().startsWith("-")) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private void checkReplies() {
+        int last = counter.incrementAndGet(); // its outcome was unknown
+        try (KvClient client = new KvClient()) {
+            for (int number = Math.max(1, last - 30); number <= last; number++) {
+                int port = cluster.port(VOTERS.get(number % VOTERS.size()));
+                assertEquals(":" + number, client.callUntilAnswered(port, increment(number)));
+            }
+            for (int node : VOTERS) {
+                assertEquals(Integer.toString(last), client.callUntilAnswered(cluster.port(node), "GET counter"));
+                assertEquals(":" + (keys + 1), client.callUntilAnswered(cluster.port(node), "DBSIZE"));
+            }
+        }
+    }
+
+    private static String increment(int number) {
+        return "ONCE counting " + number + " INCR counter";
+    }
+
+    /** Returns the peak since the start of each process. */
+    private long highestResidentMebibytes() throws IOException {
+        long highest = 0;
+        for (int node : VOTERS) {
+            for (String line : Files.readAllLines(Path.of("/proc/" + cluster.handle(node).pid() + "/status"))) {
+                if (line.startsWith("VmHWM:")) {
+                    highest = Math.max(highest, Long.parseLong(line.replaceAll("\\D", "")) >> 10);
+                }
+            }
+        }
+        return highest;
+    }
+
+    /** Runs a command without a time limit. */
+    private static void run(String... command) {
+        try {
+            assertEquals(0, new ProcessBuilder(command).inheritIO().start().onExit().join().exitValue(), command[0]);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
+    private static void print(String format, Object... values) {
+        System.out.println(String.format(Locale.ROOT, format, values));
+    }
+
+    private static double secondsSince(long nanos) {
+        return (System.nanoTime() - nanos) / 1e9;
+    }
+}

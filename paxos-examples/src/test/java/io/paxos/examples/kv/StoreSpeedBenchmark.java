@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.nio.file.Path;
+
+/**
+ * Compares three servers with {@code --store disk} to three in memory. The clusters take turns. The argument is a new
+ * directory, on a block device of Linux. Needs {@code redis-benchmark}.
+ */
+final class StoreSpeedBenchmark {
+    private static final List<String> JVM = List.of("-Xmx1g", "-XX:+UseSerialGC");
+    private static final int WARM_UP_ROUNDS = 2;
+    private static final int ROUNDS = 5;
+
+    /** The column of flush requests in the statistics of a block device. */
+    private static final int FLUSHES_COLUMN = 15;
+
+    private StoreSpeedBenchmark() {}
+
+    public static void main(String[] arguments) throws IOException {
+        Path home = Files.createDirectory(Path.of(arguments[0]));
+        Path device = Path.of(Files.getFileStore(home).name()).getFileName();
+        Path statistics = Path.of("/sys/class/block").resolve(device).resolve("stat");
+        try (KvCluster memory = new KvCluster(Files.createDirectory(home.resolve("memory")), JVM);
+                KvCluster disk = new KvCluster(Files.createDirectory(home.resolve("disk")), JVM)) {
+            memory.restartStopped(List.of());
+            disk.restartStopped(List.of("--store=disk"));
+            List<Double> ratios = new ArrayList<>();
+            for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
+                double inMemory = secondsOfSets(memory, 50, 256, 100_000);
+                double onDisk = secondsOfSets(disk, 50, 256, 100_000);
+                if (round >= 0) {
+                    ratios.add(inMemory / onDisk);
+                }
+            }
+            Collections.sort(ratios);
+            System.out.printf(
+                    Locale.ROOT,
+                    "SET with 50 clients, disk / memory: %.2f (%.2f to %.2f)%n",
+                    ratios.get(ROUNDS / 2), ratios.get(0), ratios.get(ROUNDS - 1));
+            System.out.printf(
+                    Locale.ROOT,
+                    "flushes of the device for one client's SET of 4 KiB, disk / memory: %.2f%n",
+                    (double) flushesOfSets(disk, statistics) / flushesOfSets(memory, statistics));
+        }
+    }
+
+    private static double secondsOfSets(KvCluster cluster, int clients, int valueBytes, int requests) {
+        String command = "redis-benchmark -q -t set -r 100000 -p " + cluster.port(cluster.awaitLeader()) + " -c "
+                + clients + " -d " + valueBytes + " -n " + requests;
+        long begun = System.nanoTime();
+        Tools.must(command.split(" ", -1));
+        return (System.nanoTime() - begun) / 1e9;
+    }
+
+    private static long flushesOfSets(KvCluster cluster, Path statistics) throws IOException {
+        long before = flushesIn(statistics);
+        secondsOfSets(cluster, 1, 4_096, 16_000);
+        return flushesIn(statistics) - before;
+    }
+
+    private static long flushesIn(Path statistics) throws IOException {
+        return Long.parseLong(Files.readString(statistics).strip().split("\\s+", -1)[FLUSHES_COLUMN]);
+    }
+}
