@@ -162,13 +162,24 @@ public final class Backup {
                 new ListenerObserver(listener));
         if (Files.isDirectory(PathCheck.resolve(source))) {
             DirectoryTree stores = DirectoryProbes.hasStore(source) ? DirectoryProbes.storesIn(source) : null;
-            return reportOf(writer.restoreDirectory(new FileStorage(source), stores));
+            return finishRestore(target, writer.restoreDirectory(new FileStorage(source), stores));
         }
         try (SnapshotSource backup = BackupFile.open(source)) {
-            return reportOf(writer.restoreBackup(backup));
+            return finishRestore(target, writer.restoreBackup(backup));
         } catch (SnapshotException unusable) {
             throw BackupFile.explain(source, unusable);
         }
+    }
+
+    /** Creates the empty directory for a store, from which an application can see which state machine it needs. */
+    private static RestoreReport finishRestore(Path target, RestoredSlots slots) throws IOException {
+        String name = SnapshotSource.fileOf(slots.firstNew() - 1);
+        try (SnapshotSource restored = SnapshotSource.open(new FileStorage(target), name)) {
+            if (restored.meta().isArchive()) {
+                DirectoryProbes.storesIn(target).createDirectory(DirectoryTree.ROOT);
+            }
+        }
+        return reportOf(slots);
     }
 
     private static BackupWriter writerOf(Path nodeDirectory, BackupListener listener, BackupOption... options)

@@ -436,7 +436,8 @@ public final class NodeBuilder {
     /**
      * Sets the number of log bytes between snapshots. The node varies it by up to a quarter, so that members take
      * snapshots at different times. It keeps two snapshots and the log after the older one. With a
-     * {@link DiskStateMachine}, it flushes the store instead. Default: 64 MiB, or 16 MiB with a store. Range: 0
+     * {@link DiskStateMachine}, it flushes the store instead, and also counts the results and 128 bytes for each
+     * command. Default: 64 MiB, or 16 MiB with a store. Range: 0
      * (off) to 1 PiB.
      */
     public NodeBuilder snapshotEveryBytes(long bytes) {

@@ -239,9 +239,9 @@ public final class DiskState {
         return baseSlot;
     }
 
-    /** See {@link ResultBatches#takeResultBytes}. */
-    public long takeResultBytes() {
-        return results == null ? 0 : results.takeResultBytes();
+    /** See {@link ResultBatches#takeFlushWeight}. */
+    public long takeFlushWeight() {
+        return results == null ? 0 : results.takeFlushWeight();
     }
 
     /** Closes the store, when no other thread uses it any more. */

@@ -22,6 +22,12 @@ final class ResultBatches {
     /** A commit follows the slot with which the result batch reaches this size. */
     static final int BATCH_BYTES_DUE = 1 << 20;
 
+    /**
+     * The bytes that each command counts towards the next flush, besides its size. After a crash, the number of lost
+     * commands determines the time of the restart.
+     */
+    private static final int COMMAND_WEIGHT_BYTES = 128;
+
     private final StoreMetadata metadata;
     private final Supplier<FoundingId> founding;
 
@@ -36,7 +42,7 @@ final class ResultBatches {
     private int batchBytes;
     private long batchResultBytes;
 
-    private long uncountedResultBytes;
+    private long uncountedBytes;
 
     /** Begins the replay at the store's base. */
     ResultBatches(StoreMetadata metadata, Supplier<FoundingId> founding) {
@@ -90,6 +96,7 @@ final class ResultBatches {
 
     /** Records the result of a command in the current slot, within the limits of the session table. */
     void addResult(int index, byte[] result) {
+        uncountedBytes += COMMAND_WEIGHT_BYTES;
         if (result.length <= SessionTable.SESSION_RESULT_BYTES_MAX
                 && batchResultBytes + result.length <= SessionTable.RESULT_BYTES_MAX) {
             payloads.put(index, StoredSlot.payloadOf(result));
@@ -121,16 +128,16 @@ final class ResultBatches {
             throw new StoreFailedException("commit", lastSlot, failed);
         }
         nextToRead = metadata.head().nextBatch();
-        uncountedResultBytes += batchResultBytes;
+        uncountedBytes += batchResultBytes;
         slots.clear();
         batchBytes = 0;
         batchResultBytes = 0;
     }
 
-    /** Returns the size of the results that were stored since the last positive answer, or 0 while that is small. */
-    long takeResultBytes() {
-        long bytes = uncountedResultBytes < BATCH_BYTES_DUE ? 0 : uncountedResultBytes;
-        uncountedResultBytes -= bytes;
+    /** Returns the weight of the commands and results since the last positive answer, or 0 while that is small. */
+    long takeFlushWeight() {
+        long bytes = uncountedBytes < BATCH_BYTES_DUE ? 0 : uncountedBytes;
+        uncountedBytes -= bytes;
         return bytes;
     }
 }

@@ -79,9 +79,9 @@ final class StoreTasks {
         }
     }
 
-    /** Large results bring the next flush forward, because only a flush deletes them from the store. */
-    void reportResultBytes() {
-        long bytes = state.takeResultBytes();
+    /** Brings the next flush forward, because only a flush bounds the stored results and the time of a restart. */
+    void reportFlushWeight() {
+        long bytes = state.takeFlushWeight();
         if (bytes > 0) {
             inbox.putWithoutWakeup(driver -> driver.snapshots().onResultsStored(bytes));
         }

@@ -94,8 +94,8 @@ class StoreReplayTest {
         rig.sum.resultBytes = 600 << 10;
         rig.applier.apply(LongStream.rangeClosed(2, 6).mapToObj(StoreRig::slot).toList());
         assertEquals(Set.of(2L, 3L, 4L), rig.sum.metadata.tailMap(1L).keySet());
-        assertEquals(5 * (600 << 10), rig.state.takeResultBytes());
-        assertEquals(0, rig.state.takeResultBytes());
+        assertEquals(5 * ((600 << 10) + 128), rig.state.takeFlushWeight());
+        assertEquals(0, rig.state.takeFlushWeight());
     }
 
     @Test

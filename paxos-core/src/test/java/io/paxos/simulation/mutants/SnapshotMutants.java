@@ -35,8 +35,8 @@ final class SnapshotMutants {
                 Mutant.of("snapshot-slots-applied", "R1", "a slot that the snapshot holds is applied after it")
                         .in(
                                 APPLY,
-                                "applied = id.slot();\n            agreedTimeMillis",
-                                "applied = id.slot() - 1;\n            agreedTimeMillis"),
+                                "continueAfter(id.slot(), snapshotChain);",
+                                "continueAfter(id.slot() - 1, snapshotChain);"),
                 Mutant.of("late-page-after-install", "R1", "a page read before an install is applied after it")
                         .in("driver/ChosenValueDispatcher", "feedReadId = 0;", "")
                         .caughtBy(
@@ -118,7 +118,10 @@ final class SnapshotMutants {
                                 "io.paxos.apply.SnapshotFilesTest#aSnapshotThatDoesNotReachTheLogIsNotTaken",
                                 "it needs a crash and damage to both retained snapshots"),
                 Mutant.of("sessions-not-in-the-snapshot", "R6", "a restore loses the session table")
-                        .in(APPLY, "sessions = SessionTable.readFrom(tables);", "sessions = new SessionTable();"),
+                        .in(
+                                "apply/ReplicatedTables",
+                                "SessionTable.readFrom(in), NodeProcesses.readFrom(in)",
+                                "new SessionTable(), new NodeProcesses()"),
                 Mutant.of("agreed-time-not-in-the-snapshot", "R6", "a restore resets agreed time to 0")
                         .in(APPLY, "agreedTimeMillis = slotTimeMillis;", "agreedTimeMillis = 0;")
                         .caughtBy(
@@ -154,15 +157,11 @@ final class SnapshotMutants {
                                 "io.paxos.apply.SnapshotFilesTest#aSnapshotHoldsTheMembershipInForceAndItsFounding",
                                 "the membership is fixed, so no node reads it from a snapshot"),
                 Mutant.of("restore-forgets-sessions", "R6", "a restored cluster starts with an empty session table")
-                        .in(APPLY, "readSessions(reader.sessions());", ""),
+                        .in(APPLY, "beginOldCluster(reader.sessions(),", "beginOldCluster(new byte[0],"),
                 Mutant.of("restore-forgets-time", "R6", "agreed time restarts at 0 after the restore of a backup")
-                        .in("backup/RestoreWriter", "snapshot == null ? 0 : snapshot.meta().agreedTimeMillis(),", "0,"),
+                        .in("backup/RestoreWriter", "state.agreedTimeMillis(),", "0,"),
                 Mutant.of("restore-moves-commands", "S23", "restored commands take effect at other positions")
-                        .in(APPLY, "applied = old.slot() - 1;", "applied = old.slot();")
-                        .in(
-                                APPLY,
-                                "new Proposal(old.slot(), old.ballot(), value)",
-                                "new Proposal(old.slot() + 1, old.ballot(), value)"),
+                        .in(APPLY, "old.slot(), false);", "old.slot() + 1, false);"),
                 Mutant.of("promise-hides-the-prefix", "S22", "a promise reports the slots in a snapshot as empty")
                         .in("protocol/Acceptor", "learner.floor(),\n                prefix,", "0,\n                0,"),
                 Mutant.of(

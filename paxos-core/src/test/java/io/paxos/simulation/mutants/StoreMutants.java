@@ -59,9 +59,8 @@ final class StoreMutants {
                         .inRunsWithStores(),
                 Mutant.of("store-deleted-in-place", "R10", "a power loss leaves a partly deleted store in use")
                         .in(DIRECTORY, "tree.rename(CURRENT, OLD);", "tree.delete(CURRENT);")
-                        .inRunsWithStores(),
-                Mutant.of("old-log-applied-twice", "R10", "a restore applies the slots that the old store includes")
-                        .in("apply/StoreImport", "applyOldLog(reader, storeSlot,", "applyOldLog(reader, 0,")
-                        .inRunsWithStores());
+                        .caughtBy(
+                                CRASHES + "startCompletesAnInstallationThatACrashHasInterrupted",
+                                "the power must fail between two calls of one deletion"));
     }
 }

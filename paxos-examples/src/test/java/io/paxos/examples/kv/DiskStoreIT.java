@@ -148,7 +148,7 @@ class DiskStoreIT {
                             "--id=n1",
                             "--cluster-name=" + name)
                     .assertSucceeded();
-            KvServer restored = serve(name, ports[1], "--store=disk");
+            KvServer restored = serve(name, ports[1], "--host=127.0.0.1");
             try (restored;
                     KvClient client = new KvClient()) {
                 assertEquals("1 v", client.callUntilAnswered(ports[1], "MGET counter expiring"));

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.nio.file.Files;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.nio.file.Path;
-import java.io.UncheckedIOException;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Measures servers with {@code --store disk} and heaps of 256 MiB: joins, and restarts after kills and power losses.
@@ -90,9 +91,13 @@ final class LargeStoreBenchmark {
                 .assertSucceeded();
         double seconds = secondsSince(begun);
         double mebibytes = (double) keys * KvLoad.VALUE_BYTES / (1 << 20);
-        print("n%d votes after %.1f s, %.0f MiB/s, %d transfers", node + 1, seconds, mebibytes / seconds, transfersTo(node));
+        print(
+                "n%d votes after %.1f s, %.0f MiB/s, %d transfers",
+                node + 1, seconds, mebibytes / seconds, transfersTo(node));
         if (load == null) {
-            print("  a plain forced copy takes %.1f s; the join takes %.1f times that", copySeconds, seconds / copySeconds);
+            print(
+                    "  a plain forced copy takes %.1f s; the join takes %.1f times that",
+                    copySeconds, seconds / copySeconds);
         } else {
             load.stop();
             print("  meanwhile: %s", load);
@@ -115,7 +120,10 @@ final class LargeStoreBenchmark {
     }
 
     private long transfersTo(int node) {
-        return cluster.logText(node).lines().filter(line -> line.contains("receives snapshot")).count();
+        return cluster.logText(node)
+                .lines()
+                .filter(line -> line.contains("receives snapshot"))
+                .count();
     }
 
     private void loseThePower(LoopDisk disk) throws Exception {
@@ -166,7 +174,9 @@ final class LargeStoreBenchmark {
             checkReplies();
         }
         assertEquals(transfers, VOTERS.stream().map(this::transfersTo).toList(), "transfers of the state");
-        print("ready after %s: %s s; at most %d MiB resident; %d replies unchanged", name, times, residentMebibytes, counter.get());
+        print(
+                "ready after %s: %s s; at most %d MiB resident; %d replies unchanged",
+                name, times, residentMebibytes, counter.get());
     }
 
     private void countUntilKilled() {
@@ -204,7 +214,8 @@ final class LargeStoreBenchmark {
     private long highestResidentMebibytes() throws IOException {
         long highest = 0;
         for (int node : VOTERS) {
-            for (String line : Files.readAllLines(Path.of("/proc/" + cluster.handle(node).pid() + "/status"))) {
+            for (String line :
+                    Files.readAllLines(Path.of("/proc/" + cluster.handle(node).pid() + "/status"))) {
                 if (line.startsWith("VmHWM:")) {
                     highest = Math.max(highest, Long.parseLong(line.replaceAll("\\D", "")) >> 10);
                 }
@@ -216,7 +227,15 @@ final class LargeStoreBenchmark {
     /** Runs a command without a time limit. */
     private static void run(String... command) {
         try {
-            assertEquals(0, new ProcessBuilder(command).inheritIO().start().onExit().join().exitValue(), command[0]);
+            assertEquals(
+                    0,
+                    new ProcessBuilder(command)
+                            .inheritIO()
+                            .start()
+                            .onExit()
+                            .join()
+                            .exitValue(),
+                    command[0]);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

@@ -57,7 +57,8 @@ final class LoopDisk implements AutoCloseable {
 
     /** Drops all writes that are not forced, and mounts the file system again. No process may have a file open. */
     void losePower() {
-        String shutDownWithoutLogFlush = "open(D, '<', $ARGV[0]); $flags = pack('L', 2); ioctl(D, 0x8004587D, $flags) or die $!";
+        String shutDownWithoutLogFlush =
+                "open(D, '<', $ARGV[0]); $flags = pack('L', 2); ioctl(D, 0x8004587D, $flags) or die $!";
         Tools.must("perl", "-e", shutDownWithoutLogFlush, mounted.toString());
         Tools.must("umount", mounted.toString());
         Tools.must("mount", "-o", "loop", image().toString(), mounted.toString());

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.nio.file.Files;
-import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
-import java.nio.file.Path;
 
 /**
  * Compares three servers with {@code --store disk} to three in memory. The clusters take turns. The argument is a new
@@ -43,7 +43,9 @@ final class StoreSpeedBenchmark {
             System.out.printf(
                     Locale.ROOT,
                     "SET with 50 clients, disk / memory: %.2f (%.2f to %.2f)%n",
-                    ratios.get(ROUNDS / 2), ratios.get(0), ratios.get(ROUNDS - 1));
+                    ratios.get(ROUNDS / 2),
+                    ratios.get(0),
+                    ratios.get(ROUNDS - 1));
             System.out.printf(
                     Locale.ROOT,
                     "flushes of the device for one client's SET of 4 KiB, disk / memory: %.2f%n",
