@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -260,6 +262,64 @@ class StateOnDiskTest {
             restarted.awaitReady(TIMEOUT);
             add(restarted, 1);
             assertEquals(36, LogReaders.read(restarted, Position.FIRST).size());
+        }
+    }
+
+    /** A copy can take hours, and the directory would stay locked until it ends. */
+    @Test
+    void closeAbandonsACopy() throws IOException {
+        CompletableFuture<CompletableFuture<Long>> snapshot = new CompletableFuture<>();
+        CompletableFuture<Path> begun = new CompletableFuture<>();
+        SumStore store = new SumStore() {
+            @Override
+            public synchronized void checkpoint(Path emptyDirectory) throws IOException {
+                Files.write(emptyDirectory.resolve("large"), new byte[3 << 20]);
+                begun.complete(emptyDirectory);
+                snapshot.join().exceptionally(stopped -> 0L).join();
+            }
+        };
+        try (TestCluster<SumStore> cluster = TestCluster.of(1, () -> store)) {
+            add(cluster.node(1), 1);
+            snapshot.complete(cluster.node(1).snapshot());
+            Path checkpoint =
+                    begun.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+            cluster.stop(cluster.node(1));
+            assertEquals(List.of(), snapshotsIn(cluster.directory(1)));
+            assertFalse(Files.exists(checkpoint));
+        }
+    }
+
+    @Test
+    void storeBelowTheFloorIsNotCopiedForABackup() throws IOException {
+        try (TestCluster<SumStore> cluster = cluster(1)) {
+            addUntilTrimmed(cluster.node(1), 0);
+            cluster.stop(cluster.node(1));
+            Path file = cluster.directory(1).resolve("store/current/sum");
+            byte[] outdated = Files.readAllBytes(file);
+            PaxosNode node = cluster.start(1, new SumStore(), builder -> {});
+            addUntilTrimmed(node, 50);
+            cluster.stop(node);
+            Files.write(file, outdated);
+
+            CompletableFuture<Long> snapshot =
+                    cluster.start(1, new SumStore(), builder -> {}).snapshot();
+            String failure =
+                    assertThrows(CompletionException.class, snapshot::join).getMessage();
+            assertTrue(failure.endsWith("is outdated; wait until the node has fetched the state"), failure);
+        }
+    }
+
+    @Test
+    void restoreOfASurvivorPrefersACopyThatItHasNotInstalledYet() throws IOException {
+        try (TestCluster<SumStore> cluster = TestCluster.of(3, SumStore::new)) {
+            PaxosNode leader = cluster.leader();
+            PaxosNode lagging = cluster.followers().get(0);
+            Path survivor = cluster.directory(lagging.status().node().number());
+            cluster.stop(lagging);
+            long sum = add(leader, 5);
+            String copy = SnapshotSource.fileOf(leader.snapshot().join());
+            Files.copy(cluster.directory(leader.status().node().number()).resolve(copy), survivor.resolve(copy));
+            assertEquals(sum, restoredSumOf(survivor));
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.apply.Application;
 import io.paxos.model.Entry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -43,6 +44,11 @@ public class SumStore implements DiskStateMachine {
 
     public static long sumOf(byte[] result) {
         return ByteBuffer.wrap(result).getLong();
+    }
+
+    /** Returns this machine as a node without threads uses it. */
+    public Application asApplicationIn(Path nodeDirectory) {
+        return StateMachineAdapter.of(this, nodeDirectory);
     }
 
     public long sum() {

@@ -9,8 +9,11 @@ import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotWriter;
 import io.paxos.snapshot.WriteThrottle;
+import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +49,8 @@ public final class DiskState {
 
     /** The slot of the committed base. The snapshot thread reads it. */
     private volatile long baseSlot;
+
+    private volatile boolean isStopping;
 
     /** @param applier has applied nothing yet, and calls the application */
     public DiskState(DiskApplication application, LogApplier applier, SnapshotFiles files) {
@@ -150,13 +155,25 @@ public final class DiskState {
             isArchive = reader.meta().isArchive();
             founding = reader.meta().founding();
             baseSlot = 0; // cancels a copy, and protects the snapshot until the store holds its state
-            store.replace(isArchive ? reader.state() : null, () -> new StoreImport(store, application, applier, reader)
-                    .run());
+            StoreImport completion = new StoreImport(store, application, applier, reader);
+            try {
+                store.replace(isArchive ? reader.state() : null, completion::run);
+            } catch (IOException failed) {
+                throw isArchive && !reader.meta().isRestored() ? withRemedy(id, failed) : failed;
+            }
         }
         load();
         if (isArchive) {
             files.store().deleteUpTo(id.slot());
         }
+    }
+
+    /** Each start installs the same copy again, and only the operator can tell whether another one would work. */
+    private static IOException withRemedy(SnapshotId copy, IOException failed) {
+        return new IOException(
+                "snapshot " + copy + " cannot be installed: " + IoFailures.describe(failed)
+                        + "; repair the cause, or move the snapshot away, and the node fetches another one",
+                failed);
     }
 
     /** Moves the base to a slot that the store includes, without the log. */
@@ -205,19 +222,40 @@ public final class DiskState {
         SnapshotMeta meta = SnapshotFiles.metaOf(
                         flush.request().founding(), flush.history(), base.slot(), base.agreedTimeMillis(), 0)
                 .withArchive(true);
-        try (StoreDirectory.Checkpoint checkpoint = store.checkpoint(() -> requireBase(base))) {
+        try (StoreDirectory.Checkpoint checkpoint = store.checkpoint(() -> requireCopyable(base, directory))) {
             requireSpace(directory, checkpoint.bytes());
-            try (SnapshotWriter writer = files.store().create(meta, base.tables(), throttle)) {
+            try (SnapshotWriter writer = files.store().create(meta, base.tables(), untilStop(throttle))) {
                 checkpoint.packTo(writer.state());
                 return writer.finish();
             }
+        } catch (UncheckedIOException failed) {
+            throw new IOException(failed.getMessage(), failed);
         }
     }
 
-    private void requireBase(StoreBase base) throws IOException {
+    /** Makes {@link #pack} fail soon, because a copy can take hours. Any thread may call this. */
+    public void stopCopying() {
+        isStopping = true;
+    }
+
+    private WriteThrottle untilStop(WriteThrottle throttle) {
+        return () -> {
+            throttle.stepDone();
+            if (isStopping) {
+                throw new UncheckedIOException("the node has stopped", new InterruptedIOException());
+            }
+        };
+    }
+
+    /**
+     * Checks the space before the checkpoint too. A checkpoint that copies could fill the disk, and the next commit
+     * would stop the node. The member that ordered the copy would then stop the other nodes in turn.
+     */
+    private void requireCopyable(StoreBase base, Storage directory) throws IOException {
         if (baseSlot != base.slot()) {
             throw new IOException("a received snapshot has replaced the store");
         }
+        requireSpace(directory, store.estimateBytes());
     }
 
     private static void requireSpace(Storage directory, long bytes) throws IOException {

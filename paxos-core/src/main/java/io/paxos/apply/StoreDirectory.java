@@ -111,10 +111,14 @@ final class StoreDirectory {
         }
     }
 
+    long estimateBytes() throws IOException {
+        return tree.estimateBytes(CURRENT);
+    }
+
     /**
      * Copies the store. The caller must close the copy.
      *
-     * @param check runs first, and throws if the store has been replaced
+     * @param check runs first, and throws if the copy must not begin
      */
     synchronized Checkpoint checkpoint(StoreTask check) throws IOException {
         requireOpen();

@@ -121,6 +121,7 @@ public final class SnapshotCoordinator {
                         options.snapshots().copyKeptMillis())
                 : null;
         if (copies != null) {
+            schedule.serveCopies();
             fetch.orderFrom(node -> outbox.canRead(node, new SnapshotOrder(1, 0)));
         }
         recordRestore(restored);
@@ -379,8 +380,12 @@ public final class SnapshotCoordinator {
     }
 
     /** Records that another member reads the log from the given slot. */
-    void onCatchUpRead(long first) {
-        schedule.onLogRead(first, nowMillis);
+    public void onCatchUpRead(long first) {
+        if (copies == null) {
+            schedule.onLogRead(first, nowMillis);
+        } else {
+            schedule.onLogReadAfterCopy(first, flushedSlot, nowMillis);
+        }
     }
 
     /** Retains the snapshot that a member is fetching, even if newer ones replace it. */

@@ -40,10 +40,17 @@ final class SnapshotSchedule {
     private long bytesSinceServed;
     private boolean isFetched;
 
+    private boolean servesCopies;
+
     SnapshotSchedule(SnapshotOptions options, long seed) {
         this.options = options;
         this.random = new SplittableRandom(seed);
         scheduleNext();
+    }
+
+    /** Treats the snapshots as copies of a store. A copy is retained until the log after it exceeds its own size. */
+    void serveCopies() {
+        servesCopies = true;
     }
 
     private void scheduleNext() {
@@ -146,9 +153,7 @@ final class SnapshotSchedule {
 
     /** Returns the snapshot that is retained for another member, or {@link SnapshotId#NONE}. */
     SnapshotId held(long nowMillis) {
-        boolean wanted = isFetched
-                && nowMillis - servedMillis <= RETENTION_MILLIS
-                && bytesSinceServed <= options.retainedBytesMax();
+        boolean wanted = isFetched && nowMillis - servedMillis <= RETENTION_MILLIS && isLogWithinBound();
         return wanted ? served : SnapshotId.NONE;
     }
 
@@ -165,10 +170,25 @@ final class SnapshotSchedule {
      * Like {@link #floorWithin}, for a store. A second copy is expensive, so the log stays as long as the first one.
      */
     long floorWithinCopy(long allowed, long nowMillis) {
-        boolean isKept = !served.isNone()
-                && nowMillis - servedMillis <= options.copyKeptMillis()
-                && bytesSinceServed <= Math.max(options.retainedBytesMax(), served.bytes());
-        return isKept ? Math.min(allowed, served.slot()) : allowed;
+        return isCopyKept(nowMillis) ? Math.min(allowed, served.slot()) : allowed;
+    }
+
+    /**
+     * Like {@link #onLogRead}, for a store. The reader may pause as long as the copy is kept. A read after the flushed
+     * slot needs no retention, because the next trim keeps that log.
+     */
+    void onLogReadAfterCopy(long first, long flushedSlot, long nowMillis) {
+        if (isCopyKept(nowMillis) && first > served.slot() && first <= flushedSlot) {
+            servedMillis = nowMillis;
+        }
+    }
+
+    private boolean isCopyKept(long nowMillis) {
+        return !served.isNone() && nowMillis - servedMillis <= options.copyKeptMillis() && isLogWithinBound();
+    }
+
+    private boolean isLogWithinBound() {
+        return bytesSinceServed <= Math.max(options.retainedBytesMax(), servesCopies ? served.bytes() : 0);
     }
 
     boolean isTaking() {

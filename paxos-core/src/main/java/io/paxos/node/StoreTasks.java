@@ -66,6 +66,8 @@ final class StoreTasks {
         StoreFlush flush = state.capture(request);
         if (flush.base().slot() == 0) {
             reportFailure(request, null);
+        } else if (flush.base().slot() < request.floor()) {
+            reportFailure(request, new IOException(state + " is outdated; wait until the node has fetched the state"));
         } else {
             host.queue(new SnapshotTask.PrepareFlush(flush));
         }
@@ -148,6 +150,11 @@ final class StoreTasks {
 
     void deleteSnapshots() {
         files.store().deleteUpTo(state.baseSlot());
+        try {
+            files.store().deletePartUpTo(state.baseSlot());
+        } catch (IOException unlisted) {
+            return; // the next expiry tries again
+        }
     }
 
     private void reportFailure(ApplyTask.Flush request, @Nullable Throwable failure) {

@@ -147,6 +147,9 @@ final class NodeShutdown {
 
     private void runSteps() {
         StopSignal.Stop reason = stop.reason();
+        if (store != null) {
+            store.stopCopying();
+        }
         attempt(requests.publisher()::end);
         if (reason != null && reason.kind() == StopSignal.Kind.FAILED) {
             // Notify the application first, because closing the transport or the journal may hang.

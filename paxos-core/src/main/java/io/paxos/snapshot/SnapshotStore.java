@@ -344,10 +344,18 @@ public final class SnapshotStore {
         }
     }
 
-    /** Deletes the snapshots up to the slot, because a store holds their state. Keeps a held one, and all later ones. */
+    /** Deletes the snapshots up to the slot, because a store holds their state. Keeps a held one and later ones. */
     public void deleteUpTo(long slot) {
         for (SnapshotId each : kept.removeUpTo(slot)) {
             deleteLeftover(SnapshotFileNames.complete(each.slot()));
+        }
+    }
+
+    /** Deletes an abandoned transfer that a store has overtaken. Call it on the thread of {@link #receive}. */
+    public void deletePartUpTo(long slot) throws SnapshotException {
+        if (incoming == null || !incoming.isOpen()) {
+            SnapshotId resumable = partial();
+            deletePartsExcept(resumable != null && resumable.slot() > slot ? resumable : null);
         }
     }
 

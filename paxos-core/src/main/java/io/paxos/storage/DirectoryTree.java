@@ -25,6 +25,11 @@ public interface DirectoryTree {
      */
     List<String> list(String directory) throws IOException;
 
+    /** Returns the approximate size of the files below a directory, or 0 if unknown. They may change meanwhile. */
+    default long estimateBytes(String directory) throws IOException {
+        return 0;
+    }
+
     /** Creates a file that does not exist yet, in a directory that does. */
     StorageFile create(String path) throws IOException;
 

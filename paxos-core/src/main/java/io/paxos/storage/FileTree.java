@@ -68,6 +68,30 @@ public final class FileTree implements DirectoryTree {
         }
     }
 
+    /** Opens no file, because closing it would release the store's POSIX locks. */
+    @Override
+    public long estimateBytes(String directory) throws IOException {
+        return bytesBelow(resolve(directory));
+    }
+
+    private static long bytesBelow(Path directory) throws IOException {
+        long bytes = 0;
+        for (Path entry : entriesOf(directory)) {
+            bytes += bytesOf(entry);
+        }
+        return bytes;
+    }
+
+    private static long bytesOf(Path entry) throws IOException {
+        try {
+            BasicFileAttributes found =
+                    Files.readAttributes(entry, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return found.isDirectory() ? bytesBelow(entry) : found.size();
+        } catch (NoSuchFileException deleted) {
+            return 0;
+        }
+    }
+
     private static List<Path> entriesOf(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.toList();

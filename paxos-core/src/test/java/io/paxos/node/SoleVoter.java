@@ -11,10 +11,13 @@ import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverPorts;
 import io.paxos.driver.LogRetention;
+import io.paxos.driver.SnapshotOptions;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
+import io.paxos.message.Message;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
@@ -31,6 +34,7 @@ import io.paxos.protocol.Notice;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import io.paxos.session.client.CommandOutcome;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -48,18 +52,24 @@ public final class SoleVoter implements DriverPorts, Application {
     final NodeCore core;
     final HeldWork held = new HeldWork();
     final List<DriverInput> reports = new ArrayList<>();
+    final List<Message> sent = new ArrayList<>();
     Runnable onCapture = () -> {};
     long nowMillis;
 
     private final SubmissionLimiter limiter = new SubmissionLimiter(100, 100_000);
 
     public SoleVoter() {
+        this(null, new MemoryStorage(), SnapshotOptions.DEFAULT);
+    }
+
+    /** @param application null for one that returns each command */
+    SoleVoter(Application application, Storage directory, SnapshotOptions snapshots) {
         try {
             workers = NodeWorkers.assemble(
                     journal,
-                    new MemoryStorage(),
+                    directory,
                     LogRetention.DEFAULT,
-                    new LogApplier(this, SESSION, BOOT),
+                    new LogApplier(application == null ? this : application, SESSION, BOOT),
                     reports::add,
                     () -> nowMillis,
                     held::queueSnapshotTask,
@@ -71,7 +81,8 @@ public final class SoleVoter implements DriverPorts, Application {
                 workers,
                 new FoundingPlan(List.of(SELF.node()), new QuorumSystem.Majority(), 1_024),
                 false,
-                DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000),
+                DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000)
+                        .with(snapshots),
                 limiter,
                 this,
                 new NodeSeeds(new FoundingId(7, 8), 1, 2));
@@ -142,7 +153,14 @@ public final class SoleVoter implements DriverPorts, Application {
     }
 
     @Override
-    public void send(NodeId to, Frame frame) {}
+    public void send(NodeId to, Frame frame) {
+        sent.add(frame.message());
+    }
+
+    @Override
+    public int frameVersion(NodeId node) {
+        return FrameCodec.VERSION_MAX;
+    }
 
     @Override
     public void onNotice(Notice notice) {}

@@ -3,7 +3,9 @@ package io.paxos.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.apply.StoreFlush;
 import io.paxos.model.Founding;
 import io.paxos.snapshot.SnapshotSource;
 import java.io.IOException;
@@ -116,5 +118,20 @@ class StoreStartTest {
     @Test
     void baseAboveTheMarkCountsAsInstalled() throws IOException {
         assertEquals(9, StoreRig.withSlots(1, 9, 12).start(0, 5).slot());
+    }
+
+    @Test
+    void copyFromAnOutdatedCheckpointIsRefusedWithTheRemedy() throws IOException {
+        StoreRig source = StoreRig.withSlots(1, 20, 22);
+        byte[] outdatedHead = source.sum.metadata(0);
+        StoreFlush flush = source.flush();
+        source.sum.metadata.put(0L, outdatedHead);
+        StoreRig rig = StoreRig.withSlots(2, 3, 9);
+        rig.receive(source, source.pack(flush));
+
+        String refusal = assertThrows(IOException.class, () -> rig.start(3, 9)).getMessage();
+        assertTrue(refusal.contains("include all earlier commits; repair the cause, or move the snapshot"), refusal);
+        rig.disk.delete(SnapshotSource.fileOf(22));
+        assertEquals(0, rig.start(3, 9).slot());
     }
 }

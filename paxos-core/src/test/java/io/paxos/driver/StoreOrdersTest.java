@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.message.Message;
+import io.paxos.message.Message.SnapshotOrder;
+import io.paxos.message.Message.SnapshotPiece;
+import io.paxos.message.Message.SnapshotRequest;
+import io.paxos.model.NodeId;
+import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** How a node with a store orders a copy. Member 2 runs an older release, which reads no orders. */
+class StoreOrdersTest {
+    private static final NodeId N1 = new NodeId(1);
+    private static final NodeId N2 = new NodeId(2);
+    private static final long TIMEOUT_MILLIS = 100;
+    private static final SnapshotId COPY = new SnapshotId(30, 10_000, 77);
+
+    private final List<String> sent = new ArrayList<>();
+    private final List<Long> nonces = new ArrayList<>();
+    private final AskedOfSnapshots ports = new AskedOfSnapshots();
+    private final SnapshotFetch fetch =
+            new SnapshotFetch(SnapshotOptions.DEFAULT, TIMEOUT_MILLIS, ports, this::send, 1);
+
+    private void send(NodeId to, Message message) {
+        sent.add(to + (message instanceof SnapshotOrder order ? " order " + order.slot() : " request"));
+        nonces.add(message instanceof SnapshotOrder order ? order.nonce() : ((SnapshotRequest) message).nonce());
+    }
+
+    @BeforeEach
+    void useStore() {
+        fetch.members(List.of(N1, N2));
+        fetch.orderFrom(N1::equals);
+    }
+
+    @Test
+    void orderIsRepeatedWithItsNonceWhileTheSourcePacks() {
+        fetch.onSnapshotNeeded(N1, 25, 3, 0);
+        for (long now = 50; now <= 10 * TIMEOUT_MILLIS; now += 50) {
+            fetch.onPending(N1, nonces.get(0), now);
+            fetch.onTime(now);
+        }
+        assertEquals(11, sent.size());
+        assertEquals(List.of("n1 order 25"), sent.stream().distinct().toList());
+        assertEquals(1, nonces.stream().distinct().count());
+    }
+
+    @Test
+    void nextMemberIsAskedAfterFourTimeoutsWithoutAConfirmationOfThisOrder() {
+        fetch.onSnapshotNeeded(N1, 25, 3, 0);
+        for (long now = TIMEOUT_MILLIS; now <= 4 * TIMEOUT_MILLIS; now += TIMEOUT_MILLIS) {
+            fetch.onPending(N1, nonces.get(0) + 1, now);
+            fetch.onPending(N2, nonces.get(0), now);
+            fetch.onTime(now);
+        }
+        assertEquals(List.of("n1 order 25", "n1 order 25", "n1 order 25", "n1 order 25", "n2 request"), sent);
+    }
+
+    @Test
+    void copyIsFetchedAlthoughOthersHaveTrimmedFurtherMeanwhile() {
+        fetch.onSnapshotNeeded(N1, 25, 3, 0);
+        fetch.onSnapshotNeeded(N2, 40, 3, 1);
+        fetch.onPiece(N1, new SnapshotPiece(nonces.get(0), COPY, 0, Value.of(new byte[0])), 2);
+        assertEquals(List.of("receive " + COPY), ports.take());
+    }
+
+    @Test
+    void partlyReceivedCopyIsRequestedWithoutANewOrder() {
+        fetch.resumeFrom(COPY);
+        fetch.onSnapshotNeeded(N1, 25, 3, 0);
+        assertEquals(List.of("n1 request"), sent);
+    }
+}
