@@ -325,6 +325,10 @@
                 <filter>
                   <artifact>io.micrometer:*</artifact>
                   <excludes>
+                    <!-- The server uses none of these integrations, which would add 0.6 MB. -->
+                    <exclude>%regex[io/micrometer/core/instrument/binder/[a-z0-9]+/.*]</exclude>
+                    <exclude>io/micrometer/core/aop/**</exclude>
+                    <exclude>io/micrometer/core/instrument/dropwizard/**</exclude>
                     <exclude>META-INF/LICENSE</exclude>
                     <exclude>META-INF/NOTICE</exclude>
                   </excludes>
