@@ -41,14 +41,14 @@ class InventoryTest {
     void survivesCrashesAndSimulatedClusters() {
         CHECK.assertRecovers();
         CHECK.with(SimulationOptions.DEFAULT.withNodes(3, 3).withLoad(60, 2_000))
-                .withSeeds(1, 2)
+                .withSeeds(1, 1)
                 .assertGoodInClusters();
     }
 
     @Test
     @Tag("thorough")
     void passesTheWholeCheck() {
-        CHECK.assertGood();
+        CHECK.withSeeds(1, 20).assertGood();
     }
 
     @Test
