@@ -17,7 +17,7 @@
   <properties>
     <!-- Netty tracks the last 32 uses of every buffer. LeakGate fails a test class that leaks one. -->
     <test.jvm.arguments>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=32</test.jvm.arguments>
-    <test.shared>**/Ports*,**/HttpAnswer*,**/leaks/LeakGate.*,**/leaks/LeakLog*</test.shared>
+    <test.shared>**/Ports*,**/HttpAnswer*,**/leaks/LeakGate.*,**/leaks/LeakLog*,**/tls/SampleCa*</test.shared>
   </properties>
 
   <dependencies>
