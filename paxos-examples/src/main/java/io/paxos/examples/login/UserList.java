@@ -58,8 +58,8 @@ record UserList(Map<String, User> byName) {
     }
 
     private static User parseLine(List<String> words) {
-        if (words.stream().anyMatch(word -> word.indexOf(0) >= 0)) {
-            throw new IllegalArgumentException("the text is not UTF-8; save the file as UTF-8");
+        if (words.stream().anyMatch(word -> word.chars().anyMatch(Character::isISOControl))) {
+            throw new IllegalArgumentException("has a control character; save the file as plain text in UTF-8");
         }
         if (words.size() < 3) {
             throw new IllegalArgumentException("expected a name, a right and a password hash, separated by spaces");

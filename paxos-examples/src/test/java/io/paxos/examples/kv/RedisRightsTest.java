@@ -13,6 +13,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.login.UsersFile;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.guard.MemoryBudget;
@@ -181,6 +183,15 @@ class RedisRightsTest {
         assertTrue(replies.matches(expected), replies);
         assertFalse(replies.contains(PASSWORD), replies);
         channel.finishAndReleaseAll();
+    }
+
+    /** The client port gives a reserved id to no client of another user. */
+    @Test
+    void onceNameKeepsItsIdOnlyForTheDefaultUser() {
+        assertEquals(
+                new SessionId(0, 0x44cc7b2a9ca5fc99L),
+                OnceName.of("default", "job").session());
+        assertTrue(SessionUser.isReserved(OnceName.of("writer", "job").session()));
     }
 
     @Test

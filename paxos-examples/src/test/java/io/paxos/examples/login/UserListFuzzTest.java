@@ -20,7 +20,7 @@ class UserListFuzzTest {
                     "line \\d+ has the same user; put all passwords of a user on one line",
                     "word \\d+ is not sha256: and 64 hex digits; 'paxos-kv user add' writes such a hash",
                     "expected a name, a right and a password hash, separated by spaces",
-                    "the text is not UTF-8; save the file as UTF-8",
+                    "has a control character; save the file as plain text in UTF-8",
                     "the right must be read, write or admin",
                     "a name needs 1 to 64 ASCII letters, digits or . _ @ -, and begins with a letter or digit",
                     "only the user default, in lower case, may have the password none",

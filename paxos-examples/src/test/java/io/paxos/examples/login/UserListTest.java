@@ -81,6 +81,7 @@ class UserListTest {
             orders write sha256:hunter2      | word 3 is not sha256:
             orders write HASH hunter2        | word 4 is not sha256:
             orders hunter2 HASH              | the right must be read, write or admin
+            orders \033[1mwrite HASH          | has a control character
             hunter2! write HASH              | a name needs
             hunter2 write none               | only the user default
             default write none HASH          | word 3 is not sha256:

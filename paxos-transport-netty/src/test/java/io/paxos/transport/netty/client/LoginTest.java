@@ -84,6 +84,13 @@ class LoginTest {
         private byte count;
 
         @Override
+        public void validate(byte[] command) {
+            if (command.length == 0) {
+                throw new IllegalArgumentException("empty");
+            }
+        }
+
+        @Override
         public byte[] apply(Entry entry) {
             return new byte[] {++count};
         }
@@ -289,6 +296,28 @@ class LoginTest {
         for (WireClient client : clients) {
             assertEquals(++count, submit(client, command(CHOSEN, 2)).result()[0]);
         }
+    }
+
+    @Test
+    void userFindsItsOwnResultsOnAnotherEndpoint() throws IOException {
+        serveWithGuard();
+        WireClient first = wireAs("billing");
+        attachAndOpen(first, CHOSEN);
+        submit(first, command(CHOSEN, 2));
+        serveWithGuard();
+        WireClient second = wireAs("billing");
+        second.send(new Attach(CHOSEN, 1));
+        assertArrayEquals(ONE, second.expect(Results.class).results().get(1).result());
+        assertEquals(3, second.expect(Attached.class).due());
+    }
+
+    @Test
+    void invalidCommandOfAUserIsRefusedAndLaterOnesApply() throws Exception {
+        serveWithGuard();
+        PaxosClient client = connectAs("billing");
+        List<CompletableFuture<byte[]>> results = client.submitAll(List.of(ONE, new byte[0], ONE));
+        assertDenied(results.get(1), "empty");
+        assertEquals(2, results.get(2).get()[0]);
     }
 
     @Test

@@ -26,20 +26,22 @@ public final class SessionQuota {
     /** An opening that is not applied after this time counts as lost. */
     static final long OPENING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
+    /** The pause after a scan of many openings that has dropped none. Otherwise each refusal would cost a scan. */
+    private static final long SCAN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private static final int FEW_OPENINGS = 64;
+
     private final Supplier<SessionCensus> census;
     private final int sessionsMax;
     private final LongSupplier nanoTime;
-
-    /** The start times of each user's openings in flight. */
-    private final Map<SessionUser, Map<SessionId, Long>> openings = new HashMap<>();
-
-    private long lastPurgeNanos;
+    private final Map<SessionUser, Openings> openingsByUser = new HashMap<>();
+    private long lastSweepNanos;
 
     public SessionQuota(Supplier<SessionCensus> census, int sessionsMax, LongSupplier nanoTime) {
         this.census = census;
         this.sessionsMax = sessionsMax;
         this.nanoTime = nanoTime;
-        this.lastPurgeNanos = nanoTime.getAsLong();
+        this.lastSweepNanos = nanoTime.getAsLong();
     }
 
     /**
@@ -54,29 +56,50 @@ public final class SessionQuota {
             return true;
         }
         long now = nanoTime.getAsLong();
-        if (now - lastPurgeNanos > OPENING_NANOS_MAX) {
-            lastPurgeNanos = now;
-            openings.forEach((each, inFlight) -> purge(each, inFlight, table, now));
-            openings.values().removeIf(Map::isEmpty);
+        if (now - lastSweepNanos > OPENING_NANOS_MAX) {
+            lastSweepNanos = now;
+            openingsByUser.values().forEach(openings -> openings.dropEnded(table, now));
+            openingsByUser.values().removeIf(openings -> openings.startNanos.isEmpty());
         }
-        Map<SessionId, Long> inFlight = openings.computeIfAbsent(user, each -> new HashMap<>());
-        if (inFlight.remove(session) == null && isFull(user, inFlight, table)) {
-            purge(user, inFlight, table, now);
-            if (isFull(user, inFlight, table)) {
-                return false;
+        return openingsByUser
+                .computeIfAbsent(user, each -> new Openings(each, now))
+                .add(session, table, now);
+    }
+
+    /** The openings that one user has sent through this node. Applied and lost ones leave at the next scan. */
+    private final class Openings {
+        private final SessionUser user;
+        private final Map<SessionId, Long> startNanos = new HashMap<>();
+        private long nextScanNanos;
+
+        Openings(SessionUser user, long nowNanos) {
+            this.user = user;
+            this.nextScanNanos = nowNanos;
+        }
+
+        boolean add(SessionId session, SessionCensus table, long nowNanos) {
+            if (!startNanos.containsKey(session) && isFull(table)) {
+                if (startNanos.size() <= FEW_OPENINGS || nowNanos - nextScanNanos >= 0) {
+                    dropEnded(table, nowNanos);
+                }
+                if (isFull(table)) {
+                    return false;
+                }
             }
+            startNanos.put(session, nowNanos);
+            return true;
         }
-        inFlight.put(session, now);
-        return true;
-    }
 
-    private boolean isFull(SessionUser user, Map<SessionId, Long> inFlight, SessionCensus table) {
-        return inFlight.size() >= OPENINGS_MAX || table.count(user) + inFlight.size() >= sessionsMax;
-    }
+        private boolean isFull(SessionCensus table) {
+            return startNanos.size() >= OPENINGS_MAX || table.count(user) + startNanos.size() >= sessionsMax;
+        }
 
-    private static void purge(SessionUser user, Map<SessionId, Long> inFlight, SessionCensus table, long nowNanos) {
-        inFlight.entrySet()
-                .removeIf(
-                        each -> nowNanos - each.getValue() > OPENING_NANOS_MAX || table.contains(user, each.getKey()));
+        void dropEnded(SessionCensus table, long nowNanos) {
+            boolean hasDropped = startNanos
+                    .entrySet()
+                    .removeIf(each ->
+                            nowNanos - each.getValue() > OPENING_NANOS_MAX || table.contains(user, each.getKey()));
+            nextScanNanos = hasDropped ? nowNanos : nowNanos + SCAN_PAUSE_NANOS;
+        }
     }
 }

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionCensus;
+import io.paxos.session.SessionOpening;
+import io.paxos.session.SessionTable;
 import io.paxos.session.SessionUser;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -32,6 +35,19 @@ class SessionQuotaTest {
         assertTrue(quota.reserve(SessionUser.DEFAULT, new SessionId(0, 3)));
         nanos.set(SessionQuota.OPENING_NANOS_MAX + 1);
         assertTrue(quota.reserve(BILLING, id(3)));
+    }
+
+    @Test
+    void appliedOpeningsCountOnceSoTheLimitIsExact() {
+        SessionTable table = new SessionTable();
+        SessionQuota quota = new SessionQuota(table::census, 5_000, nanos::get);
+        byte[] payload = BILLING.openingInLog(SessionOpening.at(0, 1, 2, 1_000)).encode();
+        for (int tag = 1; tag <= 5_010 && quota.reserve(BILLING, id(tag)); tag++) {
+            table.judge(new Command(Command.Kind.SESSION_OPEN, id(tag), 1, 1, 1, payload), 0);
+        }
+        assertEquals(5_000, table.census().count(BILLING));
+        table.timeIs(1_001);
+        assertTrue(quota.reserve(BILLING, id(6_000)));
     }
 
     @Test
