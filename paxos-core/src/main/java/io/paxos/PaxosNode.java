@@ -411,6 +411,18 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
     }
 
     /**
+     * Returns whether the node has failed, and a restart would fail again or do harm. A supervisor should then leave it
+     * stopped. Any thread may call this method.
+     *
+     * <p>The result is true for a copied directory, a diverged state, a violated invariant, settings that contradict
+     * the cluster's, and an exception in {@code apply}. It is false after a disk error or a lack of memory. An
+     * exception from a {@link DiskStateMachine} counts as a disk error.
+     */
+    public boolean needsOperator() {
+        return runtime.needsOperator(configuration.stateMachine() instanceof DiskStateMachine);
+    }
+
+    /**
      * Takes a snapshot, or joins the one in progress. The node then trims the log up to the previous snapshot. A node
      * with a {@link DiskStateMachine} packs a copy of its store, and deletes it ten minutes after its last use.
      *

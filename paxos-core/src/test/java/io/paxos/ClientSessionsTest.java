@@ -258,6 +258,7 @@ class ClientSessionsTest {
             eventually("it stops", () -> !cluster.node(odd).health().isLive());
             eventually("the reason is reported", () -> failures.size() == 1);
             assertTrue(failures.get(0).contains("differs from the majority's"), failures.get(0));
+            assertTrue(cluster.node(odd).needsOperator());
             assertEquals("y", text(cluster.node(3).submitAndWait(bytes("y"), Duration.ofSeconds(30))));
             boolean wasVoter = cluster.node(1).status().membership().voters().contains(new NodeId(odd));
             List<String> expected = wasVoter

@@ -129,6 +129,7 @@ class NodeApiTest {
         eventually("the thread waits", () -> main.getState() == Thread.State.WAITING);
         node.close();
         assertEquals(new NodeEnd(false, "the node was closed", Optional.empty()), end.get());
+        assertFalse(node.needsOperator());
     }
 
     @Test
@@ -141,6 +142,16 @@ class NodeApiTest {
         assertTrue(end.failed());
         assertTrue(end.reason().contains("overflow"), end.reason());
         assertEquals(Optional.of(bug), end.cause());
+        assertTrue(node.needsOperator());
+    }
+
+    @Test
+    void lackOfMemoryInApplyNeedsNoOperator() throws Exception {
+        PaxosNode node = start(builder -> {});
+        machine.onApply = HookedMachine.throwing(new OutOfMemoryError("Java heap space"));
+        assertThrows(PaxosException.class, () -> node.submitAndWait(bytes("a"), TIMEOUT));
+        assertTrue(node.awaitEnd().failed());
+        assertFalse(node.needsOperator());
     }
 
     @Test

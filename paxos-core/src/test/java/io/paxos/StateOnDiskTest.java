@@ -164,6 +164,7 @@ class StateOnDiskTest {
 
             NodeEnd end = broken.awaitEnd();
             assertTrue(end.failed() && end.reason().contains("input/output error in " + method), end.toString());
+            assertFalse(broken.needsOperator(), "a restart can help after a storage error");
             assertEquals("close", store.calls.get(store.calls.size() - 1));
             assertEquals(16, add(leader, 1));
             cluster.restart(broken).awaitReady(TIMEOUT);

@@ -510,7 +510,7 @@ public final class Driver {
         reportHealth();
         String stopReason = disk.reasonToStop();
         if (stopReason != null) {
-            core.stop(stopReason);
+            core.stopForStalledDisk(stopReason);
         }
     }
 

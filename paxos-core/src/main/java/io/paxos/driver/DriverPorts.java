@@ -70,4 +70,9 @@ public interface DriverPorts {
      * @param reason a message for the operator
      */
     void mustStop(String reason);
+
+    /** Like {@link #mustStop}, for a write that has not ended. A restart can help. */
+    default void onDiskStalled(String reason) {
+        mustStop(reason);
+    }
 }

@@ -210,6 +210,14 @@ final class EffectExecutor {
         }
     }
 
+    /** Stops the node because a write has not ended. */
+    void stopForStalledDisk(String reason) {
+        if (!stopped) {
+            stopped = true;
+            ports.onDiskStalled(reason);
+        }
+    }
+
     /** Ignores all further events, without reporting a failure. */
     void close() {
         stopped = true;

@@ -412,6 +412,12 @@ public final class NodeRuntime {
                 && !stop.isRequested();
     }
 
+    /** Returns whether the node has failed, and a restart would fail again or do harm. */
+    public boolean needsOperator(boolean isStateOnDisk) {
+        StopSignal.Stop reason = stop.reason();
+        return reason != null && reason.needsOperator(isStateOnDisk);
+    }
+
     /** Waits until the shutdown is complete, and returns {@link #stopOutcome()}. */
     public CommandOutcome awaitEnd() throws InterruptedException {
         if (isInsideNode()) {

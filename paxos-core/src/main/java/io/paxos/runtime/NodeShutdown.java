@@ -151,7 +151,7 @@ final class NodeShutdown {
             store.stopCopying();
         }
         attempt(requests.publisher()::end);
-        if (reason != null && reason.kind() == StopSignal.Kind.FAILED) {
+        if (reason != null && reason.isFailure()) {
             // Notify the application first, because closing the transport or the journal may hang.
             attempt(() -> requests.submissions().completeAll(reason.outcome()));
             attempt(() -> requests.reads().failAll(reason.readFailure()));
@@ -217,7 +217,7 @@ final class NodeShutdown {
      */
     void completeIfMissed(OpenSubmissions.Ticket ticket) {
         StopSignal.Stop reason = stop.reason();
-        if (reason != null && (reason.kind() == StopSignal.Kind.FAILED || coreEnded)) {
+        if (reason != null && (reason.isFailure() || coreEnded)) {
             ticket.complete(reason.outcome());
         }
     }

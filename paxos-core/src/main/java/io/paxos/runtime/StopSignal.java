@@ -4,6 +4,7 @@ package io.paxos.runtime;
 import io.paxos.apply.ApplyFailedException;
 import io.paxos.apply.ReadFailure;
 import io.paxos.driver.NodeOutcomes;
+import io.paxos.protocol.InvariantViolation;
 import io.paxos.session.client.CommandOutcome;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -18,7 +19,12 @@ final class StopSignal {
     /** Distinguishes a regular close from a failure. */
     enum Kind {
         CLOSED,
-        FAILED
+        /** A resource has failed, such as the disk, the heap or a thread. */
+        FAILED,
+        /** The state machine threw an exception. */
+        APPLY_FAILED,
+        /** The node's data or settings contradict the cluster's. */
+        UNSAFE
     }
 
     /**
@@ -28,6 +34,20 @@ final class StopSignal {
      * @param cause the exception, if there was one
      */
     record Stop(Kind kind, String reason, @Nullable Throwable cause) {
+
+        boolean isFailure() {
+            return kind != Kind.CLOSED;
+        }
+
+        /**
+         * Returns whether a restart would fail again or do harm.
+         *
+         * @param isStateOnDisk whether {@code apply} uses a disk, whose errors can be temporary
+         */
+        boolean needsOperator(boolean isStateOnDisk) {
+            return kind == Kind.UNSAFE
+                    || (kind == Kind.APPLY_FAILED && !isStateOnDisk && !(cause instanceof OutOfMemoryError));
+        }
 
         CommandOutcome outcome() {
             return kind == Kind.CLOSED ? NodeOutcomes.CLOSED : new CommandOutcome.Failed(reason, cause);
@@ -55,9 +75,10 @@ final class StopSignal {
     void fail(String activity, Throwable cause) {
         Stop failure;
         try {
+            Kind kind = cause instanceof InvariantViolation ? Kind.UNSAFE : Kind.FAILED;
             failure = cause instanceof ApplyFailedException thrown
-                    ? new Stop(Kind.FAILED, String.valueOf(thrown.getMessage()), thrown.getCause())
-                    : new Stop(Kind.FAILED, activity + ": " + cause, cause);
+                    ? new Stop(Kind.APPLY_FAILED, String.valueOf(thrown.getMessage()), thrown.getCause())
+                    : new Stop(kind, activity + ": " + cause, cause);
         } catch (Throwable noMemory) {
             failure = OUT_OF_MEMORY;
         }
@@ -67,6 +88,11 @@ final class StopSignal {
     /** Stops the node because of a failure without an exception. */
     void fail(String reason) {
         request(new Stop(Kind.FAILED, reason, null));
+    }
+
+    /** Stops the node because continuing would be unsafe, also after a restart. */
+    void failAsUnsafe(String reason) {
+        request(new Stop(Kind.UNSAFE, reason, null));
     }
 
     private void request(Stop reason) {

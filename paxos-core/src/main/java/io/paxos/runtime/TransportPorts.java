@@ -136,6 +136,11 @@ final class TransportPorts implements DriverPorts {
 
     @Override
     public void mustStop(String reason) {
+        stop.failAsUnsafe(reason);
+    }
+
+    @Override
+    public void onDiskStalled(String reason) {
         stop.fail(reason);
     }
 }

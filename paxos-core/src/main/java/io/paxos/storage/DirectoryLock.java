@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +141,9 @@ final class DirectoryLock implements Closeable {
             FileChannel opened = readOnly
                     ? FileChannel.open(file, StandardOpenOption.READ)
                     : FileChannel.open(
-                            file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                            file,
+                            Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                            FileModes.ofNewFileIn(file.resolveSibling("")));
             requireUnlocked(file, opened, readOnly);
             return opened;
         }

@@ -131,6 +131,7 @@ final class PathCheckTest {
         format(directory);
         assertEquals("rwx------", modeOf(directory));
         assertEquals("rw-------", modeOf(directory.resolve("identity")));
+        assertEquals("rw-------", modeOf(directory.resolve("lock")));
         // The default mode has every read permission that the umask allows.
         String granted = modeOf(Files.createFile(home.resolve("default")));
         Files.setPosixFilePermissions(directory.resolve("identity"), PosixFilePermissions.fromString(granted));
