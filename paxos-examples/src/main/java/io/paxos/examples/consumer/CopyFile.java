@@ -21,10 +21,13 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,7 +67,7 @@ public final class CopyFile implements Closeable {
     }
 
     /**
-     * Opens or creates a copy, checks all blocks, and cuts a torn last block.
+     * Opens or creates a copy, checks all blocks, and cuts a torn last block. Only its owner can read a new copy.
      *
      * @param format returns the line of an entry. It must not begin with {@code #} or contain a line break
      * @throws IOException if the file is no copy, is damaged, or is open in another process. It then stays unchanged
@@ -75,7 +78,7 @@ public final class CopyFile implements Closeable {
         }
         CopyFile file;
         try {
-            file = new CopyFile(path, FileChannel.open(path, CREATE, READ, WRITE), format);
+            file = new CopyFile(path, FileChannel.open(path, Set.of(CREATE, READ, WRITE), ownerOnly(path)), format);
         } catch (FileSystemException failure) { // Its message can be only the path.
             throw new IOException("cannot open " + path + ": " + failure, failure);
         }
@@ -86,6 +89,14 @@ public final class CopyFile implements Closeable {
             file.close();
             throw failure;
         }
+    }
+
+    private static FileAttribute<?>[] ownerOnly(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
+                }
+                : new FileAttribute<?>[0];
     }
 
     /** Returns the position of the next read. It is empty until {@link #begin}. */

@@ -72,8 +72,9 @@ final class DemoNode {
         // The node watches the demo's process, so that the node stops even if the demo is killed.
         childCommand.addAll(
                 List.of("--parent", Long.toString(ProcessHandle.current().pid())));
-        Process child = new ProcessBuilder(childCommand)
-                .redirectErrorStream(true)
+        ProcessBuilder builder = new ProcessBuilder(childCommand);
+        builder.environment().keySet().removeIf(name -> name.startsWith(OptionVariables.PREFIX));
+        Process child = builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .redirectInput(ProcessBuilder.Redirect.from(new File(nullDevice())))
                 .start();

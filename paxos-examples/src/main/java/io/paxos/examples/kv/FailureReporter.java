@@ -22,23 +22,29 @@ import picocli.CommandLine.ParseResult;
 /** Prints why a command failed, in one line. With {@code --log-format json}, that line is a JSON object. */
 final class FailureReporter implements IParameterExceptionHandler, IExecutionExceptionHandler {
     private final ArgumentFiles arguments;
+    private final OptionVariables variables;
 
-    FailureReporter(ArgumentFiles arguments) {
+    FailureReporter(ArgumentFiles arguments, OptionVariables variables) {
         this.arguments = arguments;
+        this.variables = variables;
     }
 
     @Override
     public int handleParseException(ParameterException e, String[] unexpanded) {
         CommandLine command = e.getCommandLine();
-        print(command, oneLine(e) + arguments.describeSources() + " (try --help)", null);
+        String reason = oneLine(e);
+        print(command, reason + arguments.describeSources() + variables.explainUsage(reason) + " (try --help)", null);
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 
     @Override
     public int handleExecutionException(Exception e, CommandLine command, ParseResult parsed) {
         boolean isExpected = e instanceof OperatorException || e instanceof PaxosException || e instanceof IOException;
-        print(command, oneLine(e) + arguments.describeSources(), isExpected ? null : e);
-        return command.getCommandSpec().exitCodeOnExecutionException();
+        String reason = oneLine(e);
+        print(command, reason + arguments.describeSources() + variables.explain(reason), isExpected ? null : e);
+        return command.getCommand() instanceof ServerCommand && LastingFailure.isLasting(e)
+                ? LastingFailure.EXIT_CODE
+                : command.getCommandSpec().exitCodeOnExecutionException();
     }
 
     private void print(CommandLine command, String reason, @Nullable Exception bug) {
@@ -58,6 +64,7 @@ final class FailureReporter implements IParameterExceptionHandler, IExecutionExc
     private boolean isJsonRequested() {
         List<String> words = arguments.words();
         return words.contains("--log-format=json")
+                || variables.words().contains("--log-format=json")
                 || Collections.indexOfSubList(words, List.of("--log-format", "json")) >= 0;
     }
 

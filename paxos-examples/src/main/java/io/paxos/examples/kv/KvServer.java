@@ -65,6 +65,7 @@ final class KvServer implements AutoCloseable {
             boolean rejoin,
             boolean join,
             ClusterOption.@Nullable Address advertisedAddress,
+            DeploymentOptions deployment,
             MemberAccess memberAccess,
             String host,
             int port,
@@ -153,7 +154,7 @@ final class KvServer implements AutoCloseable {
                     builder.bind(advertised.host(), advertised.port());
                 }
             }
-            return builder;
+            return settings.deployment().applyTo(builder);
         } catch (IllegalArgumentException invalid) {
             throw new OperatorException(String.valueOf(invalid.getMessage()));
         }
@@ -184,7 +185,7 @@ final class KvServer implements AutoCloseable {
                 .preferredLeaders(settings.preferredLeaders())
                 .directory(settings.dataDirectory())
                 .directWrites(settings.directWrites())
-                .formatIfEmpty(true)
+                .formatIfEmpty(settings.deployment().mayFormat())
                 .rejoin(settings.rejoin())
                 .join(settings.join())
                 .transport(new FencedTransport(transport, stateMachine.keyspace()))
@@ -256,6 +257,12 @@ final class KvServer implements AutoCloseable {
     /** Waits for {@link #stop} or a failure of the node. Returns the failure's reason, or an empty string. */
     String awaitEnd() {
         return endReason.join();
+    }
+
+    /** Returns whether the node has failed, and a restart would fail again or do harm. */
+    boolean needsOperator() {
+        PaxosNode startedNode = node.get();
+        return startedNode != null && startedNode.needsOperator();
     }
 
     void stop() {

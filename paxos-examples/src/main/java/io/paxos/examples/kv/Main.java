@@ -14,6 +14,7 @@ import io.paxos.storage.PathCheck;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -54,7 +55,7 @@ public final class Main implements Runnable {
             BenchCommand.class);
 
     /** A failure that an operator can fix. Its one-line message states the cause and the remedy. */
-    static final class OperatorException extends Exception {
+    static class OperatorException extends Exception {
         private static final long serialVersionUID = 1;
 
         OperatorException(String message) {
@@ -96,6 +97,10 @@ public final class Main implements Runnable {
      * Builds the parser. If the arguments name a subcommand, only that one is registered, which speeds up the start.
      */
     static CommandLine commandLine(String... arguments) {
+        return commandLine(System.getenv(), arguments);
+    }
+
+    static CommandLine commandLine(Map<String, String> environment, String... arguments) {
         List<Class<?>> named = COMMANDS.stream()
                 .filter(type -> arguments.length > 0 && nameOf(type).equals(arguments[0]))
                 .toList();
@@ -107,9 +112,10 @@ public final class Main implements Runnable {
             root.addSubcommand(CommandLine.HelpCommand.class);
         }
         ArgumentFiles files = new ArgumentFiles();
-        FailureReporter reporter = new FailureReporter(files);
+        OptionVariables variables = new OptionVariables(environment);
+        FailureReporter reporter = new FailureReporter(files, variables);
         root.getCommandSpec().preprocessor((stack, command, option, info) -> {
-            expand(stack, files, root);
+            expand(stack, files, variables, root);
             return false;
         });
         mentionArgumentFiles(root);
@@ -120,11 +126,11 @@ public final class Main implements Runnable {
                 .setExecutionExceptionHandler(reporter);
     }
 
-    /** Expands the argument files in picocli's stack, whose last element is the first argument. */
-    private static void expand(List<String> stack, ArgumentFiles files, CommandLine root) {
+    /** Expands argument files and variables in picocli's stack, whose last element is the first argument. */
+    private static void expand(List<String> stack, ArgumentFiles files, OptionVariables variables, CommandLine root) {
         Collections.reverse(stack);
         try {
-            List<String> expanded = files.expand(stack);
+            List<String> expanded = variables.addTo(files.expand(stack), root);
             stack.clear();
             stack.addAll(expanded);
         } catch (IllegalArgumentException unusable) {

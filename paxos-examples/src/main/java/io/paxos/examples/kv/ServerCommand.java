@@ -36,6 +36,10 @@ import picocli.CommandLine.TypeConversionException;
         description = "Runs one node. The first start of a cluster needs all of its voters.",
         footer = {
             "",
+            OptionVariables.HELP,
+            "",
+            LastingFailure.HELP,
+            "",
             "Example:",
             "  paxos-kv server --id n1 --cluster n1=10.0.0.1:7101,n2=10.0.0.2:7101,n3=10.0.0.3:7101 \\",
             "                  --data /var/lib/paxos-kv --port 7001"
@@ -43,7 +47,6 @@ import picocli.CommandLine.TypeConversionException;
 final class ServerCommand implements Callable<Integer> {
 
     private static final int VALUE_BYTES_LIMIT = (1 << 20) - (128 << 10);
-    private static final long BYTES_LIMIT = 1L << 50;
 
     @Option(
             names = "--id",
@@ -99,9 +102,11 @@ final class ServerCommand implements Callable<Integer> {
             names = "--advertise",
             paramLabel = "HOST:PORT",
             converter = MemberAddressConverter.class,
-            description = "The member address to announce (default: this node's entry in --cluster). The node listens"
-                    + " at its entry, or at this address if it has none.")
+            description = "The member address to announce (default: this node's entry in --cluster).")
     private ClusterOption.@Nullable Address advertise;
+
+    @Mixin
+    private DeploymentOptions deployment = new DeploymentOptions();
 
     @Option(
             names = "--member-commands",
@@ -169,29 +174,8 @@ final class ServerCommand implements Callable<Integer> {
                     + " requests wait, and stalled clients are closed (default: 1/16 of the heap, at least 16 MiB).")
     private @Nullable Long clientBufferBytes;
 
-    @Option(
-            names = "--snapshot-rate",
-            paramLabel = "BYTES",
-            defaultValue = "0",
-            description = "Maximum rate for fetching a snapshot, in bytes per second"
-                    + " (default: ${DEFAULT-VALUE}, unlimited).")
-    private long snapshotRate;
-
-    @Option(
-            names = "--snapshot-write-percent",
-            paramLabel = "N",
-            defaultValue = "25",
-            description = "Maximum share of time spent writing a snapshot, in percent"
-                    + " (default: ${DEFAULT-VALUE}; 100: no pauses).")
-    private int snapshotWritePercent;
-
-    @Option(
-            names = "--snapshot-retained",
-            paramLabel = "BYTES",
-            defaultValue = "1073741824",
-            description = "Maximum bytes of log kept for a node that is fetching a snapshot"
-                    + " (default: ${DEFAULT-VALUE}).")
-    private long snapshotRetained;
+    @Mixin
+    private KvSnapshotOptions snapshots = new KvSnapshotOptions();
 
     @Mixin
     private LogOptions log = new LogOptions();
@@ -228,7 +212,8 @@ final class ServerCommand implements Callable<Integer> {
             stopWithParent(server);
             String failure = server.awaitEnd();
             if (!failure.isEmpty()) {
-                throw new OperatorException(id + " stopped: " + failure);
+                String message = id + " stopped: " + failure;
+                throw server.needsOperator() ? new LastingFailure(message) : new OperatorException(message);
             }
             return CommandLine.ExitCode.OK;
         }
@@ -242,6 +227,7 @@ final class ServerCommand implements Callable<Integer> {
         // A member that was added later is not listed in --cluster. For such a node, --rejoin implies --join.
         join |= rejoin && advertise != null && !members.addresses().containsKey(id);
         checkMembers(members);
+        OptionVariables.warnAboutUnknown(System.getenv(), spec);
         KvServer.Settings settings = new KvServer.Settings(
                 name,
                 id,
@@ -253,6 +239,7 @@ final class ServerCommand implements Callable<Integer> {
                 rejoin,
                 join,
                 advertise,
+                deployment,
                 memberAccess,
                 host,
                 port,
@@ -263,8 +250,7 @@ final class ServerCommand implements Callable<Integer> {
                 store,
                 storeBound,
                 clientBufferBytes == null ? 0 : clientBufferBytes,
-                new KvServer.SnapshotSettings(
-                        store.snapshotEveryBytes(data), snapshotRate, snapshotWritePercent, snapshotRetained),
+                snapshots.settings(store.snapshotEveryBytes(data)),
                 log,
                 Main.Version.text());
         return KvServer.start(settings, tls, security.load(id, host, tls), admin);
@@ -299,9 +285,7 @@ final class ServerCommand implements Callable<Integer> {
         if (clientBufferBytes != null) {
             OptionRange.require(spec.commandLine(), "--client-buffer-bytes", clientBufferBytes, 1 << 20, 1L << 40);
         }
-        OptionRange.require(spec.commandLine(), "--snapshot-rate", snapshotRate, 0, BYTES_LIMIT);
-        OptionRange.require(spec.commandLine(), "--snapshot-write-percent", snapshotWritePercent, 1, 100);
-        OptionRange.require(spec.commandLine(), "--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);
+        snapshots.validate(spec.commandLine());
     }
 
     private void checkProtocol(ClusterOption members, boolean founding) {
@@ -321,6 +305,7 @@ final class ServerCommand implements Callable<Integer> {
 
     private void checkMembers(ClusterOption members) throws OperatorException {
         boolean isFirstStart = DataDirectory.isUnformatted(data);
+        deployment.checkDirectory(data, isFirstStart);
         boolean mustBeListed = !join && isFirstStart;
         checkProtocol(members, mustBeListed && !rejoin);
         ClusterOption.Address ownAddress = members.addresses().getOrDefault(id, mustBeListed ? null : advertise);
@@ -340,14 +325,14 @@ final class ServerCommand implements Callable<Integer> {
         if (rejoin && members.learners().contains(id)) {
             throw invalidOption("--rejoin", id + " is a learner and has no vote to lose; omit this option");
         }
-        if (ownAddress.port() == port && ownAddress.host().equals(host)) {
+        ClusterOption.Address bound = deployment.listenAddressOr(ownAddress);
+        if (bound.port() == port && bound.host().equals(host)) {
             throw invalidOption("--port", port + " is already the member port of " + id);
         }
-        if (clientPort == port
-                || (ownAddress.port() == clientPort && ownAddress.host().equals(host))) {
+        if (clientPort == port || (bound.port() == clientPort && bound.host().equals(host))) {
             throw invalidOption("--client-port", clientPort + " is already the Redis port or the member port");
         }
-        admin.apply(spec.commandLine(), List.of(port, clientPort, ownAddress.port()));
+        admin.apply(spec.commandLine(), List.of(port, clientPort, bound.port()));
     }
 
     private ClusterOption withLearners() {

@@ -26,6 +26,7 @@ class CommandLineIT {
 
     private static final int USAGE = 2;
     private static final int FAILED = 1;
+    private static final int LASTING = 4;
     private static final long END_SECONDS = 60;
 
     @TempDir
@@ -85,8 +86,8 @@ class CommandLineIT {
         } finally {
             KvCluster.kill(running);
         }
-        assertProcessFails(FAILED, "other", with(first, "--cluster-name", "other"));
-        assertFails(FAILED, "n2", server("n2", ports[0], ports[1], "data"));
+        assertProcessFails(LASTING, "other", with(first, "--cluster-name", "other"));
+        assertFails(LASTING, "n2", server("n2", ports[0], ports[1], "data"));
     }
 
     @Test

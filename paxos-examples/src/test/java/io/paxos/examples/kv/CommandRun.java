@@ -6,15 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Map;
 
 /** The result of a {@code paxos-kv} command. */
 record CommandRun(int exitCode, String out, String err) {
 
     /** Runs the command in this JVM. */
     static CommandRun of(String... arguments) {
+        return of(Map.of(), arguments);
+    }
+
+    /** Runs the command in this JVM, with these environment variables. */
+    static CommandRun of(Map<String, String> environment, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int exitCode = Main.commandLine(arguments)
+        int exitCode = Main.commandLine(environment, arguments)
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments);

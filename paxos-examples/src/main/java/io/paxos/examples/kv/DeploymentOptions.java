@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.cli.ClusterOption;
+import io.paxos.transport.netty.NettyTransportBuilder;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code server} for containers and service managers. */
+final class DeploymentOptions {
+
+    @Option(
+            names = "--listen",
+            paramLabel = "HOST:PORT",
+            converter = ServerCommand.MemberAddressConverter.class,
+            description = "The local address for other members, such as 0.0.0.0:7101 (default: this node's entry in"
+                    + " --cluster, or else --advertise).")
+    private ClusterOption.@Nullable Address listen;
+
+    @Option(
+            names = "--no-format",
+            description = "Refuse a data directory without a log, even with --join or --rejoin. Set this after the"
+                    + " first start, so that a node without its disk does not start empty.")
+    private boolean noFormat;
+
+    ClusterOption.Address listenAddressOr(ClusterOption.Address ownEntry) {
+        return listen == null ? ownEntry : listen;
+    }
+
+    NettyTransportBuilder applyTo(NettyTransportBuilder transport) {
+        return listen == null ? transport : transport.bind(listen.host(), listen.port());
+    }
+
+    boolean mayFormat() {
+        return !noFormat;
+    }
+
+    /** Enforces {@code --no-format}. Call this before anything creates the directory. */
+    void checkDirectory(Path data, boolean isUnformatted) throws LastingFailure {
+        if (noFormat && isUnformatted) {
+            throw new LastingFailure("--data: " + data + " holds no log, and --no-format is set. Mount the disk. If"
+                    + " it is lost, start once with --rejoin and without --no-format");
+        }
+    }
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.cli.OptionRange;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** The options of {@code server} for writing and fetching snapshots. */
+final class KvSnapshotOptions {
+
+    private static final long BYTES_LIMIT = 1L << 50;
+
+    @Option(
+            names = "--snapshot-rate",
+            paramLabel = "BYTES",
+            defaultValue = "0",
+            description = "Maximum rate for fetching a snapshot, in bytes per second"
+                    + " (default: ${DEFAULT-VALUE}, unlimited).")
+    private long snapshotRate;
+
+    @Option(
+            names = "--snapshot-write-percent",
+            paramLabel = "N",
+            defaultValue = "25",
+            description = "Maximum share of time spent writing a snapshot, in percent"
+                    + " (default: ${DEFAULT-VALUE}; 100: no pauses).")
+    private int snapshotWritePercent;
+
+    @Option(
+            names = "--snapshot-retained",
+            paramLabel = "BYTES",
+            defaultValue = "1073741824",
+            description = "Maximum bytes of log kept for a node that is fetching a snapshot"
+                    + " (default: ${DEFAULT-VALUE}).")
+    private long snapshotRetained;
+
+    void validate(CommandLine command) {
+        OptionRange.require(command, "--snapshot-rate", snapshotRate, 0, BYTES_LIMIT);
+        OptionRange.require(command, "--snapshot-write-percent", snapshotWritePercent, 1, 100);
+        OptionRange.require(command, "--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);
+    }
+
+    KvServer.SnapshotSettings settings(long everyBytes) {
+        return new KvServer.SnapshotSettings(everyBytes, snapshotRate, snapshotWritePercent, snapshotRetained);
+    }
+}
