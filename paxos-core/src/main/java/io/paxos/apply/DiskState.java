@@ -9,6 +9,7 @@ import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotWriter;
 import io.paxos.snapshot.WriteThrottle;
+import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
 import java.io.IOException;
@@ -223,7 +224,7 @@ public final class DiskState {
                         flush.request().founding(), flush.history(), base.slot(), base.agreedTimeMillis(), 0)
                 .withArchive(true);
         try (StoreDirectory.Checkpoint checkpoint = store.checkpoint(() -> requireCopyable(base, directory))) {
-            requireSpace(directory, checkpoint.bytes());
+            requireSpace(directory.usableBytes(), directory.toString(), checkpoint.bytes());
             try (SnapshotWriter writer = files.store().create(meta, base.tables(), untilStop(throttle))) {
                 checkpoint.packTo(writer.state());
                 return writer.finish();
@@ -255,11 +256,12 @@ public final class DiskState {
         if (baseSlot != base.slot()) {
             throw new IOException("a received snapshot has replaced the store");
         }
-        requireSpace(directory, store.estimateBytes());
+        long bytes = store.estimateBytes();
+        requireSpace(directory.usableBytes(), directory.toString(), bytes);
+        requireSpace(application.tree().usableBytes(), application.tree().describe(DirectoryTree.ROOT), bytes);
     }
 
-    private static void requireSpace(Storage directory, long bytes) throws IOException {
-        long usableBytes = directory.usableBytes();
+    private static void requireSpace(long usableBytes, String directory, long bytes) throws IOException {
         long neededBytes = bytes + Math.min(bytes, FREE_BYTES_MIN);
         if (usableBytes > 0 && usableBytes < neededBytes) {
             throw new IOException("a copy of the store needs " + neededBytes + " free bytes in " + directory

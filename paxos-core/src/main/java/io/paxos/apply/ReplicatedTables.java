@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Used only by the applying thread.
  */
 final class ReplicatedTables {
+    /** A buffer that fits at once avoids copies of up to 32 MiB of results. */
+    private static final int ENTRY_BYTES_ESTIMATE = 128;
+
     final SessionTable sessions;
     final NodeProcesses processes;
 
@@ -50,7 +53,8 @@ final class ReplicatedTables {
     }
 
     byte[] encode() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        ByteArrayOutputStream bytes =
+                new ByteArrayOutputStream((int) sessions.resultBytes() + ENTRY_BYTES_ESTIMATE * (sessions.size() + 16));
         DataOutputStream out = new DataOutputStream(bytes);
         try {
             if (members != null) {

@@ -119,11 +119,9 @@ final class ResultBatches {
         if (slots.isEmpty()) {
             return;
         }
-        ByteBuffer batch = ByteBuffer.allocate(batchBytes);
-        slots.forEach(stored -> stored.encode(batch));
         long lastSlot = slots.get(slots.size() - 1).slot();
         try {
-            metadata.commitBatch(founding.get(), lastSlot, batch.array());
+            metadata.commitBatch(founding.get(), slots);
         } catch (IOException failed) {
             throw new StoreFailedException("commit", lastSlot, failed);
         }

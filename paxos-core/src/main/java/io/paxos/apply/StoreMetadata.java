@@ -2,12 +2,11 @@
 package io.paxos.apply;
 
 import io.paxos.model.FoundingId;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -67,9 +66,13 @@ final class StoreMetadata {
     }
 
     /** Commits the open transaction, with the result batch of its slots. */
-    void commitBatch(FoundingId founding, long lastSlot, byte[] batch) throws IOException {
+    void commitBatch(FoundingId founding, List<StoredSlot> slots) throws IOException {
+        long lastSlot = slots.get(slots.size() - 1).slot();
+        ByteBuffer batch =
+                newValue(slots.stream().mapToInt(StoredSlot::encodedLength).sum());
+        slots.forEach(stored -> stored.encode(batch));
         TreeMap<Long, byte[]> changes = new TreeMap<>();
-        put(changes, head.nextBatch(), ByteBuffer.wrap(batch));
+        put(changes, head.nextBatch(), batch);
         commit(
                 changes,
                 new StoreHead(
@@ -93,15 +96,19 @@ final class StoreMetadata {
 
     /** Commits the open transaction, with a new base. The store's slot rises to the base, and never falls. */
     void commitBase(FoundingId founding, StoreBase base) throws IOException {
-        ByteBuffer content = ByteBuffer.allocate(Long.BYTES + base.tables().length)
-                .putLong(base.agreedTimeMillis())
-                .put(base.tables());
         TreeMap<Long, byte[]> changes = new TreeMap<>();
+        ByteBuffer tables = ByteBuffer.wrap(base.tables());
         int pieces = 0;
-        for (int from = 0; from < content.capacity(); from += PIECE_BYTES_MAX) {
-            pieces++;
-            put(changes, -pieces, content.slice(from, Math.min(PIECE_BYTES_MAX, content.capacity() - from)));
-        }
+        do {
+            int timeBytes = pieces == 0 ? Long.BYTES : 0;
+            int length = Math.min(PIECE_BYTES_MAX - timeBytes, tables.remaining());
+            ByteBuffer piece = newValue(timeBytes + length);
+            if (pieces++ == 0) {
+                piece.putLong(base.agreedTimeMillis());
+            }
+            put(changes, -pieces, piece.put(base.tables(), tables.position(), length));
+            tables.position(tables.position() + length);
+        } while (tables.hasRemaining());
         for (long unused = pieces + 1L; unused <= head.basePieces(); unused++) {
             changes.put(-unused, DELETED);
         }
@@ -113,19 +120,22 @@ final class StoreMetadata {
     }
 
     private void commit(Map<Long, byte[]> changes, StoreHead next) throws IOException {
-        put(changes, HEAD_KEY, ByteBuffer.wrap(next.encode()));
+        byte[] encoded = next.encode();
+        put(changes, HEAD_KEY, newValue(encoded.length).put(encoded));
         store.commit(Collections.unmodifiableMap(changes));
         head = next;
     }
 
-    private static void put(Map<Long, byte[]> changes, long key, ByteBuffer content) {
-        int checksum = checksumOf(key, content);
-        changes.put(
-                key,
-                ByteBuffer.allocate(content.remaining() + Integer.BYTES)
-                        .put(content)
-                        .putInt(checksum)
-                        .array());
+    /** Returns a buffer with space for the checksum, so that large content is not copied again. */
+    private static ByteBuffer newValue(int contentBytes) {
+        return ByteBuffer.allocate(contentBytes + Integer.BYTES);
+    }
+
+    /** @param value from {@link #newValue}, and filled with its content */
+    @SuppressWarnings("ByteBufferBackingArray") // newValue has allocated it
+    private static void put(Map<Long, byte[]> changes, long key, ByteBuffer value) {
+        value.putInt(checksumOf(key, value.duplicate().flip()));
+        changes.put(key, value.array());
     }
 
     private static int checksumOf(long key, ByteBuffer content) {
@@ -141,13 +151,18 @@ final class StoreMetadata {
         if (head.basePieces() == 0) {
             return new StoreBase(0, 0, new byte[0], head.batchAfterBase());
         }
-        ByteArrayOutputStream pieces = new ByteArrayOutputStream();
+        List<ByteBuffer> pieces = new ArrayList<>();
         for (long piece = 1; piece <= head.basePieces(); piece++) {
-            ByteBuffer content = read(store, -piece);
-            pieces.write(content.array(), content.arrayOffset(), content.limit());
+            pieces.add(read(store, -piece));
         }
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(pieces.toByteArray()));
-        return new StoreBase(head.baseSlot(), in.readLong(), in.readAllBytes(), head.batchAfterBase());
+        if (pieces.get(0).remaining() < Long.BYTES) {
+            throw new IOException(store + " has a malformed base; move it away, and the node fetches the state");
+        }
+        long agreedTimeMillis = pieces.get(0).getLong();
+        ByteBuffer tables = ByteBuffer.allocate(
+                pieces.stream().mapToInt(ByteBuffer::remaining).sum());
+        pieces.forEach(tables::put);
+        return new StoreBase(head.baseSlot(), agreedTimeMillis, tables.array(), head.batchAfterBase());
     }
 
     ByteBuffer readBatch(long number) throws IOException {

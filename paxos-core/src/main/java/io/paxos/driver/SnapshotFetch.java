@@ -70,8 +70,8 @@ final class SnapshotFetch {
     /** The order that the source has not finished, or null. */
     private @Nullable SnapshotOrder order;
 
-    /** When the source last confirmed the order, or when it was first sent. */
-    private long orderConfirmedMillis;
+    /** When the node gives up on the order. A source that has confirmed it gets longer than one that may be dead. */
+    private long orderDeadlineMillis;
 
     private final SnapshotPorts ports;
     private final BiConsumer<NodeId, Message> send;
@@ -269,7 +269,7 @@ final class SnapshotFetch {
         nonce = newNonce();
         sourceAskedAtMillis = nowMillis;
         order = id.isNone() && takesOrders.test(target) ? new SnapshotOrder(nonce, floor) : null;
-        orderConfirmedMillis = nowMillis;
+        orderDeadlineMillis = nowMillis + timeoutMillis;
         long offset = id.isNone() && wantsOldest ? floor : stored;
         send.accept(target, order != null ? order : new SnapshotRequest(nonce, id, offset, options.pieceBytes()));
     }
@@ -277,7 +277,7 @@ final class SnapshotFetch {
     /** Records that the source still packs the ordered snapshot. */
     void onPending(NodeId from, long orderNonce, long nowMillis) {
         if (state == State.ASKING && from.equals(source) && orderNonce == nonce) {
-            orderConfirmedMillis = nowMillis;
+            orderDeadlineMillis = nowMillis + 4 * timeoutMillis;
         }
     }
 
@@ -455,7 +455,7 @@ final class SnapshotFetch {
         if (state == State.ASKING || state == State.NONE) {
             failedAttempts = nowMillis - sourceAskedAtMillis >= timeoutMillis ? 0 : failedAttempts;
         }
-        if (state == State.ASKING && order != null && nowMillis - orderConfirmedMillis < 4 * timeoutMillis) {
+        if (state == State.ASKING && order != null && nowMillis < orderDeadlineMillis) {
             repeatOrderIfDue(order, nowMillis);
         } else if (state == State.ASKING
                 && nowMillis - sourceAskedAtMillis >= timeoutMillis

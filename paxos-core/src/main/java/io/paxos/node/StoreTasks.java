@@ -152,6 +152,9 @@ final class StoreTasks {
         files.store().deleteUpTo(state.baseSlot());
         try {
             files.store().deletePartUpTo(state.baseSlot());
+            if (state.baseSlot() > 0) { // otherwise the damaged file may be all that remains of the state
+                files.store().deleteDamaged();
+            }
         } catch (IOException unlisted) {
             return; // the next expiry tries again
         }

@@ -351,6 +351,11 @@ public final class SnapshotStore {
         }
     }
 
+    /** Deletes a copy of a store that failed verification. It is too large to keep for diagnosis. */
+    public void deleteDamaged() throws SnapshotException {
+        list().stream().filter(SnapshotFileNames::isDamaged).forEach(this::deleteLeftover);
+    }
+
     /** Deletes an abandoned transfer that a store has overtaken. Call it on the thread of {@link #receive}. */
     public void deletePartUpTo(long slot) throws SnapshotException {
         if (incoming == null || !incoming.isOpen()) {

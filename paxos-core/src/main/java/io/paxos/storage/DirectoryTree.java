@@ -25,6 +25,11 @@ public interface DirectoryTree {
      */
     List<String> list(String directory) throws IOException;
 
+    /** Returns the free space of the tree's file system, or 0 if unknown. */
+    default long usableBytes() throws IOException {
+        return 0;
+    }
+
     /** Returns the approximate size of the files below a directory, or 0 if unknown. They may change meanwhile. */
     default long estimateBytes(String directory) throws IOException {
         return 0;

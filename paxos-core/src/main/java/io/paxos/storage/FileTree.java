@@ -4,6 +4,7 @@ package io.paxos.storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -66,6 +67,13 @@ public final class FileTree implements DirectoryTree {
                 throw new IOException(entry + " is neither a regular file nor a directory");
             }
         }
+    }
+
+    @Override
+    public long usableBytes() {
+        return root.getFileSystem().equals(FileSystems.getDefault())
+                ? root.toFile().getUsableSpace()
+                : 0;
     }
 
     /** Opens no file, because closing it would release the store's POSIX locks. */

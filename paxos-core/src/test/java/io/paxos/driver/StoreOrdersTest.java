@@ -52,11 +52,19 @@ class StoreOrdersTest {
     }
 
     @Test
-    void nextMemberIsAskedAfterFourTimeoutsWithoutAConfirmationOfThisOrder() {
+    void nextMemberIsAskedAfterOneTimeoutWithoutAConfirmationOfThisOrder() {
         fetch.onSnapshotNeeded(N1, 25, 3, 0);
+        fetch.onPending(N1, nonces.get(0) + 1, 1);
+        fetch.onPending(N2, nonces.get(0), 1);
+        fetch.onTime(TIMEOUT_MILLIS);
+        assertEquals(List.of("n1 order 25", "n2 request"), sent);
+    }
+
+    @Test
+    void sourceThatHasConfirmedGetsFourTimeouts() {
+        fetch.onSnapshotNeeded(N1, 25, 3, 0);
+        fetch.onPending(N1, nonces.get(0), 0);
         for (long now = TIMEOUT_MILLIS; now <= 4 * TIMEOUT_MILLIS; now += TIMEOUT_MILLIS) {
-            fetch.onPending(N1, nonces.get(0) + 1, now);
-            fetch.onPending(N2, nonces.get(0), now);
             fetch.onTime(now);
         }
         assertEquals(List.of("n1 order 25", "n1 order 25", "n1 order 25", "n1 order 25", "n2 request"), sent);
