@@ -6,7 +6,19 @@ package io.paxos.protocol;
  * either direction can then be late, so a missing answer proves neither a loss nor a failure.
  *
  * <p>A fixed timeout cannot replace this signal. If a page takes longer than the timeout, each repeated request queues
- * another page, and no answer ever arrives in time. Not thread-safe.
+ * another page, and no answer ever arrives in time. The receiver notifies the sender with {@code Receiving}.
+ * <pre>
+ *   node                     waits for                    and does not
+ *   candidate                a page of promise or prefix  give up, or ask again
+ *   voter that has promised  the candidate                canvass, or grant a canvass
+ *   follower                 a leader that had a quorum   canvass, grant a canvass, or forward large commands again
+ *   leader                   acknowledgements and votes   resign, or resend accepts without a sign of their loss
+ *   lagging node             a page or a snapshot piece   ask again, or change the source
+ * </pre>
+ *
+ * <p>Longer timeouts would slow every failover. Only the receiver can distinguish a slow link from a dead one.
+ *
+ * <p>Not thread-safe.
  */
 public final class Backlog {
     /** Longest silence that a backlog excuses. Other traffic can keep a link busy although a message was lost. */

@@ -12,8 +12,8 @@ import io.paxos.model.Membership;
  * must not propose there.
  *
  * <p>The ballot stays invalid if A, B and C return in slot 28. Their promises say nothing about the slots that D, E and
- * F decided, and B's ballot may be higher than theirs. So the scope compares {@linkplain Memberships#epochOf epochs},
- * not voters.
+ * F decided, and B's ballot may be higher than theirs. A later phase 1 could then prefer B's value to a chosen one.
+ * So the scope compares {@linkplain Memberships#epochOf epochs}, not voters.
  */
 final class BallotScope {
     /**

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>An offer (Raft: TimeoutNow) is only a hint. Its receiver prepares a ballot of its own, which acceptors treat like
- * any higher ballot. A late, duplicated or forged offer costs an election at worst.
+ * any higher ballot. A late, duplicated or forged offer costs an election at worst. Passing on the leader's
+ * ballot instead would let two proposers use it.
  *
  * <p>An offer cannot be withdrawn: B may have accepted it and received C's promise before leader A notices. So A does
  * not answer a rejection with a higher ballot, as a leader normally does. Its successor probably caused the rejection.

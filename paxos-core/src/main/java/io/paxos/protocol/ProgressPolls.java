@@ -15,6 +15,8 @@ import java.util.function.Predicate;
  * The leader's view of what the members hold on disk. It polls them once per heartbeat interval, but only while a
  * membership change is requested or in progress. A member counts as reachable for one election timeout after its
  * report. A <em>prefix</em> is a commit index: the slot up to which a member knows all chosen values.
+ *
+ * <p>A report with every heartbeat would be simpler, but a stable cluster should send nothing extra.
  */
 final class ProgressPolls {
     private record Report(DurableProgress progress, long receivedMillis) {}

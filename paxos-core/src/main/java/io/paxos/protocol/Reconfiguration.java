@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  *                  propose MEMBERSHIP_COMPLETE ─────────────────────▶ complete
  * </pre>
  *
+ * <p>Both quorums of the resulting voters must have caught up. Otherwise A and B could remove B while C fetches a
+ * snapshot. C's promise would be late, and C would soon cast no more votes.
+ *
+ * <p>A removed node may miss the change. When it canvasses, it receives a longer prefix, which contains its removal.
+ *
  * <p>The {@link MembershipHistory} holds this state, so any leader can finish a change. Requests are not stored. The
  * requesting node repeats its request, and the leader checks it each time.
  */

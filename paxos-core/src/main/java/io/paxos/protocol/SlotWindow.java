@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <em>recovered</em> values: those that phase 1 requires in the slots of earlier leaders. Then proposes batches of
  * queued commands.
  *
+ * <p>With several open slots, sending and forcing overlap. A single slot would save processor time, but commands would
+ * wait for it.
+ *
  * <p>The local acceptor votes in the same step, but its vote counts only after the force (fsync). The followers may
  * vote earlier, because they do not depend on the leader's disk.
  */

@@ -6,7 +6,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Lets one thread at a time run the core, which is the protocol logic in {@link CoreLoop}. Besides the dedicated core
  * thread, a thread that has just queued an input may run it. Such a <i>borrowed</i> thread saves two thread switches
- * per command and node. With few processors, these switches cost more than the work itself.
+ * per command and node. With few processors, these switches cost more than the work itself. Spinning is no
+ * alternative, because small machines have no idle processor.
  *
  * <p>No input is missed, because a thread checks the inbox again after it releases the lock. After a few iterations, a
  * borrowed thread leaves the remaining work to the core thread.

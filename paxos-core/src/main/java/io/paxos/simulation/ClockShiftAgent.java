@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The agent that gives a JVM of {@link OtherJvms} another date. It redirects clock calls to {@link ShiftedClock}, in
  * the user's classes and in the JDK's date classes. The JDK's own timeouts keep the real clock.
+ *
+ * <p>Unlike {@code libfaketime}, an agent needs no native code.
  */
 final class ClockShiftAgent {
 

@@ -70,9 +70,9 @@ final class RecoveryTableTest {
 
     @Test
     void theDocumentedTableIsThisOne() throws IOException {
-        String page = Files.readString(Path.of("../docs/durability.md"));
+        String page = Files.readString(Path.of("../docs/log-format.md"));
         assertTrue(
                 page.contains(RecoveryTableMarkdown.render()),
-                () -> "docs/durability.md has to contain:\n" + RecoveryTableMarkdown.render());
+                () -> "docs/log-format.md has to contain:\n" + RecoveryTableMarkdown.render());
     }
 }

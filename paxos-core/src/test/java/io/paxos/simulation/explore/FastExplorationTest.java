@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Explores every reachable state of small Fast Paxos groups. */
+/**
+ * Explores every reachable state of small Fast Paxos groups. The search with five acceptors, two clients, a fast and a
+ * classic ballot omits delayed writes, refusals and notices.
+ */
 class FastExplorationTest {
 
     private static final QuorumSystem MAJORITY = new QuorumSystem.Majority();

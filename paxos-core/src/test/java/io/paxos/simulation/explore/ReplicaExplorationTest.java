@@ -17,6 +17,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Runs the real {@code Replica} in every interleaving that {@link ReplicaModel} allows, and prints the number of
  * states. {@link ExploreBounds} describes how to explore more.
+ *
+ * <p>The complete searches have three nodes with two ballots, two slots or a crash. They omit heartbeats, pre-votes,
+ * refusals and forwarding.
  */
 class ReplicaExplorationTest {
     private static final QuorumSystem MAJORITY = new QuorumSystem.Majority();
