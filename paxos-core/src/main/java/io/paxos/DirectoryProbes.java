@@ -26,9 +26,18 @@ final class DirectoryProbes {
         return new FileTree(PathCheck.locate(directory).resolve(StoreArchive.STORE_DIRECTORY));
     }
 
+    /** @throws IOException if a symbolic link hides the store, or would be replaced with it */
     static boolean hasStore(Path directory) throws IOException {
-        return Files.isDirectory(storesIn(directory).resolve(DirectoryTree.ROOT))
-                && storesIn(directory).exists(StoreArchive.CURRENT);
+        FileTree stores = storesIn(directory);
+        Path root = stores.resolve(DirectoryTree.ROOT);
+        if (Files.isSymbolicLink(root) && !Files.exists(root)) {
+            throw new IOException(root + " is a link to a missing directory; mount the store's disk");
+        }
+        if (Files.isSymbolicLink(stores.resolve(StoreArchive.CURRENT))) {
+            throw new IOException(stores.describe(StoreArchive.CURRENT) + " is a link, and the node must be able to"
+                    + " replace it; link " + root + " instead");
+        }
+        return Files.isDirectory(root) && stores.exists(StoreArchive.CURRENT);
     }
 
     /** Returns a function that measures the usable space with one system call. */

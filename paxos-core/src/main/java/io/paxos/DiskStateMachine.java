@@ -58,6 +58,9 @@ public interface DiskStateMachine extends StateMachine {
      * Copies the store for another member or a backup. The copy holds the state and the metadata of one commit, which
      * must not precede this call. Hard links are fine if the linked files never change.
      *
+     * <p>Verify the store's checksums, if it has any. The node cannot see damage within the files, and would pass it on
+     * to other members and to backups.
+     *
      * @param emptyDirectory exists, on the file system of the store. Receives regular files and subdirectories that
      *     {@link #open} accepts. The node deletes them later
      */

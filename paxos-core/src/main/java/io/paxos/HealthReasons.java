@@ -118,13 +118,14 @@ final class HealthReasons {
                     + " was lost here to damage, and no other member has sent it yet; nothing"
                     + " above it can be applied";
         }
-        if (status.applied() < status.floor() || status.snapshotProgress().isPresent()) {
+        if (status.applied() < status.floor() || status.isFetching()) {
             return "the local log begins after slot " + status.floor() + ", and the state machine is at slot "
                     + status.applied() + ": "
                     + status.snapshotProgress()
                             .map(progress -> progress.storedBytes() + " of " + progress.bytes()
                                     + " bytes of a snapshot came from " + progress.from())
-                            .orElse("waiting for a snapshot from another member");
+                            .orElse("waiting for a snapshot from another member. If the others have their state on"
+                                    + " disk, this node needs a store too");
         }
         if (status.leader().isEmpty()) {
             return describeMissingLeader(cluster, unreachable);

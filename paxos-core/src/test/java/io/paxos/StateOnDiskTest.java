@@ -184,6 +184,16 @@ class StateOnDiskTest {
                     "current cannot be opened: java.io.IOException: input/output error in open", cluster, unopened);
             assertEquals(List.of("open"), unopened.calls);
 
+            Path stores = cluster.directory(1).resolve("store");
+            Path volume = Files.move(stores, stores.resolveSibling("volume"));
+            Files.createSymbolicLink(stores, scratch.resolve("unmounted"));
+            assertRefused("is a link to a missing directory", cluster, new SumStore.InMemory());
+            Files.delete(stores);
+            Files.createSymbolicLink(Files.createDirectory(stores).resolve("current"), volume.resolve("current"));
+            assertRefused("current is a link", cluster, new SumStore());
+            Files.delete(stores.resolve("current"));
+            Files.move(volume.resolve("current"), stores.resolve("current"));
+
             Files.delete(cluster.directory(1).resolve("identity"));
             assertRefused("holds a store, but no log", cluster, new SumStore());
         }
@@ -207,6 +217,24 @@ class StateOnDiskTest {
                 add(migrated, 3);
                 cluster.awaitEqualState();
             }
+        }
+    }
+
+    @Test
+    void memberInMemoryNamesWhatItWaitsFor() {
+        try (TestCluster<StateMachine> cluster = TestCluster.<StateMachine>builder(SumStore::new)
+                .configure(node -> node.snapshotEverySlots(10).logRetainedBytes(0))
+                .start()) {
+            cluster.stop(cluster.node(3));
+            cluster.nodes().forEach(node -> addUntilTrimmed(node, 0));
+            PaxosNode joining = cluster.start(4, new SumStore.InMemory(), builder -> {});
+            var unused = cluster.leader()
+                    .changeMembership(
+                            MembershipChange.from(cluster.leader().status().membership())
+                                    .add(new NodeId(4)),
+                            TIMEOUT);
+            cluster.await(
+                    "the reason", () -> joining.health().reasons().toString().contains("needs a store too"));
         }
     }
 

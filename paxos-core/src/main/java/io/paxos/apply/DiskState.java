@@ -222,7 +222,7 @@ public final class DiskState {
         StoreBase base = flush.base();
         SnapshotMeta meta = SnapshotFiles.metaOf(
                         flush.request().founding(), flush.history(), base.slot(), base.agreedTimeMillis(), 0)
-                .withArchive(true);
+                .withArchiveOf(founding);
         try (StoreDirectory.Checkpoint checkpoint = store.checkpoint(() -> requireCopyable(base, directory))) {
             requireSpace(directory.usableBytes(), directory.toString(), checkpoint.bytes());
             try (SnapshotWriter writer = files.store().create(meta, base.tables(), untilStop(throttle))) {

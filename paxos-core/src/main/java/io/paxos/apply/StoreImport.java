@@ -33,13 +33,16 @@ final class StoreImport {
 
     void run() throws IOException {
         StoreMetadata metadata = meta.isArchive() ? StoreMetadata.load(store) : StoreMetadata.ofEmpty(store);
+        if (metadata.head().slot() > 0 && !metadata.head().founding().equals(meta.storeFounding())) {
+            throw new IOException("the store in snapshot " + reader.id() + " belongs to another cluster than its log;"
+                    + " mount the survivor's own store, and restore again");
+        }
         if (meta.isRestored()) {
             importOldCluster(metadata);
         } else if (!meta.isArchive()) {
             restoreState();
             metadata.commitBase(meta.founding(), baseOf(metadata, meta.agreedTimeMillis(), reader.sessions()));
-        } else if (metadata.head().baseSlot() != meta.slot()
-                || !metadata.head().founding().equals(meta.founding())) {
+        } else if (metadata.head().baseSlot() != meta.slot()) {
             throw new IOException("snapshot " + reader.id() + " holds a store whose base is at slot "
                     + metadata.head().baseSlot() + "; a checkpoint must include all earlier commits");
         }
@@ -67,7 +70,7 @@ final class StoreImport {
         long storeSlot = meta.isArchive() ? metadata.head().slot() : meta.stateSlot();
         if (storeSlot < meta.stateSlot() || storeSlot >= meta.slot()) {
             throw new IOException("the restored store is at slot " + storeSlot + ", but its log continues after slot "
-                    + meta.stateSlot() + "; restore from another survivor or a backup");
+                    + meta.stateSlot() + "; mount the survivor's store and restore again, or use a backup");
         }
         if (meta.isArchive()) {
             StoreBase base = metadata.readBase();

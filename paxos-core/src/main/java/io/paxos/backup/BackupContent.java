@@ -155,7 +155,7 @@ final class BackupContent implements Closeable {
                 owner.cluster(),
                 state.stateSlot(),
                 epochMillis,
-                state.isArchive());
+                state.storeFounding());
     }
 
     /** Verifies the snapshot. The log's values were verified when they were read. */
@@ -183,5 +183,10 @@ final class BackupContent implements Closeable {
             snapshot.close();
         }
         spool.close();
+    }
+
+    /** Returns whether the newest snapshot is below the floor, which is normal on a node with a store. */
+    boolean isLogTrimmedAfterSnapshot() {
+        return log != null && snapshot != null && newestSnapshotSlot == snapshotSlot() && log.floor() > snapshotSlot();
     }
 }

@@ -216,6 +216,10 @@ public final class BackupWriter {
             return shortfall + ", because the node has only voted and does not know the result;"
                     + " a restore from its directory includes the votes";
         }
+        if (content.isLogTrimmedAfterSnapshot()) {
+            return warnOrRefuse(shortfall + ", because the log is trimmed beyond the snapshot; take a new one with"
+                    + " --server or PaxosNode.snapshot()");
+        }
         shortfall += content.isLogReadable()
                 ? ", because slot " + (last + 1) + " is missing or damaged"
                 : ", because the log cannot be read: " + content.damage().get(0);

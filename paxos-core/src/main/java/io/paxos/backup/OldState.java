@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
+import io.paxos.model.FoundingId;
 import io.paxos.snapshot.SnapshotCopy;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotSource;
@@ -15,9 +16,11 @@ import java.util.function.LongConsumer;
  * @param slot the old log is needed after this slot
  * @param stateSlot see {@link SnapshotMeta#stateSlot}
  * @param agreedTimeMillis the old cluster's clock at {@code stateSlot}; 0 if unknown
+ * @param storeFounding see {@link SnapshotMeta#storeFounding}
  */
-record OldState(long slot, long stateSlot, long agreedTimeMillis, long bytes, boolean isArchive, Content content) {
-    static final OldState NONE = new OldState(0, 0, 0, 0, false, (copy, progress) -> {});
+record OldState(
+        long slot, long stateSlot, long agreedTimeMillis, long bytes, FoundingId storeFounding, Content content) {
+    static final OldState NONE = new OldState(0, 0, 0, 0, FoundingId.NONE, (copy, progress) -> {});
 
     @FunctionalInterface
     interface Content {
@@ -32,7 +35,7 @@ record OldState(long slot, long stateSlot, long agreedTimeMillis, long bytes, bo
                 meta.stateSlot(),
                 meta.agreedTimeMillis(),
                 snapshot.bytes(),
-                meta.isArchive(),
+                meta.storeFounding(),
                 snapshot::copyTo);
     }
 
@@ -40,14 +43,14 @@ record OldState(long slot, long stateSlot, long agreedTimeMillis, long bytes, bo
      * Takes the files of a store as they are. Only its state machine can read the store's slot, so the restore copies
      * all log after the floor. The new node skips the slots that the store includes.
      */
-    static OldState ofStore(DirectoryTree stores, long floor) throws IOException {
+    static OldState ofStore(DirectoryTree stores, FoundingId founding, long floor) throws IOException {
         long bytes = StoreArchive.bytesIn(stores, StoreArchive.CURRENT);
         return new OldState(
                 floor,
                 floor,
                 0,
                 bytes,
-                true,
+                founding,
                 (copy, progress) -> copy.appendArchive(stores, StoreArchive.CURRENT, progress));
     }
 }

@@ -122,11 +122,14 @@ public final class RestoreWriter {
             }
         }
         if (stores != null) {
-            return write(oldFounding.membership(), OldState.ofStore(stores, log.floor()), log, progress);
+            observer.warning("only the first start can check the store in " + source + "; keep the old directories");
+            return write(
+                    oldFounding.membership(), OldState.ofStore(stores, oldFounding.id(), log.floor()), log, progress);
         }
         if (log.chosenFrom(1).isEmpty() && log.voteIn(1) == null) {
             throw new IOException(source
-                    + " holds neither an intact snapshot nor the start of the log; use another survivor or a backup");
+                    + " holds neither an intact snapshot nor the start of the log; mount its store if it has"
+                    + " one, or use another survivor or a backup");
         }
         return write(oldFounding.membership(), OldState.NONE, log, progress);
     }
@@ -172,7 +175,7 @@ public final class RestoreWriter {
                 null,
                 state.stateSlot(),
                 0,
-                state.isArchive());
+                state.storeFounding());
         String name = SnapshotSource.fileOf(floor);
         try (RestoreDirectory directory = RestoreDirectory.begin(target);
                 OutputStream out = new StorageOutputStream(target.create(name))) {

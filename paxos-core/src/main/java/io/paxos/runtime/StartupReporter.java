@@ -41,7 +41,8 @@ final class StartupReporter {
         if (store.storeSlot() < floor) {
             LOG.warn(
                     "{}: the store is at slot {}, but the log is trimmed up to slot {}; fetching the state from another"
-                            + " member. If a newer store exists, stop the node and mount it as {}",
+                            + " member. If a newer store exists, stop the node, and mount its disk so that it"
+                            + " appears as {}",
                     node,
                     store.storeSlot(),
                     floor,

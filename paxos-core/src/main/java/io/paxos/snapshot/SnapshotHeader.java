@@ -52,6 +52,7 @@ final class SnapshotHeader {
             out.putLong(meta.stateSlot());
         }
         out.putLong(meta.backupEpochMillis()); // earlier releases write 0 here, and do not read it
+        out.putLong(meta.storeFounding().high()).putLong(meta.storeFounding().low());
         out.putInt(CRC_OFFSET, Crc32c.of(out, 0, CRC_OFFSET));
         return out.rewind();
     }
@@ -103,7 +104,7 @@ final class SnapshotHeader {
                     cluster,
                     stateSlot,
                     in.getLong(),
-                    (flags & FLAG_ARCHIVE) != 0);
+                    (flags & FLAG_ARCHIVE) != 0 ? new FoundingId(in.getLong(), in.getLong()) : FoundingId.NONE);
         } catch (CorruptValueException | IllegalArgumentException | BufferUnderflowException malformed) {
             throw SnapshotException.damaged(file, 0, "the header holds a field out of range: " + malformed);
         }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     {@code slot}, except in a {@linkplain #isRestored restored} snapshot
  * @param backupEpochMillis when the backup was written, in milliseconds since 1970; 0 if unknown, or if this is no
  *     backup
- * @param isArchive whether the state is a {@link StoreArchive}. Its store can hold slots after {@code stateSlot}
+ * @param storeFounding if the state is a {@link StoreArchive}, the cluster to which its store must belong; otherwise
+ *     {@link FoundingId#NONE}. The store can hold slots after {@code stateSlot}
  */
 public record SnapshotMeta(
         FoundingId founding,
@@ -34,7 +35,7 @@ public record SnapshotMeta(
         @Nullable ClusterId cluster,
         long stateSlot,
         long backupEpochMillis,
-        boolean isArchive) {
+        FoundingId storeFounding) {
 
     public SnapshotMeta {
         if (founding.isNone()) {
@@ -54,7 +55,7 @@ public record SnapshotMeta(
             @Nullable Membership pending,
             @Nullable ClusterId cluster,
             long stateSlot) {
-        this(founding, membership, slot, agreedTimeMillis, chain, pending, cluster, stateSlot, 0, false);
+        this(founding, membership, slot, agreedTimeMillis, chain, pending, cluster, stateSlot, 0, FoundingId.NONE);
     }
 
     /** Creates the metadata of a node's snapshot without a pending membership. */
@@ -74,7 +75,7 @@ public record SnapshotMeta(
                 cluster,
                 stateSlot,
                 backupEpochMillis,
-                isArchive);
+                storeFounding);
     }
 
     /** Returns a copy that names its cluster. */
@@ -89,11 +90,16 @@ public record SnapshotMeta(
                 name,
                 stateSlot,
                 backupEpochMillis,
-                isArchive);
+                storeFounding);
     }
 
-    /** Returns a copy with another kind of state. */
-    public SnapshotMeta withArchive(boolean archive) {
+    /** Returns whether the state consists of the files of a store. */
+    public boolean isArchive() {
+        return !storeFounding.isNone();
+    }
+
+    /** Returns a copy whose state is the store of that cluster. */
+    public SnapshotMeta withArchiveOf(FoundingId owner) {
         return new SnapshotMeta(
                 founding,
                 membership,
@@ -104,7 +110,7 @@ public record SnapshotMeta(
                 cluster,
                 stateSlot,
                 backupEpochMillis,
-                archive);
+                owner);
     }
 
     /**

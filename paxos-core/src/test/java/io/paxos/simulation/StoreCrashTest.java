@@ -2,6 +2,7 @@
 package io.paxos.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.apply.StoreFailedException;
@@ -177,16 +178,27 @@ class StoreCrashTest {
     void oldLogOfARestoreIsAppliedOnceDespiteACrash() throws IOException {
         Founding restored = StoreRig.founding(2);
         crashAtEachCall(
-                rig -> turnIntoRestore(rig, restored), rig -> rig.startWithoutKill(restored, 1_000, 1_000), rig -> {
+                rig -> turnIntoRestore(rig, StoreRig.FOUNDING, restored),
+                rig -> rig.startWithoutKill(restored, 1_000, 1_000),
+                rig -> {
                     assertEquals(1_000, rig.start(restored, 1_000, 1_000).slot());
                     assertEquals(11, rig.sum.value);
                     assertEquals(List.of(8L, 11L), List.of(rig.resultOf(9), rig.resultOf(12)));
                 });
     }
 
+    @Test
+    void restoredStoreOfAnotherClusterThanItsLogIsRefused() throws IOException {
+        StoreRig rig = StoreRig.withSlots(1, 3, 9);
+        turnIntoRestore(rig, StoreRig.founding(3), StoreRig.founding(2));
+        var refusal = assertThrows(IOException.class, () -> rig.start(StoreRig.founding(2), 1_000, 1_000));
+        assertTrue(refusal.getMessage().contains("belongs to another cluster than its log"), refusal.getMessage());
+    }
+
     /** Leaves only a snapshot with the node's store of slot 9, and the log from slot 3 to slot 12. */
-    private static void turnIntoRestore(StoreRig rig, Founding restored) throws IOException {
-        var meta = new SnapshotMeta(restored.id(), restored.membership(), 1_000, 0, 0, null, null, 2).withArchive(true);
+    private static void turnIntoRestore(StoreRig rig, Founding oldCluster, Founding restored) throws IOException {
+        var meta = new SnapshotMeta(restored.id(), restored.membership(), 1_000, 0, 0, null, null, 2)
+                .withArchiveOf(oldCluster.id());
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         SnapshotCopy copy = new SnapshotCopy(meta, file, "restored");
         copy.appendArchive(rig.disk.stores(), StoreArchive.CURRENT, bytes -> {});

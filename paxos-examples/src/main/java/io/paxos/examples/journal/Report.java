@@ -15,6 +15,9 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.SlotRange;
 import io.paxos.snapshot.SnapshotInspection;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -232,6 +235,11 @@ final class Report {
     }
 
     void printVerdict() {
+        Path store = inspection.directory().resolve("store");
+        if (Files.exists(store, LinkOption.NOFOLLOW_LINKS)) {
+            boolean exists = Files.isDirectory(store.resolve("current"));
+            inspection.print("store     %s", exists ? "not checked; only a start can read it" : "missing");
+        }
         inspection.print("verdict   %s", verdict());
         inspection.flushOutput();
     }

@@ -16,6 +16,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
@@ -33,11 +34,14 @@ final class RocksStore {
     /** A transaction keeps its native memory for the next one, unless it has exceeded this size. */
     private static final long RETAINED_BYTES_MAX = 8 << 20;
 
+    private static final long VERIFICATION_CACHE_BYTES = 8 << 20;
+
     /** The native objects of an open store. Using a closed one would crash the process. */
     private record Handles(RocksSettings settings, RocksDB db, ReadOptions reads, WriteOptions writes) {}
 
     private final long cacheBytes;
     private volatile @Nullable Handles handles;
+    private volatile @Nullable RocksDBException damage;
     private @Nullable WriteBatchWithIndex transaction;
     private long transactionBytes;
 
@@ -162,6 +166,10 @@ final class RocksStore {
 
     /** Applies the open transaction atomically, without making it durable. */
     void commit() throws IOException {
+        RocksDBException found = damage;
+        if (found != null) {
+            throw new IOException("the store is damaged, so replace it. RocksDB: " + found.getMessage(), found);
+        }
         Handles open = handles();
         try {
             open.db.write(open.writes, transaction());
@@ -199,13 +207,17 @@ final class RocksStore {
         }
     }
 
-    /** Flushes the store, and creates a copy from hard links. */
+    /** Flushes the store, and creates a copy from hard links. Reads all blocks, so that damage does not spread. */
     void checkpoint(Path emptyDirectory) throws IOException {
         Path staging = emptyDirectory.resolve("staging"); // RocksDB insists on creating the directory
         try (Checkpoint checkpoint = Checkpoint.create(handles().db)) {
             checkpoint.createCheckpoint(staging.toString());
+            try (RocksSettings settings = new RocksSettings(VERIFICATION_CACHE_BYTES);
+                    RocksDB copy = RocksDB.openReadOnly(settings.options(), staging.toString())) {
+                copy.verifyChecksum();
+            }
         } catch (RocksDBException failed) {
-            throw failure(failed);
+            throw readFailure(failed);
         }
         for (Path file : filesIn(staging)) {
             Files.move(file, emptyDirectory.resolve(staging.relativize(file)));
@@ -220,6 +232,7 @@ final class RocksStore {
             return;
         }
         handles = null;
+        damage = null;
         releaseTransaction();
         try {
             open.db.closeE();
@@ -242,8 +255,16 @@ final class RocksStore {
         return new IOException("RocksDB: " + cause.getMessage(), cause);
     }
 
-    private static UncheckedIOException uncheckedFailure(RocksDBException cause) {
-        IOException failure = failure(cause);
+    /** Remembers damage, because the node survives a failed query or checkpoint, but stops at a failed commit. */
+    private IOException readFailure(RocksDBException cause) {
+        if (cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption) {
+            damage = cause;
+        }
+        return failure(cause);
+    }
+
+    private UncheckedIOException uncheckedFailure(RocksDBException cause) {
+        IOException failure = readFailure(cause);
         return new UncheckedIOException(failure.getMessage(), failure);
     }
 }

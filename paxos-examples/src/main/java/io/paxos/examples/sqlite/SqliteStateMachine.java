@@ -16,11 +16,13 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a state machine's tables and the node's metadata in one SQLite database, and commits them together. */
 abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C, R, Q, A> implements DiskStateMachine {
     private static final String FILE = "state.db";
+    private static final Pattern TRANSACTION_CONTROL = Pattern.compile("(?i)\\b(PRAGMA|ROLLBACK|DEFERRED)\\b");
 
     private record Database(String url, Connection connection, FileChannel wal) {}
 
@@ -33,6 +35,12 @@ abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C, R, Q,
      */
     SqliteStateMachine(Codecs<C, R, Q, A> codecs, List<String> schema) {
         super(codecs);
+        for (String statement : schema) {
+            if (TRANSACTION_CONTROL.matcher(statement).find()) {
+                throw new IllegalArgumentException("the schema must not contain a pragma, or a constraint that rolls"
+                        + " back or is deferred, because a transaction holds many commands: " + statement);
+            }
+        }
         this.schema = schema;
     }
 
@@ -48,6 +56,7 @@ abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C, R, Q,
         try {
             run(connection, "PRAGMA journal_mode = WAL");
             run(connection, "PRAGMA synchronous = NORMAL"); // Commits skip fsync. OFF could corrupt the database.
+            run(connection, "PRAGMA foreign_keys = ON"); // Pragmas have no effect inside a transaction.
             connection.setAutoCommit(false);
             run(connection, "CREATE TABLE IF NOT EXISTS paxos(key INTEGER PRIMARY KEY, value BLOB NOT NULL)");
             for (String statement : schema) {

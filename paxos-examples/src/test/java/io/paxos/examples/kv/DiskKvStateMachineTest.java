@@ -174,8 +174,7 @@ class DiskKvStateMachineTest {
         assertEquals(files, StorePair.filesIn(pair.directory));
     }
 
-    @Test
-    void corruptBlockIsThrownByEveryKindOfAccess() throws IOException {
+    private void corruptBlocks() throws IOException {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 100; i < 200; i++) {
             byte[] value = new byte[4_000];
@@ -189,7 +188,28 @@ class DiskKvStateMachineTest {
         Arrays.fill(content, 100_000, 300_000, (byte) 0);
         Files.write(table, content);
         pair.disk.open(pair.directory);
+    }
 
+    @Test
+    void corruptBlockIsNotCopiedAndEndsAllCommits(@TempDir Path copy) throws IOException {
+        corruptBlocks();
+        IOException refusal = assertThrows(IOException.class, () -> pair.disk.checkpoint(copy));
+        assertTrue(refusal.getMessage().contains("checksum mismatch"), refusal.getMessage());
+        assertThrows(IOException.class, () -> pair.disk.commit(Map.of()));
+    }
+
+    @Test
+    void corruptBlockInAQueryEndsAllCommits() throws IOException {
+        corruptBlocks();
+        assertThrows(
+                UncheckedIOException.class,
+                () -> pair.disk.query(parse("GET k150").encode()));
+        assertThrows(IOException.class, () -> pair.disk.commit(Map.of()));
+    }
+
+    @Test
+    void corruptBlockIsThrownByEveryKindOfAccess() throws IOException {
+        corruptBlocks();
         for (String line : List.of("GET k150", "SET k150 1", "DEL k150", "INCR k150", "KEYS *")) {
             assertThrows(UncheckedIOException.class, () -> pair.disk.apply(pair.entryOf(parse(line))), line);
         }

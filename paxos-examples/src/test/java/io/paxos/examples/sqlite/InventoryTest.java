@@ -46,6 +46,25 @@ class InventoryTest {
     }
 
     @Test
+    void foreignKeysAreEnforced() throws Exception {
+        Inventory inventory = new Inventory();
+        inventory.open(directory);
+        assertEquals(1, inventory.sql("PRAGMA foreign_keys"));
+        inventory.close();
+    }
+
+    @Test
+    void constraintThatWouldUndoOtherCommandsIsRefused() {
+        List<String> schema = List.of("CREATE TABLE users(name TEXT UNIQUE on conflict rollback)");
+        assertThrows(IllegalArgumentException.class, () -> new SqliteStateMachine<>(Inventory.CODECS, schema) {
+            @Override
+            protected String execute(StockChange change, Entry entry) {
+                return "";
+            }
+        });
+    }
+
+    @Test
     @Tag("thorough")
     void passesTheWholeCheck() {
         CHECK.withSeeds(1, 20).assertGood();
