@@ -3,41 +3,49 @@ package io.paxos.session;
 
 import io.paxos.model.SessionId;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * The client sessions of a {@link SessionTable} by user, including closed ones that are still in the table. The table
  * updates it before any result is reported. Any thread may read it.
  */
 public final class SessionCensus {
-
-    private final Map<SessionUser, Set<SessionId>> sessionsByUser = new HashMap<>();
+    private final Map<SessionId, SessionUser> userBySession = new HashMap<>();
+    private final Map<SessionUser, Integer> countByUser = new HashMap<>();
 
     /** Creates a census without sessions. */
     public SessionCensus() {}
 
+    /** Returns the number of sessions of all users. */
+    public synchronized int size() {
+        return userBySession.size();
+    }
+
     /** Returns the number of the user's sessions. */
     public synchronized int count(SessionUser user) {
-        return sessionsByUser.getOrDefault(user, Set.of()).size();
+        return countByUser.getOrDefault(user, 0);
     }
 
     /** Returns whether the user has a session with this {@linkplain SessionUser#idInLog id in the log}. */
     public synchronized boolean contains(SessionUser user, SessionId session) {
-        return sessionsByUser.getOrDefault(user, Set.of()).contains(session);
+        return user.equals(userBySession.get(session));
+    }
+
+    /** Returns whether another user has a session with this id. A client can search for such a collision. */
+    public synchronized boolean isForeign(SessionUser user, SessionId session) {
+        return !userBySession.getOrDefault(session, user).equals(user);
     }
 
     synchronized void add(Session session) {
-        sessionsByUser
-                .computeIfAbsent(SessionUser.of(session.id, session.opening), user -> new HashSet<>())
-                .add(session.id);
+        SessionUser user = SessionUser.of(session.id, session.opening);
+        userBySession.put(session.id, user);
+        countByUser.merge(user, 1, Integer::sum);
     }
 
     synchronized void remove(Session session) {
-        sessionsByUser.computeIfPresent(SessionUser.of(session.id, session.opening), (user, sessions) -> {
-            sessions.remove(session.id);
-            return sessions.isEmpty() ? null : sessions;
-        });
+        SessionUser user = userBySession.remove(session.id);
+        if (user != null) {
+            countByUser.computeIfPresent(user, (each, count) -> count == 1 ? null : count - 1);
+        }
     }
 }

@@ -4,6 +4,7 @@ package io.paxos.session.client;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionOpening;
+import io.paxos.session.SessionUser;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,8 @@ final class SessionOpener {
         while (tag == 0) {
             tag = random.getAsLong();
         }
-        this.id = new SessionId(0, tag);
+        SessionId drawn = new SessionId(0, tag);
+        this.id = SessionUser.isReserved(drawn) ? new SessionId(0, tag ^ (1L << 56)) : drawn;
     }
 
     SessionId id() {

@@ -77,7 +77,9 @@ final class ClientSecurity implements AutoCloseable {
     /** Returns the limit of each user's sessions for {@code ONCE}, or null if the server has no users. */
     @Nullable
     SessionQuota newQuota(ClientGateway node) {
-        return users == null ? null : new SessionQuota(node::sessionCensus, userSessionsMax, System::nanoTime);
+        return users == null
+                ? null
+                : new SessionQuota(node::sessionCensus, userSessionsMax, OnceSessions.SESSIONS_MAX, System::nanoTime);
     }
 
     /** @throws IOException if the TLS files have become unusable since the server began to start */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.ClientGateway;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionUser;
 import java.nio.ByteBuffer;
@@ -29,6 +30,11 @@ record OnceName(SessionUser user, String client, SessionId session, long nonceHi
         long tag = hash.getLong();
         return new OnceName(
                 user, client, user.idInLog(new SessionId(0, tag == 0 ? 1 : tag)), hash.getLong(), hash.getLong());
+    }
+
+    /** Returns whether another user has a session with the id of this name. */
+    boolean isTaken(ClientGateway node) {
+        return SessionUser.isReserved(session) && node.sessionCensus().isForeign(user, session);
     }
 
     private static byte[] sha256(String text) {

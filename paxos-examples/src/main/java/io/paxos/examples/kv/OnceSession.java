@@ -291,6 +291,9 @@ final class OnceSession implements SessionReceiver {
     @Override
     public void attached(long reportedSequence, List<SessionResult> cached) {
         ownerThread.execute(() -> {
+            if (leaveIfTaken()) {
+                return;
+            }
             expectedSequence = reportedSequence;
             answers.clear();
             cached.forEach(result -> answers.put(result.sequence(), result));
@@ -313,7 +316,30 @@ final class OnceSession implements SessionReceiver {
 
     @Override
     public void results(List<SessionResult> results) {
-        ownerThread.execute(() -> results.forEach(this::onResult));
+        ownerThread.execute(() -> {
+            if (!leaveIfTaken()) {
+                results.forEach(this::onResult);
+            }
+        });
+    }
+
+    /** Fails all calls if the node's reports concern the session of another user. */
+    private boolean leaveIfTaken() {
+        if (!name.isTaken(gateway)) {
+            return false;
+        }
+        failPending(expectedSequence > OPENING ? OnceErrors::expiredWithUnknownOutcome : OnceErrors::notOpened);
+        failWaiting(OnceErrors::notOpened);
+        expectedSequence = OPENING;
+        answers.clear();
+        return true;
+    }
+
+    private void failWaiting(Function<OnceCommand, byte[]> errorReply) {
+        awaitingAttach.addAll(awaitingCatchUp);
+        awaitingCatchUp.clear();
+        awaitingAttach.forEach(call -> call.reply.complete(errorReply.apply(call.command)));
+        awaitingAttach.clear();
     }
 
     private void onResult(SessionResult result) {
@@ -386,10 +412,7 @@ final class OnceSession implements SessionReceiver {
         ownerThread.execute(() -> {
             expectedSequence = 0;
             failPending(OnceErrors::unknown);
-            awaitingAttach.addAll(awaitingCatchUp);
-            awaitingCatchUp.clear();
-            awaitingAttach.forEach(call -> call.reply.complete(OnceErrors.unknown(call.command)));
-            awaitingAttach.clear();
+            failWaiting(OnceErrors::unknown);
         });
     }
 }

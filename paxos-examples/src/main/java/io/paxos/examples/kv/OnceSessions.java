@@ -90,30 +90,29 @@ final class OnceSessions implements AutoCloseable {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         OnceSession.Call call = new OnceSession.Call(command, System.nanoTime() + commandTimeoutNanos, reply);
         try {
-            thread.execute(() -> {
-                sessionOf(new Key(command.user(), command.client())).onCall(call);
-                keepTicking();
-            });
+            thread.execute(() -> dispatch(call));
         } catch (RejectedExecutionException closed) {
             reply.complete(OnceErrors.unknown(command));
         }
         return reply;
     }
 
-    private OnceSession sessionOf(Key key) {
+    private void dispatch(OnceSession.Call call) {
+        Key key = new Key(call.command().user(), call.command().client());
         OnceSession known = sessions.get(key);
-        if (known != null) {
-            return known;
+        OnceName name = known == null ? OnceName.of(key.user(), key.client()) : known.name();
+        if (name.isTaken(gateway)) { // attaching would end the attachment of the other user
+            call.reply().complete(OnceErrors.notOpened(call.command()));
+            return;
         }
+        (known == null ? attach(key, name) : known).onCall(call);
+        keepTicking();
+    }
+
+    private OnceSession attach(Key key, OnceName name) {
         detachIdle();
         OnceSession fresh = new OnceSession(
-                OnceName.of(key.user(), key.client()),
-                sessionMillis,
-                gateway,
-                this::runOnSessionThread,
-                upToDate,
-                admission,
-                this::reserve);
+                name, sessionMillis, gateway, this::runOnSessionThread, upToDate, admission, this::reserve);
         sessions.put(key, fresh);
         fresh.attach();
         return fresh;

@@ -11,8 +11,14 @@ import io.paxos.ReadReceiver;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;
+import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import io.paxos.session.SessionCensus;
+import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.session.SessionTable;
+import io.paxos.session.SessionUser;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +26,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drives one session with the events that a node would send. */
 class OnceSessionTest {
 
     private final List<Command> sent = new ArrayList<>();
+    private final SessionTable table = new SessionTable();
 
     private final ClientGateway gateway = new ClientGateway() {
         @Override
@@ -54,6 +63,11 @@ class OnceSessionTest {
         }
 
         @Override
+        public SessionCensus sessionCensus() {
+            return table.census();
+        }
+
+        @Override
         public int readsMax() {
             return 1;
         }
@@ -80,7 +94,7 @@ class OnceSessionTest {
     };
 
     private final OnceSession session = new OnceSession(
-            OnceName.of("default", "c"),
+            OnceName.of("orders", "c"),
             1_000,
             gateway,
             Runnable::run,
@@ -115,5 +129,28 @@ class OnceSessionTest {
         session.attached(1, List.of());
         assertFalse(call(1).isDone());
         assertEquals("-GAP sequence 3 of client 'c', not applied: 2 is next\r\n", text(call(3)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportAboutTheSessionOfAnotherUserSendsNoCommand(boolean isSnapshot) {
+        session.attached(1, List.of());
+        CompletableFuture<byte[]> reply = call(1);
+        byte[] other = SessionUser.named("billing")
+                .openingInLog(SessionOpening.at(0, 1, 2, 1_000))
+                .encode();
+        table.judge(new Command(Command.Kind.SESSION_OPEN, session.name().session(), 1, 1, 1, other), 0);
+        List<SessionResult> results = List.of(table.applied(Position.FIRST, new byte[0]));
+
+        if (isSnapshot) {
+            session.attached(2, results);
+        } else {
+            session.results(results);
+        }
+
+        assertEquals(
+                List.of(Command.Kind.SESSION_OPEN),
+                sent.stream().map(Command::kind).toList());
+        assertTrue(text(reply).startsWith("-ERR the name 'c' cannot be used"), text(reply));
     }
 }

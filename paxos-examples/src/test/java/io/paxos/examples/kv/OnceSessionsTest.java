@@ -8,6 +8,9 @@ import io.paxos.ClientGateway;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.model.Command;
+import io.paxos.session.SessionOpening;
+import io.paxos.session.SessionUser;
 import io.paxos.testing.TestCluster;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -104,6 +107,33 @@ class OnceSessionsTest {
         assertTrue(refusal.startsWith("-OVERLOADED") && refusal.contains("one name per client"), refusal);
         assertEquals(":4", incremented(0, "known", 2));
         assertEquals(6, real.sessionCount());
+    }
+
+    /** Opens a session of the user billing under the id of another user's name, as if the hashes had collided. */
+    private void takeIdOf(OnceName name) {
+        SessionUser billing = SessionUser.named("billing");
+        byte[] payload =
+                billing.openingInLog(SessionOpening.at(0, 1, 2, 86_400_000)).encode();
+        ClientGateway node = cluster.node(1).clients();
+        cluster.await("the session is open", () -> {
+            node.submit(List.of(new Command(Command.Kind.SESSION_OPEN, name.session(), 1, 1, 1, payload)));
+            return node.sessionCensus().contains(billing, name.session());
+        });
+    }
+
+    @Test
+    void nameWhoseIdCollidesCannotUseTheSessionOfAnotherUser() throws Exception {
+        OnceCommand first = new OnceCommand("orders", "c", 1, KvCommand.add(KEY, 1));
+        OnceCommand second = new OnceCommand("orders", "c", 2, KvCommand.add(KEY, 1));
+        assertTrue(reply(sessions[0].submit(second)).startsWith("-EXPIRED"), "this attaches the name");
+
+        takeIdOf(OnceName.of("orders", "c"));
+
+        for (OnceSessions node : sessions) {
+            assertEquals(
+                    "-ERR the name 'c' cannot be used, not applied; choose another one", reply(node.submit(first)));
+        }
+        assertEquals(":1", incremented(0, "c", 1));
     }
 
     @Test

@@ -132,7 +132,8 @@ public final class NettyClientEndpointBuilder {
 
     /**
      * Sets how many sessions each user of a {@link #guard} may have in the cluster. A user that opens sessions through
-     * several nodes at once can exceed it by up to 4,096 for each further node. Range: 1 to 65,536. Default: 16,384.
+     * several nodes at once can exceed it somewhat. A user gets fewer if other users have filled much of the session
+     * table. Range: 1 to 65,536. Default: 16,384.
      */
     public NettyClientEndpointBuilder userSessionsMax(int sessions) {
         userSessionsMax = sessions;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.ClientGateway;
 import io.paxos.LogReader;
 import io.paxos.Outcome;
 import io.paxos.PaxosException;
@@ -39,6 +40,7 @@ import io.paxos.transport.netty.client.wire.ClientMessage.Welcome;
 import io.paxos.transport.netty.guard.ForeignProtocol;
 import io.paxos.transport.netty.tls.SampleCa;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -341,6 +343,77 @@ class LoginTest {
                 attachAndOpen(wireAs("default"), SessionUser.named("billing").idInLog(new SessionId(0, 8))));
     }
 
+    /** Opens a session of a user under any id, as if the hashes of two users had collided. */
+    private void plant(SessionUser user, SessionId inLog) {
+        byte[] payload =
+                user.openingInLog(SessionOpening.at(0, 1, 2, 86_400_000)).encode();
+        ClientGateway node = cluster.node(1).clients();
+        cluster.await("the session is open", () -> {
+            node.submit(List.of(new Command(Command.Kind.SESSION_OPEN, inLog, 1, 1, 1, payload)));
+            return node.sessionCensus().contains(user, inLog);
+        });
+    }
+
+    @Test
+    void collidingIdGivesNoAccessToAnOpenSession() throws IOException {
+        serveWithGuard();
+        plant(SessionUser.named("billing"), SessionUser.named("orders").idInLog(CHOSEN));
+        WireClient orders = wireAs("orders");
+
+        orders.send(new Attach(CHOSEN, 1));
+
+        assertEquals(1, orders.expect(Attached.class).due());
+        assertEquals(Status.EXPIRED, submit(orders, command(CHOSEN, 2)).status());
+    }
+
+    @Test
+    void attachmentEndsWhenAnotherUserOpensItsId() throws IOException {
+        serveWithGuard();
+        WireClient orders = wireAs("orders");
+        orders.send(new Attach(CHOSEN, 1));
+        orders.expect(Attached.class);
+
+        plant(SessionUser.named("billing"), SessionUser.named("orders").idInLog(CHOSEN));
+
+        assertEquals(CHOSEN, orders.expect(ClientMessage.Ended.class).session());
+    }
+
+    @Test
+    void commandForTheSessionOfAnotherUserEndsTheAttachmentBeforeAnyReport() throws IOException {
+        ClientGateway node = cluster.node(1).clients();
+        ClientGateway withoutReports = (ClientGateway) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClientGateway.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("attach") ? null : method.invoke(node, arguments));
+        serve(builder -> builder.gateway(withoutReports).guard(this::check));
+        WireClient orders = wireAs("orders");
+        orders.send(new Attach(CHOSEN, 1), new ClientMessage.Ping(1));
+        orders.expect(ClientMessage.Pong.class);
+        plant(SessionUser.named("billing"), SessionUser.named("orders").idInLog(CHOSEN));
+
+        orders.send(new Submit(List.of(command(CHOSEN, 2))));
+
+        orders.expect(ClientMessage.Ended.class);
+        serveWithGuard();
+        assertArrayEquals(ONE, connectAs("root").submitAndWait(ONE, TIMEOUT));
+    }
+
+    @Test
+    void reservedSessionFromBeforeTheUsersContinues() throws IOException {
+        SessionId reserved = new SessionId(0, 0xd5L << 56);
+        plant(SessionUser.DEFAULT, reserved);
+        rights.put("default", ClientRight.WRITE);
+        serveWithGuard();
+        WireClient older = wireAs("default");
+
+        older.send(new Attach(reserved, 1));
+
+        older.expect(Results.class);
+        assertEquals(2, older.expect(Attached.class).due());
+        assertArrayEquals(ONE, submit(older, command(reserved, 2)).result());
+    }
+
     @Test
     void userAtItsQuotaKeepsItsSessionsButOpensNoMore() throws IOException {
         serve(builder -> builder.guard(this::check).userSessionsMax(1));
@@ -405,6 +478,17 @@ class LoginTest {
                 new Refusal(Reason.CLOSING, "the check of the login took too long"),
                 wire(HELLO).expect(Refusal.class));
         never.complete(Optional.empty());
+    }
+
+    @Test
+    void errorInARecheckClosesTheConnection() throws IOException {
+        serve(builder -> builder.guard(login -> Optional.of(check(login).orElseThrow(AssertionError::new))));
+        WireClient client = wireAs("billing");
+
+        rights.remove("billing");
+        endpoint.recheckLogins();
+
+        assertEquals(Reason.CLOSING, client.expect(Refusal.class).reason());
     }
 
     @Test

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.ClientGateway;
+import io.paxos.session.SessionTable;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientLogin;
 import io.paxos.transport.netty.ClientRight;
@@ -29,7 +30,8 @@ public final class EndpointGuard {
     /** Creates no thread yet. */
     public EndpointGuard(ClientGuard guard, ClientGateway gateway, int userSessionsMax) {
         this.guard = guard;
-        this.quota = new SessionQuota(gateway::sessionCensus, userSessionsMax, System::nanoTime);
+        this.quota = new SessionQuota(
+                gateway::sessionCensus, userSessionsMax, SessionTable.CLIENT_SESSIONS_MAX, System::nanoTime);
         // A connection queues one task at a time, and closing it removes the task. That bounds the queue.
         this.pool = new ThreadPoolExecutor(
                 THREADS_MAX,

@@ -55,6 +55,8 @@ final class EndpointSession implements SessionReceiver {
     /** The highest command sequence number that was counted as in flight. A command at or below it is a resend. */
     private long lastCountedSequence;
 
+    private boolean isForbidden;
+
     private final RejectionFence fence = new RejectionFence();
 
     /** The sequence number of the session's next command to apply, according to the reports sent to the client. */
@@ -97,6 +99,16 @@ final class EndpointSession implements SessionReceiver {
         } catch (IllegalArgumentException malformed) {
             return sent; // the session table refuses it
         }
+    }
+
+    /** Reports the session as absent, without asking the node. None of its commands may enter the log. */
+    void forbid() {
+        isForbidden = true;
+        attached(1, List.of());
+    }
+
+    boolean isForbidden() {
+        return isForbidden;
     }
 
     /** Answers a command that does not enter the log. */

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
+import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.ClientRight;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * commands and results. Runs on the event loop.
  *
  * <p>The client and the log have different ids for the session of a named user; see {@link SessionUser}. Only this
- * class translates them, so a client cannot name the session of another user.
+ * class translates them, so a client cannot name the session of another user. It also checks the user of each session,
+ * because a client can search for an id whose hash collides.
  */
 final class EndpointSessions {
     private final EndpointContext endpoint;
@@ -74,8 +76,8 @@ final class EndpointSessions {
         EndpointSession session =
                 new EndpointSession(id, connection.login().user().idInLog(id), connection);
         sessions.put(id, session);
-        if (isForbidden(id)) {
-            session.attached(1, List.of());
+        if (mustForbid(session)) {
+            session.forbid();
             return null;
         }
         sessionsByIdInLog.put(session.idInLog(), session);
@@ -88,11 +90,35 @@ final class EndpointSessions {
     }
 
     /**
-     * Returns whether the default user has chosen an id that is reserved for named users. Such a session appears to
-     * have expired. A client of an older release that picks one at random thus picks another.
+     * Returns whether the session belongs to another user, or would lie in the range that is reserved for named users.
+     * Such a session appears to have expired, so the client picks another id. The default user keeps a reserved id that
+     * it had before the server had users.
      */
-    private boolean isForbidden(SessionId id) {
-        return endpoint.guard() != null && connection.login().user().isDefault() && SessionUser.isReserved(id);
+    private boolean mustForbid(EndpointSession session) {
+        if (!mayCollide(session)) {
+            return false;
+        }
+        SessionUser user = connection.login().user();
+        SessionCensus census = endpoint.gateway().sessionCensus();
+        return user.isDefault() ? !census.contains(user, session.idInLog()) : census.isForeign(user, session.idInLog());
+    }
+
+    private boolean mayCollide(EndpointSession session) {
+        return endpoint.guard() != null && SessionUser.isReserved(session.idInLog());
+    }
+
+    /** Ends the attachment if another user has opened a session with its id in the meantime. */
+    private boolean endIfForeign(EndpointSession session) {
+        boolean isForeign = mayCollide(session)
+                && !session.isForbidden()
+                && endpoint.gateway()
+                        .sessionCensus()
+                        .isForeign(connection.login().user(), session.idInLog());
+        if (isForeign) {
+            detach(session.id());
+            connection.enqueue(new ClientMessage.Ended(session.id(), "the id of the session is taken"));
+        }
+        return isForeign;
     }
 
     void detach(SessionId id) {
@@ -132,13 +158,16 @@ final class EndpointSessions {
         for (Command command : commands) {
             boolean sameSession = session != null && session.id().equals(command.session());
             session = sameSession ? session : sessions.get(command.session());
+            if (session != null && !sameSession && endIfForeign(session)) {
+                session = null;
+            }
             if (session == null || session.fence().isBlocked(command.sequence())) {
                 continue;
             }
             if (!isAllowedFromClient(command)) {
                 return "a " + command;
             }
-            if (isForbidden(session.id())) {
+            if (session.isForbidden()) {
                 session.answer(command, SessionResult.Status.EXPIRED);
             } else if (command.kind() == Command.Kind.SESSION_OPEN && !reserveOpening(session)) {
                 session.answer(command, SessionResult.Status.REFUSED_TOO_MANY_SESSIONS);
@@ -209,7 +238,7 @@ final class EndpointSessions {
     /** Converts the node's report into messages. Ignores the report if its session has since been detached. */
     void report(EndpointSession.Update update, ResponsePacker answers) {
         EndpointSession session = update.session();
-        if (sessions.get(session.id()) != session) {
+        if (sessions.get(session.id()) != session || endIfForeign(session)) {
             return;
         }
         if (update instanceof EndpointSession.Update.Results results) {

@@ -14,14 +14,20 @@ import java.util.function.Supplier;
 /**
  * Limits the sessions of each user. A node checks the limit before an opening enters the log, so replicas never
  * disagree. It counts the sessions in its table, and its own openings in flight. Openings in flight on other nodes can
- * take a user beyond the limit. Thread-safe.
+ * take a user beyond the limit, so a node admits fewer of them as the user approaches it.
+ *
+ * <p>A user also gets only half of the places that the other users leave free, or the share of the table that its limit
+ * has, if that is larger. A few users at their limits thus cannot fill the table. Thread-safe.
  */
 public final class SessionQuota {
 
     public static final int SESSIONS_DEFAULT = SessionTable.CLIENT_SESSIONS_MAX / 4;
 
-    /** Maximum number of one user's openings in flight. It bounds what each node can add beyond the limit. */
-    static final int OPENINGS_MAX = 4_096;
+    /** The number of one user's openings that may always be in flight, if the limit allows them. */
+    static final int OPENINGS_MIN = 256;
+
+    /** Seven nodes with two ports each can use their shares of a user's free places without exceeding the limit. */
+    private static final int SHARES = 16;
 
     /** An opening that is not applied after this time counts as lost. */
     static final long OPENING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
@@ -33,11 +39,14 @@ public final class SessionQuota {
 
     private final Supplier<SessionCensus> census;
     private final int sessionsMax;
+    private final int places;
     private final LongSupplier nanoTime;
     private final Map<SessionUser, Openings> openingsByUser = new HashMap<>();
     private long lastSweepNanos;
 
-    public SessionQuota(Supplier<SessionCensus> census, int sessionsMax, LongSupplier nanoTime) {
+    /** @param places the number of sessions of all users at which the caller's port opens no more */
+    public SessionQuota(Supplier<SessionCensus> census, int sessionsMax, int places, LongSupplier nanoTime) {
+        this.places = places;
         this.census = census;
         this.sessionsMax = sessionsMax;
         this.nanoTime = nanoTime;
@@ -91,7 +100,11 @@ public final class SessionQuota {
         }
 
         private boolean isFull(SessionCensus table) {
-            return startNanos.size() >= OPENINGS_MAX || table.count(user) + startNanos.size() >= sessionsMax;
+            int own = table.count(user);
+            long leftByOthers = places - (table.size() - own);
+            long share = Math.max(leftByOthers / 2, leftByOthers * sessionsMax / SessionTable.CLIENT_SESSIONS_MAX);
+            long free = Math.min(sessionsMax, share) - own;
+            return startNanos.size() >= Math.min(free, Math.max(OPENINGS_MIN, free / SHARES));
         }
 
         void dropEnded(SessionCensus table, long nowNanos) {
