@@ -102,7 +102,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         this.node = new NodeRequests(port.log(), channel);
         this.refusals = port.refusals();
         this.memory = port.memory().open(channel, new MemoryUse(), GRANT_BYTES);
-        this.decoder = new RespDecoder(port.limits(), this::mayDecode);
+        this.decoder = new RespDecoder(() -> client.login().restrict(port.limits()), this::mayDecode);
         this.blocked =
                 new BlockedClientWarning(channel, line -> WARNINGS.warn(RateLimitedLog.Kind.MISBEHAVING_PEER, line));
     }
@@ -128,9 +128,14 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             execute(action, reply, call.bytes() + Math.max(0, transactionBytes - transaction.heldBytes()));
         } else if (request instanceof RespRequest.Refused refused) {
             byte[] name = refused.command().getBytes(StandardCharsets.ISO_8859_1);
-            execute(transaction.intercept(name, new Action.Reject(refused.error())), reply, 0);
+            String error = client.login().isLoggedIn() ? refused.error() : RedisLogin.NOT_LOGGED_IN;
+            execute(transaction.intercept(name, new Action.Reject(error)), reply, 0);
         } else if (request instanceof RespRequest.Broken broken) {
             reply.answer(RespReply.error(broken.error()));
+            closing = true;
+        }
+        if (!client.login().endRequest()) {
+            RedisGate.warn(channel, "no login in " + RedisLogin.EARLY_REQUESTS_MAX + " requests");
             closing = true;
         }
         reply.resp3 = client.isResp3();

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.CommandTable.Action;
+import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.login.PasswordHash;
 import io.paxos.examples.login.UsersFile;
@@ -24,6 +25,12 @@ final class RedisLogin {
 
     private static final String WRONG_PASSWORD = "WRONGPASS no such user, or wrong password";
 
+    /** Maximum number of requests before the login. It bounds the unread replies and the guesses of a connection. */
+    static final int EARLY_REQUESTS_MAX = 64;
+
+    /** Enough for {@code HELLO} with the longest password. Large requests would use the memory of other clients. */
+    private static final RespLimits EARLY_LIMITS = new RespLimits(16, 4 << 10, 8 << 10, 8 << 10);
+
     private final @Nullable UsersFile users;
     private final Supplier<String> address;
     private String user = SessionUser.DEFAULT_NAME;
@@ -31,6 +38,8 @@ final class RedisLogin {
 
     /** Null until the client logs in, unless the user {@code default} needs no password. */
     private @Nullable ClientRight right;
+
+    private int earlyRequests;
 
     /** @param address describes the client for the audit log */
     RedisLogin(@Nullable UsersFile users, Supplier<String> address) {
@@ -51,6 +60,16 @@ final class RedisLogin {
 
     boolean isLoggedIn() {
         return right != null;
+    }
+
+    /** Returns the limits for the next request. */
+    RespLimits restrict(RespLimits afterLogin) {
+        return isLoggedIn() ? afterLogin : EARLY_LIMITS;
+    }
+
+    /** Counts a request. Returns false if the client has sent too many without a login. */
+    boolean endRequest() {
+        return isLoggedIn() || ++earlyRequests < EARLY_REQUESTS_MAX;
     }
 
     /** Answers {@code AUTH [user] password}. */

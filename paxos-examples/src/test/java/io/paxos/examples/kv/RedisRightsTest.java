@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.examples.kv.CommandTable.Action;
+import io.paxos.examples.kv.resp.RespDecoder;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.model.SessionId;
@@ -28,6 +29,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,9 +74,12 @@ class RedisRightsTest {
     }
 
     private EmbeddedChannel connect(@Nullable UsersFile users) {
+        return connectThrough(new RedisGate(users, null, TlsMode.OFF));
+    }
+
+    private EmbeddedChannel connectThrough(RedisGate gate) {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
-        RedisGate gate = new RedisGate(users, null, TlsMode.OFF);
         KvConnection.serve(
                 channel,
                 new KvConnection.Port(
@@ -203,6 +209,47 @@ class RedisRightsTest {
             channel.advanceTimeBy(RedisGate.DEADLINE_SECONDS, TimeUnit.SECONDS);
             channel.runScheduledPendingTasks();
             assertEquals(channel.equals(loggedIn), channel.isOpen());
+            channel.finishAndReleaseAll();
+        }
+    }
+
+    @Test
+    void clientWithoutALoginHoldsLittleMemory() throws IOException {
+        EmbeddedChannel channel = connect(users(""));
+        String large = "x".repeat(100_000);
+        String argument = "$100000; " + large;
+
+        assertEquals("", ask(channel, "*3; $4; ECHO; " + argument));
+        assertEquals(0, channel.pipeline().get(RespDecoder.class).argumentBytes());
+        assertEquals("-" + RedisLogin.NOT_LOGGED_IN, ask(channel, argument));
+
+        assertEquals("+OK $100000 " + large, ask(channel, "AUTH reader PASSWORD; *2; $4; ECHO; " + argument));
+        channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void clientCannotGuessWithoutEndOnOneConnection() throws IOException {
+        EmbeddedChannel channel = connect(users(""));
+
+        String replies = ask(channel, "AUTH admin x; ".repeat(RedisLogin.EARLY_REQUESTS_MAX) + "AUTH admin PASSWORD");
+
+        assertEquals("-WRONGPASS no such user, or wrong password ".repeat(64).strip(), replies);
+        assertFalse(channel.isOpen());
+    }
+
+    @Test
+    void stalledHandshakeIsClosedEvenWithoutUsers() throws Exception {
+        SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+        engine.setUseClientMode(false);
+        try (RedisGate gate = new RedisGate(null, (host, port) -> engine, TlsMode.REQUIRED)) {
+            EmbeddedChannel channel = connectThrough(gate);
+            channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {0x16}));
+            assertTrue(channel.isOpen());
+
+            channel.advanceTimeBy(RedisGate.DEADLINE_SECONDS, TimeUnit.SECONDS);
+            channel.runScheduledPendingTasks();
+
+            assertFalse(channel.isOpen());
             channel.finishAndReleaseAll();
         }
     }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.Outcome;
@@ -19,8 +20,12 @@ import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.login.PasswordHash;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.model.NodeId;
+import io.paxos.testing.TestCluster;
 import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.tls.SampleCa;
 import java.io.IOException;
 import java.net.Socket;
@@ -54,6 +59,8 @@ class SecuredServerTest {
 
     private final ch.qos.logback.classic.Logger logger =
             (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.paxos");
+    private final ch.qos.logback.classic.Logger audit =
+            (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.paxos.audit");
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();
 
     @TempDir
@@ -64,11 +71,13 @@ class SecuredServerTest {
         events.list = new CopyOnWriteArrayList<>();
         events.start();
         logger.addAppender(events);
+        audit.setLevel(Level.INFO);
     }
 
     @AfterEach
     void noPasswordIsLogged() {
         logger.detachAppender(events);
+        audit.setLevel(null);
         assertFalse(log().contains(PASSWORD), this::log);
     }
 
@@ -123,6 +132,13 @@ class SecuredServerTest {
             server.runAs("admin", "log", "release", "a", servers).assertSucceeded();
             server.runAs("nobody", "log", "release", "a", servers).assertFailed(1, "wrong password");
             server.runAs("nobody", "member", "list", "--server", redis).assertFailed(1, "wrong password");
+            assertTrue(log().matches("(?s).*user 'admin' from \\S+ sends BGSAVE.*"), this::log);
+            try (Socket plain = new Socket(HOST, server.clientPort)) {
+                plain.getOutputStream().write(ClientCodec.encode(new ClientMessage.Hello(1, 4, 1 << 20, "", "plain")));
+                String answer = new String(plain.getInputStream().readAllBytes(), UTF_8);
+                assertFalse(answer.contains("needs a login"), "the client port must refuse plain TCP before the login");
+            }
+
             assertTrue(CommandRun.of("status", redis).out().contains("requires TLS; set --tls-ca"));
             assertTrue(CommandRun.of("status", redis, "--tls-ca=" + server.ca)
                     .out()
@@ -134,6 +150,22 @@ class SecuredServerTest {
             assertTrue(server.runAs("reader", "status", "localhost:" + server.port)
                     .out()
                     .contains("TLS handshake failed"));
+        }
+    }
+
+    @Test
+    void failureOfAGuardIsLoggedWithoutThePassword() throws Exception {
+        try (TestCluster<KvStateMachine> cluster = TestCluster.of(1, KvStateMachine::new);
+                NettyClientEndpoint endpoint = NettyClientEndpoint.on(HOST, 0)
+                        .gateway(cluster.node(1).clients())
+                        .guard(login -> Optional.of(ClientRight.valueOf(login.password())))
+                        .start();
+                PaxosClient client = PaxosClient.builder()
+                        .address(HOST, endpoint.localAddress().getPort())
+                        .login("writer", PASSWORD)
+                        .connect()) {
+            SecuredServer.await("the failure is logged", () -> log().contains("the guard failed"));
+            assertEquals(Optional.empty(), client.leader());
         }
     }
 

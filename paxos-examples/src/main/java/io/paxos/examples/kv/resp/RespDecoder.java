@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Decodes arrays of bulk strings and inline commands into {@link RespRequest}s.
@@ -48,7 +49,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
 
     private static final byte[] NO_NAME = {};
 
-    private final RespLimits limits;
+    private final Supplier<RespLimits> limits;
     private final BooleanSupplier mayDecode;
 
     private State state = State.START;
@@ -71,11 +72,11 @@ public final class RespDecoder extends ByteToMessageDecoder {
 
     /** Creates a decoder that never pauses. */
     public RespDecoder(RespLimits limits) {
-        this(limits, () -> true);
+        this(() -> limits, () -> true);
     }
 
     /** @param mayDecode is asked before each request; if it returns false, the decoder pauses until {@link #resume} */
-    public RespDecoder(RespLimits limits, BooleanSupplier mayDecode) {
+    public RespDecoder(Supplier<RespLimits> limits, BooleanSupplier mayDecode) {
         this.limits = limits;
         this.mayDecode = mayDecode;
     }
@@ -169,8 +170,9 @@ public final class RespDecoder extends ByteToMessageDecoder {
         nameIsNext = true;
         name = NO_NAME;
         arguments = new ArrayList<>(Math.min(argumentsMissing, 16));
-        if (argumentsMissing > limits.argumentsMax()) {
-            refuse("ERR too many arguments: " + count + ", the limit is " + limits.argumentsMax());
+        if (argumentsMissing > limits.get().argumentsMax()) {
+            refuse("ERR too many arguments: " + count + ", the limit is "
+                    + limits.get().argumentsMax());
         }
         state = State.BULK_LENGTH;
         return true;
@@ -190,10 +192,12 @@ public final class RespDecoder extends ByteToMessageDecoder {
             return failProtocol(out, "invalid bulk length");
         }
         bulkLength = (int) length;
-        if (bulkLength > limits.argumentBytesMax()) {
-            refuse("ERR value is too large: " + length + " bytes, the limit is " + limits.argumentBytesMax());
-        } else if (bulkLength > limits.requestBytesMax() - requestBytes) {
-            refuse("ERR command is too large: its arguments exceed " + limits.requestBytesMax() + " bytes together");
+        if (bulkLength > limits.get().argumentBytesMax()) {
+            refuse("ERR value is too large: " + length + " bytes, the limit is "
+                    + limits.get().argumentBytesMax());
+        } else if (bulkLength > limits.get().requestBytesMax() - requestBytes) {
+            refuse("ERR command is too large: its arguments exceed "
+                    + limits.get().requestBytesMax() + " bytes together");
         }
         boolean isName = nameIsNext && bulkLength <= NAME_BYTES_MAX;
         state = refusal.isEmpty() || isName ? State.BULK : State.SKIP;
@@ -239,9 +243,9 @@ public final class RespDecoder extends ByteToMessageDecoder {
     }
 
     private boolean readInline(ByteBuf in, List<Object> out) {
-        int end = findLineFeed(in, limits.inlineBytesMax());
+        int end = findLineFeed(in, limits.get().inlineBytesMax());
         if (end < 0) {
-            return failIfLineTooLong(in, out, limits.inlineBytesMax(), "too big inline request");
+            return failIfLineTooLong(in, out, limits.get().inlineBytesMax(), "too big inline request");
         }
         int length = end - in.readerIndex();
         boolean carriageReturn = length > 0 && in.getByte(end - 1) == '\r';
@@ -255,9 +259,10 @@ public final class RespDecoder extends ByteToMessageDecoder {
         } catch (InlineCommand.UnbalancedQuotesException e) {
             return failProtocol(out, "unbalanced quotes in request");
         }
-        if (words.size() > limits.argumentsMax()) {
+        if (words.size() > limits.get().argumentsMax()) {
             out.add(refusedRequest(
-                    "ERR too many arguments: " + words.size() + ", the limit is " + limits.argumentsMax(),
+                    "ERR too many arguments: " + words.size() + ", the limit is "
+                            + limits.get().argumentsMax(),
                     words.get(0)));
         } else if (!words.isEmpty()) {
             out.add(new RespRequest.Call(words));
