@@ -28,6 +28,7 @@ import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.tls.SampleCa;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -133,7 +134,7 @@ class SecuredServerTest {
             server.runAs("nobody", "log", "release", "a", servers).assertFailed(1, "wrong password");
             server.runAs("nobody", "member", "list", "--server", redis).assertFailed(1, "wrong password");
             assertTrue(log().matches("(?s).*user 'admin' from \\S+ sends BGSAVE.*"), this::log);
-            try (Socket plain = new Socket(HOST, server.clientPort)) {
+            try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), server.clientPort)) {
                 plain.getOutputStream().write(ClientCodec.encode(new ClientMessage.Hello(1, 4, 1 << 20, "", "plain")));
                 String answer = new String(plain.getInputStream().readAllBytes(), UTF_8);
                 assertFalse(answer.contains("needs a login"), "the client port must refuse plain TCP before the login");

@@ -101,7 +101,7 @@ public final class SessionQuota {
 
         private boolean isFull(SessionCensus table) {
             int own = table.count(user);
-            long leftByOthers = places - (table.size() - own);
+            long leftByOthers = (long) places - table.size() + own;
             long share = Math.max(leftByOthers / 2, leftByOthers * sessionsMax / SessionTable.CLIENT_SESSIONS_MAX);
             long free = Math.min(sessionsMax, share) - own;
             return startNanos.size() >= Math.min(free, Math.max(OPENINGS_MIN, free / SHARES));
