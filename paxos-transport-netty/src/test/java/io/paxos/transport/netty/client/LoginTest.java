@@ -348,10 +348,12 @@ class LoginTest {
         byte[] payload =
                 user.openingInLog(SessionOpening.at(0, 1, 2, 86_400_000)).encode();
         ClientGateway node = cluster.node(1).clients();
-        cluster.await("the session is open", () -> {
-            node.submit(List.of(new Command(Command.Kind.SESSION_OPEN, inLog, 1, 1, 1, payload)));
-            return node.sessionCensus().contains(user, inLog);
-        });
+        cluster.node(1)
+                .read(ReadLevel.LINEARIZABLE, () -> "the leader is ready")
+                .join();
+        // Send it once, because each copy would cause a report.
+        assertTrue(node.submit(List.of(new Command(Command.Kind.SESSION_OPEN, inLog, 1, 1, 1, payload))));
+        cluster.await("the session is open", () -> node.sessionCensus().contains(user, inLog));
     }
 
     @Test
