@@ -176,6 +176,7 @@ public final class SnapshotCoordinator {
         if (!trimmedPeers.isEmpty()) {
             Notice.SnapshotNeeded needed = trimmedPeers.poll(othersOf(members.stream()), nowMillis);
             if (needed != null) {
+                fetch.skipOnce(trimmedPeers.silent());
                 fetchSnapshot(needed);
             }
         }

@@ -173,6 +173,13 @@ final class SnapshotFetch {
         members = List.copyOf(others);
     }
 
+    /** Spares a new fetch the timeouts for members that have just failed to answer. */
+    void skipOnce(List<NodeId> silent) {
+        if (state == State.NONE) {
+            silentMembers.addAll(silent);
+        }
+    }
+
     /** Sets the leader, which is asked last to spare it the load. */
     void leader(NodeId current) {
         leader = current;

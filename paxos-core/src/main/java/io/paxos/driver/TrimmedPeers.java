@@ -35,6 +35,7 @@ final class TrimmedPeers {
     private long stalledSlot;
     private long stalledSinceMillis;
     private long probeDueMillis;
+    private List<NodeId> silent = List.of();
 
     TrimmedPeers(ApplyFeed feed, FrameSender outbox, long timeoutMillis) {
         this.feed = feed;
@@ -79,7 +80,13 @@ final class TrimmedPeers {
         Map.Entry<NodeId, Long> lowest = Collections.min(floors.entrySet(), Map.Entry.comparingByValue());
         var needed = new Notice.SnapshotNeeded(lowest.getKey(), lowest.getValue());
         floors.clear();
+        silent = unreported;
         return needed;
+    }
+
+    /** Returns the members that had not answered when {@link #poll} last returned a result. */
+    List<NodeId> silent() {
+        return silent;
     }
 
     /** A follower usually knows only the leader's prefix. The answers show the core where else it can catch up. */

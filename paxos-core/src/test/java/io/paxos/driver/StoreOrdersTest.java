@@ -61,6 +61,13 @@ class StoreOrdersTest {
     }
 
     @Test
+    void memberThatHasNotAnsweredTheSearchForTheLogIsSkipped() {
+        fetch.skipOnce(List.of(N1));
+        fetch.onSnapshotNeeded(NodeId.NONE, 25, 3, 0);
+        assertEquals(List.of("n2 request"), sent);
+    }
+
+    @Test
     void sourceThatHasConfirmedGetsFourTimeouts() {
         fetch.onSnapshotNeeded(N1, 25, 3, 0);
         fetch.onPending(N1, nonces.get(0), 0);
