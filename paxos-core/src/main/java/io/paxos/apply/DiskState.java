@@ -37,6 +37,9 @@ public final class DiskState {
     /** Packing leaves this much of the disk free, or the size of the store if that is less. */
     private static final long FREE_BYTES_MIN = 1L << 30;
 
+    /** The session chunks of an archive stay empty, because its store holds the tables. */
+    private static final byte[] NO_TABLES = new byte[0];
+
     private final DiskApplication application;
     private final StoreDirectory store;
     private final LogApplier applier;
@@ -225,7 +228,7 @@ public final class DiskState {
                 .withArchiveOf(founding);
         try (StoreDirectory.Checkpoint checkpoint = store.checkpoint(() -> requireCopyable(base, directory))) {
             requireSpace(directory.usableBytes(), directory.toString(), checkpoint.bytes());
-            try (SnapshotWriter writer = files.store().create(meta, base.tables(), untilStop(throttle))) {
+            try (SnapshotWriter writer = files.store().create(meta, NO_TABLES, untilStop(throttle))) {
                 checkpoint.packTo(writer.state());
                 return writer.finish();
             }
