@@ -34,6 +34,8 @@ record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
                     ? askAdminPort(address, timeoutMillis)
                     : askRedisPort(address, login, timeoutMillis);
             return new InfoAnswer(address, info, "");
+        } catch (ServerLogin.NotAdmittedException e) {
+            return new InfoAnswer(address, new InfoFields(Map.of()), "no access to " + address + ": " + e.getMessage());
         } catch (UnknownHostException e) {
             return failed(address, "unknown host");
         } catch (IOException e) {

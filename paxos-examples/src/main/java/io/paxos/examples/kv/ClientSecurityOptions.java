@@ -2,7 +2,6 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.OptionRange;
-import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionTable;
@@ -65,10 +64,13 @@ final class ClientSecurityOptions {
             fallbackValue = "yes",
             paramLabel = "yes|no",
             description =
-                    "Refuse to start if other machines could use --host without a login (default: no, only" + " warn).")
+                    "Refuse to start if other machines could use --host without a login (default: no, only warn).")
     private String protectedMode = "no";
 
-    void validate(CommandLine command, TlsOptions memberTls) {
+    void validate(CommandLine command, String host, TlsOptions memberTls) {
+        if (host.isBlank()) {
+            throw new ParameterException(command, "--host: is empty; set an address, such as 127.0.0.1 or 0.0.0.0");
+        }
         OptionRange.require(command, "--user-sessions", userSessions, 1, SessionTable.CLIENT_SESSIONS_MAX);
         if (!protectedMode.matches("(?i)yes|no|true|false")) {
             throw new ParameterException(command, "--protected-mode: '" + protectedMode + "' is not yes or no");
@@ -93,27 +95,27 @@ final class ClientSecurityOptions {
      * Reads the files. Starts no thread.
      *
      * @param host the address on which the server listens for clients
-     * @throws OperatorException if a file is unusable, or protected mode forbids the start
+     * @throws LastingFailure if a file is unusable, or protected mode forbids the start
      */
-    ClientSecurity load(NodeId node, String host, TlsOptions memberTls) throws OperatorException {
+    ClientSecurity load(NodeId node, String host, TlsOptions memberTls) throws LastingFailure {
         boolean isExposed = !isLoopback(host);
         boolean needsLogins = isExposed && protectedMode.matches("(?i)yes|true");
         if (needsLogins && users == null) {
-            throw new OperatorException(
+            throw new LastingFailure(
                     "--protected-mode: others can reach " + host + ", and clients need no login; set --users");
         }
         UsersFile usersFile;
         try {
             usersFile = users == null ? null : new UsersFile(users, needsLogins);
         } catch (IOException unusable) {
-            throw new OperatorException("--users: " + unusable.getMessage());
+            throw new LastingFailure("--users: " + unusable.getMessage());
         }
         CredentialFiles files = mode() == TlsMode.OFF ? null : files(memberTls);
         try {
             TlsCredentials credentials = files == null ? null : TlsCredentials.load(files, InstantSource.system());
             return new ClientSecurity(node, host, isExposed, usersFile, userSessions, credentials, mode());
         } catch (IOException unusable) {
-            throw new OperatorException("--client-tls: " + unusable.getMessage());
+            throw new LastingFailure("--client-tls: " + unusable.getMessage());
         }
     }
 

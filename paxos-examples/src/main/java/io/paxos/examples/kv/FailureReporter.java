@@ -18,6 +18,7 @@ import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Prints why a command failed, in one line. With {@code --log-format json}, that line is a JSON object. */
 final class FailureReporter implements IParameterExceptionHandler, IExecutionExceptionHandler {
@@ -32,7 +33,7 @@ final class FailureReporter implements IParameterExceptionHandler, IExecutionExc
     @Override
     public int handleParseException(ParameterException e, String[] unexpanded) {
         CommandLine command = e.getCommandLine();
-        String reason = oneLine(e);
+        String reason = describe(e);
         print(command, reason + arguments.describeSources() + variables.explainUsage(reason) + " (try --help)", null);
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }
@@ -79,6 +80,16 @@ final class FailureReporter implements IParameterExceptionHandler, IExecutionExc
             event.setThrowableProxy(new ThrowableProxy(bug));
         }
         return new JsonLogLayout().doLayout(event);
+    }
+
+    /** Names an unknown option without its value and the later words, because they may hold a password. */
+    private static String describe(ParameterException e) {
+        List<String> words = e instanceof UnmatchedArgumentException unmatched ? unmatched.getUnmatched() : List.of();
+        return words.stream()
+                .filter(word -> word.matches("(?s)--?\\p{Alpha}.*"))
+                .findFirst()
+                .map(option -> "Unknown option: '" + option.split("[=\\s]", 2)[0] + "'")
+                .orElseGet(() -> oneLine(e));
     }
 
     private static String oneLine(Exception e) {

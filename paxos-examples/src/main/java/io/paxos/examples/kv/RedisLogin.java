@@ -25,6 +25,10 @@ final class RedisLogin {
 
     private static final String WRONG_PASSWORD = "WRONGPASS no such user, or wrong password";
 
+    /** Some clients recognize this error by the words that Redis uses. */
+    private static final String NO_USER_NAME = "ERR AUTH <password> called without any password configured for the"
+            + " default user; send the user's name too";
+
     /** Maximum number of requests before the login. It bounds the unread replies and the guesses of a connection. */
     static final int EARLY_REQUESTS_MAX = 64;
 
@@ -76,6 +80,9 @@ final class RedisLogin {
     private byte[] answerAuth(List<String> arguments) {
         if (arguments.size() > 2) {
             return InvalidArgumentException.syntax().reply();
+        }
+        if (arguments.size() == 1 && users != null && users.allowsAnonymous()) {
+            return RespReply.error(NO_USER_NAME);
         }
         String name = arguments.size() == 1 ? SessionUser.DEFAULT_NAME : arguments.get(0);
         String error = logIn(name, arguments.get(arguments.size() - 1));

@@ -21,7 +21,9 @@ final class Refusals {
         ONCE_NAMES("too many sessions are open, so new ONCE names are refused: reuse names, or lower"
                 + " --once-timeout-millis"),
         CONNECTIONS("too many Redis clients are connected, so new ones are refused: close idle connections"),
-        IN_FLIGHT("too many requests are in flight, so some are refused: send fewer at once");
+        IN_FLIGHT("too many requests are in flight, so some are refused: send fewer at once"),
+        USER_SESSIONS("a user has too many sessions, so its new ONCE names are refused: reuse names, or raise"
+                + " --user-sessions");
 
         /** The effect and the remedy, for the log and the server's health. */
         final String explanation;
@@ -45,6 +47,8 @@ final class Refusals {
         String text = OptionParser.text(reply);
         if (text.startsWith("-OOM ")) {
             onRefused(Limit.STORE);
+        } else if (text.startsWith("-OVERLOADED too many clients of user ")) {
+            onRefused(Limit.USER_SESSIONS);
         } else if (text.startsWith("-OVERLOADED ")) {
             onRefused(text.contains(" use ONCE") ? Limit.ONCE_NAMES : Limit.IN_FLIGHT);
         }

@@ -270,7 +270,7 @@ final class ServerCommand implements Callable<Integer> {
 
     private void checkRanges() {
         tls.validate(spec.commandLine());
-        security.validate(spec.commandLine(), tls);
+        security.validate(spec.commandLine(), host, tls);
         log.validate(spec.commandLine(), clientPort != 0);
         OptionRange.require(spec.commandLine(), "--port", port, 1, 65_535);
         OptionRange.require(spec.commandLine(), "--client-port", clientPort, 0, 65_535);

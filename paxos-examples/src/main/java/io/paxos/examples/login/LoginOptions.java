@@ -67,6 +67,9 @@ public final class LoginOptions {
         if (!name.isEmpty() && !User.isName(name)) {
             throw new IllegalArgumentException("--user: this is not the name of a user");
         }
+        if (name.isEmpty() && passwordFile != null) {
+            throw new IllegalArgumentException("--password-file needs a user; set --user or " + USER_VARIABLE);
+        }
         String password = password(environment);
         if (password.isEmpty() && !name.isEmpty() && !name.equals(SessionUser.DEFAULT_NAME)) {
             throw new IllegalArgumentException("--user needs a password; set --password-file or " + PASSWORD_VARIABLE);

@@ -7,6 +7,7 @@ import io.paxos.examples.cli.HelpOption;
 import io.paxos.transport.netty.connect.FailureText;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -29,7 +30,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "user",
         description = "Creates users for 'server --users'.",
-        footer = {"", "Example:", "  paxos-kv user add billing --right write --users users.txt > billing.password"})
+        footer = {
+            "",
+            "Example:",
+            "  paxos-kv user add billing --right write --users users.txt --new-password-file billing.password"
+        })
 public final class UserCommand implements Runnable {
 
     /** The hash is fast, so only a long password resists guessing. */
@@ -50,8 +55,7 @@ public final class UserCommand implements Runnable {
 
     @Command(
             name = "add",
-            description = "Adds a user to a users file, and prints its new password once. To change or remove a user,"
-                    + " edit the file.")
+            description = "Adds a user with a new password to a users file. To change or remove a user, edit the file.")
     int add(
             @Parameters(paramLabel = "NAME", description = "The user's name.") String name,
             @Option(names = "--right", required = true, paramLabel = "RIGHT", description = "read, write or admin.")
@@ -69,9 +73,26 @@ public final class UserCommand implements Runnable {
                             description = "Use the random password in this file, of at least 24 characters.")
                     @Nullable
                     Path passwordFile,
+            @Option(
+                            names = "--new-password-file",
+                            paramLabel = "FILE",
+                            description = "Create this file with the new password. It must not exist (default: print"
+                                    + " the password once).")
+                    @Nullable
+                    Path newPasswordFile,
             @Mixin HelpOption addHelp)
             throws IOException {
         CommandLine command = Objects.requireNonNull(spec.subcommands().get("add"));
+        if (passwordFile != null && newPasswordFile != null) {
+            throw new ParameterException(command, "--password-file and --new-password-file exclude each other");
+        }
+        if (file != null
+                && newPasswordFile != null
+                && file.toAbsolutePath()
+                        .normalize()
+                        .equals(newPasswordFile.toAbsolutePath().normalize())) {
+            throw new ParameterException(command, "--users and --new-password-file must be different files");
+        }
         String password = passwordFile == null ? newPassword() : SecretText.readPassword(passwordFile);
         if (password.length() < PASSWORD_CHARS_MIN) {
             throw new ParameterException(
@@ -83,18 +104,63 @@ public final class UserCommand implements Runnable {
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(command, String.valueOf(invalid.getMessage()));
         }
-        if (file != null) {
-            append(user, file);
-        }
-        PrintWriter out = command.getOut();
-        if (passwordFile == null) {
-            out.println(password);
-        }
-        if (file == null) {
-            out.println(user.format());
-        }
-        out.flush();
+        register(user, passwordFile == null ? password : null, newPasswordFile, file, command.getOut());
         return 0;
+    }
+
+    /** @param newPassword null if the operator has the password already */
+    private static void register(
+            User user,
+            @Nullable String newPassword,
+            @Nullable Path newPasswordFile,
+            @Nullable Path file,
+            PrintWriter out)
+            throws IOException {
+        byte[] addition = file == null ? new byte[0] : additionOf(user, file);
+        // The password is stored first, because a user without a known password is useless.
+        if (newPassword != null && newPasswordFile != null) {
+            storePassword(newPassword, newPasswordFile);
+        } else if (newPassword != null) {
+            print(newPassword, out);
+        }
+        try {
+            if (file == null) {
+                print(user.format(), out);
+            } else {
+                append(addition, file);
+            }
+        } catch (IOException failed) {
+            if (newPasswordFile != null) {
+                Files.deleteIfExists(newPasswordFile);
+            }
+            throw failed;
+        }
+    }
+
+    private static void print(String line, PrintWriter out) throws IOException {
+        out.println(line);
+        // System.out hides its failures from the writer around it.
+        if (out.checkError() || System.out.checkError()) {
+            throw new IOException("cannot write to standard output; the user was not added");
+        }
+    }
+
+    /** Writes no line end, because some programs would take it as a part of the password. */
+    private static void storePassword(String password, Path file) throws IOException {
+        try {
+            createPrivate(file);
+        } catch (FileAlreadyExistsException exists) {
+            throw new IOException(
+                    file + ": exists already; choose another file, or use it with --password-file", exists);
+        } catch (IOException failed) {
+            throw cannotWrite(file, failed);
+        }
+        try {
+            Files.writeString(file, password, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        } catch (IOException failed) {
+            Files.deleteIfExists(file);
+            throw cannotWrite(file, failed);
+        }
     }
 
     /** Hex digits need no quoting in a URL, a shell or a configuration file. */
@@ -104,8 +170,8 @@ public final class UserCommand implements Runnable {
         return HexFormat.of().formatHex(random);
     }
 
-    /** Keeps the file's encoding, line ends, owner and permissions. */
-    private static void append(User user, Path file) throws IOException {
+    /** Checks the file, and returns the user's line in the file's encoding and with its line ends. */
+    private static byte[] additionOf(User user, Path file) throws IOException {
         byte[] content = Files.exists(file) ? SecretText.read(file) : new byte[0];
         try {
             if (UserList.parse(content).byName().containsKey(user.name())) {
@@ -119,16 +185,31 @@ public final class UserCommand implements Runnable {
         String text = SecretText.decode(content);
         String lineEnd = text.contains("\r\n") ? "\r\n" : "\n";
         String line = (text.isEmpty() || text.endsWith("\n") ? "" : lineEnd) + user.format() + lineEnd;
+        return line.getBytes(SecretText.charsetOf(content));
+    }
+
+    /** Keeps the file's owner and permissions. */
+    private static void append(byte[] addition, Path file) throws IOException {
         try {
-            if (Files.notExists(file)
-                    && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                Files.createFile(
-                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            if (Files.notExists(file)) {
+                createPrivate(file);
             }
-            Files.writeString(
-                    file, line, SecretText.charsetOf(content), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            Files.write(file, addition, StandardOpenOption.APPEND);
         } catch (IOException failed) {
-            throw new IOException("cannot write " + file + ": " + FailureText.of(failed), failed);
+            throw cannotWrite(file, failed);
         }
+    }
+
+    /** Creates a file that only its owner can read. Fails if the file exists. */
+    private static void createPrivate(Path file) throws IOException {
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        } else {
+            Files.createFile(file);
+        }
+    }
+
+    private static IOException cannotWrite(Path file, IOException cause) {
+        return new IOException("cannot write " + file + ": " + FailureText.of(cause), cause);
     }
 }

@@ -154,6 +154,16 @@ class RedisRightsTest {
         assertEquals(List.of("AUTH", "HELLO", "QUIT"), allowed);
     }
 
+    @Test
+    void passwordWithoutAUserNameIsRefusedIfDefaultNeedsNone() throws IOException {
+        EmbeddedChannel channel = connect(users("default admin none"));
+        assertEquals(
+                "-ERR AUTH <password> called without any password configured for the default user; send the user's"
+                        + " name too",
+                ask(channel, "AUTH PASSWORD"));
+        assertEquals("+OK", ask(channel, "AUTH writer PASSWORD"));
+    }
+
     /** The first column is the line of the user default, or "no file". The last one is a pattern. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
@@ -175,7 +185,7 @@ class RedisRightsTest {
             absent  | HELLO 3 PASSWORD                               | -ERR Syntax error in HELLO option '...'
             absent  | AUHT writer PASSWORD                           | -NOAUTH .*
             none    | AUHT writer PASSWORD; PASSWORD                 | -ERR unknown command -ERR unknown command
-            none    | PING; ACL WHOAMI; AUTH x                       | .PONG .7 default .OK
+            none    | PING; ACL WHOAMI; AUTH x                       | .PONG .7 default -ERR AUTH <password> called .*
             none    | ONCE c 1 AUTH admin PASSWORD; ACL WHOAMI       | -NOPERM .* default
             none    | MULTI; SET k v; EXEC                           | .OK -NOPERM .* -EXECABORT .*
             none    | MULTI; AUTH admin PASSWORD; EXEC; ACL WHOAMI   | .OK -ERR Command not allowed .* default

@@ -22,11 +22,12 @@ class RefusalsTest {
         refusals.onError(new StoreBound(1).refusal(set.encode(), 1));
         refusals.onError(OnceErrors.tooManyClients(new OnceCommand("default", "billing", 1, set)));
         refusals.onError(OnceErrors.tooManyClients(new OnceCommand("default", "orders", 1, set)));
+        refusals.onError(OnceErrors.tooManyOfUser(new OnceCommand("billing", "job", 1, set)));
         refusals.onError(RespReply.error("OVERLOADED too many reads are waiting"));
         refusals.onError(RespReply.error("ERR unknown command '-OOM '"));
 
         assertEquals(
-                List.of(1L, 2L, 0L, 1L),
+                List.of(1L, 2L, 0L, 1L, 1L),
                 Stream.of(Limit.values()).map(refusals::count).toList());
     }
 

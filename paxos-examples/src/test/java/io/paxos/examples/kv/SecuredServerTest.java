@@ -183,6 +183,7 @@ class SecuredServerTest {
             assertEquals(":1 | :3", writer.ask("ONCE job 2 EXPIREAT n 99999999999", "ONCE job 3 INCR n"));
             assertEquals(":4", writer.ask("ONCE other 1 INCR n"));
             assertTrue(writer.ask("ONCE third 1 INCR n").startsWith("-OVERLOADED too many clients of user 'writer'"));
+            assertTrue(log().contains("raise --user-sessions") && !log().contains("--once-timeout"), this::log);
             assertEquals(":5", admin.ask("ONCE third 1 INCR n"));
             KvCommand increment = ParsedCommands.parse("INCR n");
             assertInstanceOf(Outcome.Refused.class, third.executeAndWait(increment.encode(), Duration.ofMillis(300)));

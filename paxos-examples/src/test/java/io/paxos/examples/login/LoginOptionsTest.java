@@ -56,6 +56,12 @@ class LoginOptionsTest {
     }
 
     @Test
+    void passwordFileWithoutAUserIsRefused() {
+        var refused = assertThrows(IllegalArgumentException.class, () -> read(Map.of(), "--password-file=a"));
+        assertEquals("--password-file needs a user; set --user or PAXOS_USER", refused.getMessage());
+    }
+
+    @Test
     void userWithoutAPasswordIsRefused() {
         var refused = assertThrows(IllegalArgumentException.class, () -> read(Map.of(), "--user=billing"));
         assertEquals("--user needs a password; set --password-file or PAXOS_PASSWORD", refused.getMessage());

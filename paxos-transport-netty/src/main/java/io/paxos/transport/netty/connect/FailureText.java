@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,12 @@ public final class FailureText {
         }
         if (failure instanceof CertPathBuilderException) {
             return "the certificate is not signed by a trusted CA";
+        }
+        if (failure instanceof CertPathValidatorException invalid && invalid.getReason() == BasicReason.EXPIRED) {
+            return "the certificate has expired";
+        }
+        if (failure instanceof CertPathValidatorException invalid && invalid.getReason() == BasicReason.NOT_YET_VALID) {
+            return "the certificate is not valid yet";
         }
         return failure instanceof ClosedChannelException ? "the connection was closed" : null;
     }

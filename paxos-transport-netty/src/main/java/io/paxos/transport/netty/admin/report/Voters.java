@@ -11,6 +11,12 @@ public record Voters(InfoFields node) {
     /** Part of the health reason of a node whose TLS with a member works only on the open connection. */
     private static final String TLS_WILL_FAIL = "will fail after the next restart";
 
+    /** Part of the health reason of a node that has rejected its users file. A start would fail on that file. */
+    private static final String USERS_REJECTED = "kept the old users: ";
+
+    /** Part of the health reason of a node that has rejected the TLS files of any port. A start would read them. */
+    private static final String CERTIFICATE_REJECTED = "kept the old certificate: ";
+
     /** Returns the ids of the voters. The list is empty until the node knows a membership. */
     public List<String> all() {
         return node.members().stream()
@@ -49,6 +55,12 @@ public record Voters(InfoFields node) {
         }
         if (node.reasons().contains(TLS_WILL_FAIL)) {
             obstacles.add(self + " expects TLS to fail after a restart: correct the certificates or CA files");
+        }
+        if (node.reasons().contains(USERS_REJECTED)) {
+            obstacles.add(self + " cannot start with its users file: correct the file");
+        }
+        if (node.reasons().contains(CERTIFICATE_REJECTED)) {
+            obstacles.add(self + " has rejected its TLS files, and a restart would use them: correct the files");
         }
         for (String id : all()) {
             if (id.equals(self) || !isRelevant.test(id)) {
