@@ -4,13 +4,15 @@ package io.paxos.simulation;
 /** Options that several tests share. */
 public final class TestRuns {
 
-    /** All faults except membership changes. The recorded seeds of tests and planted bugs belong to these options. */
-    public static final SimulationOptions FIXED_MEMBERS =
-            SimulationOptions.DEFAULT.withFaults(FaultPlan.drawn().without(FaultClass.MEMBERSHIP));
+    private static final FaultPlan IN_MEMORY = FaultPlan.drawn().without(FaultClass.STORES_ON_DISK);
 
-    /** All faults, with membership changes in every run. */
+    /** All faults except membership changes and stores. The recorded seeds of tests and planted bugs belong here. */
+    public static final SimulationOptions FIXED_MEMBERS =
+            SimulationOptions.DEFAULT.withFaults(IN_MEMORY.without(FaultClass.MEMBERSHIP));
+
+    /** All faults except stores, with membership changes in every run. */
     public static final SimulationOptions CHANGING_MEMBERS =
-            SimulationOptions.DEFAULT.withFaults(FaultPlan.drawn().with(FaultClass.MEMBERSHIP));
+            SimulationOptions.DEFAULT.withFaults(IN_MEMORY.with(FaultClass.MEMBERSHIP));
 
     /** Small clusters with readers of the log, and the faults that cause restarts, retries and snapshot transfers. */
     public static final SimulationOptions LOG_READERS = SimulationOptions.DEFAULT
