@@ -24,8 +24,8 @@ public final class AdminOptions {
     @Option(
             names = "--admin-port",
             paramLabel = "PORT",
-            description = "HTTP port for /live, /ready, /restartable, /metrics, /status and a status page. It also"
-                    + " enables the MBean (default: 0, disabled).")
+            description = "HTTP port for /live, /ready, /admitted, /restartable, /metrics, /status and a status page."
+                    + " It also enables the MBean (default: 0, disabled).")
     private int port;
 
     @Option(

@@ -88,6 +88,8 @@ class MonitoringTest {
         cluster.embed(2, List.of("--admin-port=" + adminPorts[2], "--rejoin", "--store-bytes-max=50"));
         await(2, "/ready", 200, "");
 
+        await(2, "/admitted", 503, "this node waits for member replace");
+        await(0, "/admitted", 200, "");
         await(2, "/restartable", 503, "n3 has no vote");
         await(0, "/restartable", 503, "n3 has no vote");
         assertStatus(5, "restart no node now: n3 has no vote");

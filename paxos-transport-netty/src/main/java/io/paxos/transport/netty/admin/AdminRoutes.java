@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
+import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.transport.netty.admin.report.InfoFields;
 import io.paxos.transport.netty.admin.report.InfoWriter;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class AdminRoutes implements HttpConnection.Routes {
 
     private static final String PATHS =
-            "the paths are /, /live, /ready, /restartable, /info, /members, /metrics and /status";
+            "the paths are /, /live, /ready, /admitted, /restartable, /info, /members, /metrics and /status";
 
     private final AdminSettings settings;
     private final ChangeRoutes changes;
@@ -70,6 +71,7 @@ final class AdminRoutes implements HttpConnection.Routes {
             case "/live" ->
                 probe("live", ServerHealth.of(node), ServerHealth::live).now();
             case "/ready" -> probes.build(() -> probe("ready", settings.health(node), ServerHealth::ready));
+            case "/admitted" -> probes.build(() -> checkAdmitted(node));
             case "/restartable" -> probes.build(() -> checkRestartable(node));
             case "/metrics" -> render("text/plain; version=0.0.4", () -> PrometheusText.of(current, settings));
             case "/status" -> render("application/json", () -> info(node).json() + "\n");
@@ -89,6 +91,13 @@ final class AdminRoutes implements HttpConnection.Routes {
         StringJoiner lines = new StringJoiner("\n").setEmptyValue(passed ? name : "not " + name);
         health.reasons().forEach(reason -> lines.add(reason.replaceAll("\\R", " ")));
         return passed ? HttpReply.text("200 OK", lines.toString()) : HttpReply.unavailable(lines.toString());
+    }
+
+    /** Like readiness, but fails while the node awaits its vote. A disruption budget must not count such a node. */
+    private HttpReply checkAdmitted(@Nullable PaxosNode node) {
+        boolean awaitsVote = node != null && node.status().role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE;
+        List<String> obstacles = awaitsVote ? List.of("this node waits for member replace or member add") : List.of();
+        return probe("admitted", settings.health(node).with(obstacles, List.of()), ServerHealth::ready);
     }
 
     /** Answers whether the cluster has its full fault tolerance, as far as this node can see. */
