@@ -25,7 +25,7 @@ class OptionVariablesFuzzTest {
     }
 
     @MethodSource("environments")
-    @FuzzTest(maxDuration = "1m")
+    @FuzzTest(maxDuration = "2m")
     void variableAddsAtMostOneKnownOption(byte[] content) {
         Map<String, String> environment = new HashMap<>();
         for (String variable : new String(content, StandardCharsets.UTF_8).split("\0", -1)) {

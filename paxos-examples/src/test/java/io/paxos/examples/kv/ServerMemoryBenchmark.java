@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Measures a row of the memory table in docs/deployment.md: the peak resident memory of three nodes on Linux. The nodes
@@ -27,6 +29,7 @@ final class ServerMemoryBenchmark {
     private static final int VALUE_BYTES = 1_000;
     private static final int STALLED_CLIENTS = 100;
     private static final int TIMEOUT_MILLIS = 120_000;
+    private static final int CATCH_UP_SECONDS_MAX = 900;
 
     private ServerMemoryBenchmark() {}
 
@@ -52,7 +55,8 @@ final class ServerMemoryBenchmark {
             }
             RespProbe.ask(cluster.port(0), "BGSAVE");
             write(cluster.port(0), 256);
-            cluster.restartStopped(options);
+            cluster.start(2, options);
+            awaitCatchUp(cluster);
             write(cluster.port(2), 16);
             System.out.println("n3: " + RespProbe.ask(cluster.port(2), "DBSIZE").strip() + " keys");
             for (int node = 0; node < KvCluster.NODES; node++) {
@@ -62,6 +66,16 @@ final class ServerMemoryBenchmark {
             for (Socket socket : stalled) {
                 socket.close();
             }
+        }
+    }
+
+    /** Allows more time than {@link KvCluster#awaitReady}, because the node fetches the whole state. */
+    private static void awaitCatchUp(KvCluster cluster) throws IOException {
+        for (int seconds = 0; !cluster.info(2, "ready").equals("yes"); seconds++) {
+            if (!cluster.isAlive(2) || seconds > CATCH_UP_SECONDS_MAX) {
+                throw new IOException("n3 has not caught up:\n" + cluster.logText(2));
+            }
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
         }
     }
 

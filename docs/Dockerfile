@@ -1,0 +1,6 @@
+# After mvn package: docker build -f docs/Dockerfile -t paxos-kv paxos-examples/target
+FROM eclipse-temurin:17-jre
+COPY paxos-kv.jar rocksdbjni-*.jar /opt/paxos-kv/
+RUN install -d -o 10001 -g 10001 -m 700 /data
+USER 10001:10001
+ENTRYPOINT ["java", "-XX:+ExitOnOutOfMemoryError", "-jar", "/opt/paxos-kv/paxos-kv.jar"]

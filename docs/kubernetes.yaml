@@ -1,0 +1,137 @@
+# See deployment.md. Needs Kubernetes 1.28 or newer, and IPv4.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: kv}
+spec:
+  serviceName: kv
+  replicas: 3
+  ordinals: {start: 1} # the pod kv-1 is the node n1
+  podManagementPolicy: Parallel # the first start needs all voters at once
+  minReadySeconds: 10
+  selector:
+    matchLabels: {app: paxos-kv}
+  template:
+    metadata:
+      labels: {app: paxos-kv}
+    spec:
+      terminationGracePeriodSeconds: 60
+      automountServiceAccountToken: false
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution: # one machine for each pod
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app: paxos-kv}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch # otherwise each start opens all files to the group
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: server
+          image: paxos-kv # replace it with your image
+          command: [java, -Xmx1g, "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError", -jar, /opt/paxos-kv/paxos-kv.jar]
+          args: [server]
+          env:
+            # Set this to "true" once all pods have been ready. An empty volume then never founds a cluster.
+            - {name: PAXOS_KV_JOIN, value: "false"}
+            - name: POD_INDEX
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}
+            - name: POD_IP
+              valueFrom:
+                fieldRef: {fieldPath: status.podIP}
+            - {name: PAXOS_KV_ID, value: "n$(POD_INDEX)"}
+            - {name: PAXOS_KV_CLUSTER, value: "n1=kv-1.kv:7101,n2=kv-2.kv:7101,n3=kv-3.kv:7101"}
+            - {name: PAXOS_KV_LISTEN, value: "0.0.0.0:7101"}
+            # A new pod announces its address, so that its peers need not wait for DNS.
+            - {name: PAXOS_KV_ADVERTISE, value: "$(POD_IP):7101"}
+            - {name: PAXOS_KV_HOST, value: 0.0.0.0}
+            - {name: PAXOS_KV_PORT, value: "7001"}
+            - {name: PAXOS_KV_ADMIN_HOST, value: 0.0.0.0}
+            - {name: PAXOS_KV_ADMIN_PORT, value: "8001"}
+            - {name: PAXOS_KV_DATA, value: /data/node}
+            - {name: PAXOS_KV_STORE, value: memory}
+            - {name: PAXOS_KV_STORE_BYTES_MAX, value: "335544320"}
+            - {name: PAXOS_KV_USERS, value: /secrets/users.txt}
+            - {name: PAXOS_KV_PROTECTED_MODE, value: "true"}
+          ports:
+            - {name: members, containerPort: 7101}
+            - {name: redis, containerPort: 7001}
+            - {name: admin, containerPort: 8001}
+          startupProbe:
+            httpGet: {path: /live, port: admin}
+            periodSeconds: 2
+            failureThreshold: 60
+          livenessProbe:
+            httpGet: {path: /live, port: admin}
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: {path: /admitted, port: admin} # the budget must not count a node without its vote
+            periodSeconds: 2
+          resources:
+            requests: {cpu: "1", memory: 1792Mi}
+            limits: {memory: 1792Mi}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp}
+            - {name: users, mountPath: /secrets, readOnly: true}
+      volumes:
+        - name: tmp # for the epoll library and jcmd
+          emptyDir: {sizeLimit: 64Mi}
+        - name: users
+          secret: {secretName: paxos-kv-users, defaultMode: 0440}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 10Gi}
+---
+# For members. They must find each other before they are ready.
+apiVersion: v1
+kind: Service
+metadata: {name: kv}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: paxos-kv}
+  ports:
+    - {name: members, port: 7101}
+---
+# For clients.
+apiVersion: v1
+kind: Service
+metadata: {name: paxos-kv}
+spec:
+  selector: {app: paxos-kv}
+  ports:
+    - {name: redis, port: 7001}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: kv}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: paxos-kv}
+---
+# Without TLS, any process that reaches the member port can act as a member.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: kv}
+spec:
+  podSelector:
+    matchLabels: {app: paxos-kv}
+  ingress:
+    - ports: [{port: 7001}, {port: 8001}]
+    - ports: [{port: 7101}]
+      from:
+        - podSelector:
+            matchLabels: {app: paxos-kv}

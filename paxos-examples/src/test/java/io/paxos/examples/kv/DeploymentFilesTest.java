@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine.ParseResult;
+
+/** Compares the manifest, the systemd unit and the Dockerfile under {@code docs} with the server. */
+class DeploymentFilesTest {
+
+    private static final Path UNIT = Path.of("../docs/paxos-kv.service");
+
+    @Test
+    void serverAcceptsTheManifest() throws IOException {
+        Manifest manifest = new Manifest();
+        ParseResult options = parse(manifest.environment(2, "10.0.0.9"), manifest.command());
+
+        assertEquals("n2", textOf(options, "--id"));
+        assertEquals("10.0.0.9:7101", textOf(options, "--advertise"));
+        assertEquals("0.0.0.0:" + manifest.port("members"), textOf(options, "--listen"));
+        assertEquals(manifest.port("redis"), options.matchedOptionValue("--port", 0));
+        assertEquals(manifest.port("admin"), options.matchedOptionValue("--admin-port", 0));
+        assertEquals(manifest.mountPath("data") + "/node", textOf(options, "--data"));
+        assertEquals(manifest.mountPath("users") + "/users.txt", textOf(options, "--users"));
+    }
+
+    @Test
+    void manifestLetsVotersMeetBeforeTheyAreReady() throws IOException {
+        Manifest manifest = new Manifest();
+
+        assertEquals("Parallel", manifest.text("StatefulSet/spec/podManagementPolicy"));
+        assertEquals(manifest.text("StatefulSet/spec/serviceName"), manifest.text("Service/metadata/name"));
+        assertEquals("true", manifest.text("Service/spec/publishNotReadyAddresses"));
+        assertEquals("1", manifest.text("StatefulSet/spec/ordinals/start"));
+    }
+
+    @Test
+    void imageHasTheJarAndTheUserOfTheManifest() throws IOException {
+        Manifest manifest = new Manifest();
+        String image = Files.readString(Path.of("../docs/Dockerfile"));
+        List<String> command = manifest.command();
+
+        assertTrue(image.contains('"' + command.get(command.indexOf("-jar") + 1) + '"'), image);
+        assertTrue(image.contains("USER " + manifest.text(Manifest.POD + "securityContext/runAsUser") + ":"), image);
+    }
+
+    @Test
+    void serverAcceptsTheUnitWithItsExample() throws IOException {
+        String unit = Files.readString(UNIT);
+        Map<String, String> environment = new HashMap<>();
+        Pattern.compile("(PAXOS_KV_\\w+)=(.*)")
+                .matcher(unit)
+                .results()
+                .forEach(variable -> environment.put(variable.group(1), variable.group(2)));
+        String start = unit.lines()
+                .filter(line -> line.startsWith("ExecStart="))
+                .findFirst()
+                .orElseThrow();
+
+        assertEquals("/var/lib/paxos-kv/data", textOf(parse(environment, List.of(start.split(" ", -1))), "--data"));
+        assertTrue(unit.lines().toList().contains("RestartPreventExitStatus=2 " + LastingFailure.EXIT_CODE));
+    }
+
+    @Test
+    void systemdAcceptsTheUnit() {
+        if (!Tools.run("systemd-analyze", "--version").isFine() || !Files.isExecutable(Path.of("/usr/bin/java"))) {
+            Tools.skip("DeploymentFilesTest", "it needs systemd-analyze and /usr/bin/java");
+        }
+        Tools.Run run = Tools.run("systemd-analyze", "verify", UNIT.toString());
+
+        // An unknown key is only a warning. Warnings about the machine's own units do not count.
+        assertTrue(run.isFine() && !run.output().contains("paxos-kv"), run::toString);
+    }
+
+    /** Parses the words after the jar, and asserts that each variable has set an option. */
+    private static ParseResult parse(Map<String, String> environment, List<String> command) {
+        String[] arguments =
+                command.subList(command.indexOf("-jar") + 2, command.size()).toArray(String[]::new);
+        ParseResult options =
+                Main.commandLine(environment, arguments).parseArgs(arguments).subcommand();
+        long variables = environment.entrySet().stream()
+                .filter(variable -> variable.getKey().startsWith(OptionVariables.PREFIX))
+                .filter(variable ->
+                        !OptionVariablesTest.SERVICE_LINKS.entrySet().contains(variable))
+                .count();
+        assertEquals(variables, options.matchedOptions().size());
+        return options;
+    }
+
+    private static String textOf(ParseResult options, String option) {
+        return options.matchedOption(option).originalStringValues().get(0);
+    }
+}
