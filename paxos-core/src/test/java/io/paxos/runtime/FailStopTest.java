@@ -152,7 +152,22 @@ class FailStopTest {
         assertTrue(parts.failed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         assertTrue(parts.reason.startsWith("the core thread hangs"), parts.reason);
         assertInstanceOf(CommandOutcome.Failed.class, outcomes.poll(1, TimeUnit.SECONDS));
+        assertFalse(node.needsOperator(false));
         never.countDown();
+        node.close();
+    }
+
+    @Test
+    void aWriteThatHangsStopsTheNodeButAllowsARestart() throws Exception {
+        CountDownLatch release = new CountDownLatch(1);
+        FaultyParts parts = new FaultyParts(1, new RecordLog(), 1);
+        parts.onAppend = () -> awaitUninterruptibly(release);
+        NodeRuntime node = parts.assemble();
+        node.start();
+        assertTrue(parts.failed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+        assertTrue(parts.reason.startsWith("the disk has not forced a write"), parts.reason);
+        assertFalse(node.needsOperator(false));
+        release.countDown();
         node.close();
     }
 
