@@ -26,7 +26,7 @@ class ManifestIT {
 
     private static final List<String> ISOLATED =
             List.of("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc");
-    private static final String PROBE = "ip link add b type bridge; ip link add v type veth;"
+    private static final String PROBE = "ip link add pods type bridge; ip link add pod type veth;"
             + " setpriv --no-new-privs chroot --userspec=10001:10001 / true";
 
     @TempDir
