@@ -71,6 +71,31 @@ class DeploymentFilesTest {
     }
 
     @Test
+    void imageServesPublishedPortsAndKeepsItsDataInAVolume() throws IOException {
+        String image = Files.readString(Path.of("../docs/Dockerfile"));
+        Map<String, String> environment = new HashMap<>();
+        Pattern.compile("(PAXOS_KV_\\w+)=(\\S+)")
+                .matcher(image)
+                .results()
+                .forEach(variable -> environment.put(variable.group(1), variable.group(2)));
+        environment.putAll(Map.of("PAXOS_KV_ID", "n1", "PAXOS_KV_CLUSTER", "n1=a:7101", "PAXOS_KV_PORT", "7001"));
+        ParseResult options = parse(environment, List.of("-jar", "paxos-kv.jar", "server"));
+
+        assertEquals("0.0.0.0", textOf(options, "--host"));
+        assertEquals("/data/node", textOf(options, "--data"));
+        assertTrue(image.lines().toList().contains("VOLUME /data"), image);
+    }
+
+    @Test
+    void unitLeavesTheHeapToTheEnvironmentFile() throws IOException {
+        List<String> settings = Files.readAllLines(UNIT).stream()
+                .filter(line -> !line.startsWith("#") && line.contains("-Xmx"))
+                .toList();
+
+        assertEquals(List.of("Environment=JDK_JAVA_OPTIONS=-Xmx1g"), settings);
+    }
+
+    @Test
     void systemdAcceptsTheUnit() {
         if (!Tools.run("systemd-analyze", "--version").isFine() || !Files.isExecutable(Path.of("/usr/bin/java"))) {
             Tools.skip("DeploymentFilesTest", "it needs systemd-analyze and /usr/bin/java");
