@@ -82,7 +82,7 @@ final class SessionMutants {
                                         + "aRestoredNodeOmitsTheHashesOfAnIncompleteIntervalAndAgreesOnTheNext",
                                 "that test needs no seed"),
                 Mutant.of("new-frames-to-old-members", "C2", "a member gets a frame version that it cannot read")
-                        .in("driver/FrameSender", "ports.frameVersion(to) >=", "2 >=")
+                        .in("driver/FrameSender", "ports.frameVersion(receiver) >=", "2 >=")
                         .caughtBy(
                                 "io.paxos.driver.StateMachineUpgradeTest#aMemberOfFrameVersionOneGetsNoHashes",
                                 "simulated members read all versions"),
@@ -126,7 +126,7 @@ final class SessionMutants {
                                 "io.paxos.driver.RestoredDirectoryTest#theCopyStopsBeforeItAcknowledgesACommand",
                                 "the simulator never restores a directory"),
                 Mutant.of("process-ids-not-in-the-snapshot", "S20", "a snapshot hides the opening of another process")
-                        .in("apply/LogApplier", "NodeProcesses.readFrom(tables)", "new NodeProcesses()")
+                        .in("apply/ReplicatedTables", "NodeProcesses.readFrom(in)", "new NodeProcesses()")
                         .caughtBy(
                                 "io.paxos.apply.LogApplierTest#aSnapshotKeepsTheProcessIdOfAnOpening",
                                 "the simulator never restores a directory"),

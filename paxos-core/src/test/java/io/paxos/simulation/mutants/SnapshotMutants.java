@@ -149,10 +149,10 @@ final class SnapshotMutants {
                 Mutant.of("membership-not-in-the-snapshot", "R8", "a snapshot contains the wrong membership")
                         .in(
                                 "apply/SnapshotFiles",
-                                "founding.id(), inForce, capture.slot()",
+                                "founding.id(), inForce, slot",
                                 "founding.id(), new io.paxos.model.Membership(1,"
                                         + " founding.membership().voters().subList(0, 1), List.of(), new"
-                                        + " io.paxos.model.QuorumSystem.Majority(), 8), capture.slot()")
+                                        + " io.paxos.model.QuorumSystem.Majority(), 8), slot")
                         .caughtBy(
                                 "io.paxos.apply.SnapshotFilesTest#aSnapshotHoldsTheMembershipInForceAndItsFounding",
                                 "the membership is fixed, so no node reads it from a snapshot"),
