@@ -175,7 +175,7 @@ public final class TaskApplier {
             store.commitBase(commit.flush());
             host.afterCall();
         } else if (task instanceof ApplyTask.Install install) {
-            host.beforeCall("restore()");
+            host.beforeCall(store == null ? "restore()" : "the installation of a store");
             host.readFiles(() -> install(install, host));
             host.afterCall();
         } else if (task instanceof ApplyTask.Reads reads) {
