@@ -123,8 +123,8 @@ final class StoreDirectory {
     synchronized Checkpoint checkpoint(StoreTask check) throws IOException {
         requireOpen();
         check.run();
+        tree.delete(CHECKPOINT); // an earlier copy may have failed to delete it
         Checkpoint checkpoint = new Checkpoint();
-        checkpoint.close();
         try {
             tree.createDirectory(CHECKPOINT);
             application.checkpoint(CHECKPOINT);

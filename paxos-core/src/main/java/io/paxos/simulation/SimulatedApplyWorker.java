@@ -129,7 +129,7 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
             try {
                 applier.run(List.of(install), () -> false);
             } catch (IOException | StoreFailedException interrupted) {
-                cluster.snapshotCounters().interruptedInstalls++;
+                return; // the next start finds what the installation has left
             }
         }
     }

@@ -213,7 +213,6 @@ final class SimulatedStore implements DiskApplication {
             all = new StoreCommit(image, entries, metadata, lastPosition);
         }
         StorageIo.writeFully(tree.create(emptyDirectory + FILE), ByteBuffer.wrap(all.encode()), 0);
-        cluster.snapshotCounters().checkpoints++;
     }
 
     @Override

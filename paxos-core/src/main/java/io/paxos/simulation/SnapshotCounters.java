@@ -8,9 +8,6 @@ final class SnapshotCounters {
     /** Snapshots that were obsolete when the node tried to store or install them. */
     long obsoleteSnapshots;
 
-    long checkpoints;
-    long interruptedInstalls;
-
     long resumedAfterRestart;
     long storeFailures;
     long damagedSnapshots;
