@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session;
 
+import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,6 +35,22 @@ public final class SessionCensus {
     /** Returns whether another user has a session with this id. A client can search for such a collision. */
     public synchronized boolean isForeign(SessionUser user, SessionId session) {
         return !userBySession.getOrDefault(session, user).equals(user);
+    }
+
+    /**
+     * Returns whether a node may forward a command that is not an opening. In the range of named users, the node must
+     * have applied the user's own opening. Otherwise the log may hold the opening of another user with the same id.
+     */
+    public boolean mayForward(SessionUser user, SessionId session) {
+        return !SessionUser.isReserved(session) || contains(user, session);
+    }
+
+    /**
+     * Returns the substitute for commands that a node {@linkplain #mayForward may not forward}. It has the sequence of
+     * the opening, so an open session skips it as a duplicate. Without a session, its result is {@code EXPIRED}.
+     */
+    public static Command probeOf(Command withheld) {
+        return new Command(Command.Kind.SESSION_CLOSE, withheld.session(), withheld.boot(), 1, 0, new byte[0]);
     }
 
     synchronized void add(Session session) {

@@ -37,6 +37,11 @@ record OnceName(SessionUser user, String client, SessionId session, long nonceHi
         return SessionUser.isReserved(session) && node.sessionCensus().isForeign(user, session);
     }
 
+    /** See {@link io.paxos.session.SessionCensus#mayForward}. */
+    boolean mayForward(ClientGateway node) {
+        return node.sessionCensus().mayForward(user, session);
+    }
+
     private static byte[] sha256(String text) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.ISO_8859_1));

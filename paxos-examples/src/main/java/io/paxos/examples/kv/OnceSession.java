@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.ClientGateway;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
+import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
@@ -262,7 +263,9 @@ final class OnceSession implements SessionReceiver {
         }
         if (!commands.isEmpty()) {
             sentNanos = System.nanoTime();
-            needsResend = !gateway.submit(commands);
+            Command first = commands.get(0);
+            boolean mayForward = first.sequence() == OPENING || name.mayForward(gateway);
+            needsResend = !gateway.submit(mayForward ? commands : List.of(SessionCensus.probeOf(first)));
         }
     }
 
@@ -367,7 +370,7 @@ final class OnceSession implements SessionReceiver {
 
     /** Handles an {@code EXPIRED} result. An expired opening is sent again, and other commands fail. */
     private void onExpired(long sequence) {
-        if (sequence == OPENING) {
+        if (sequence == OPENING && expectedSequence <= OPENING) {
             if (expectedSequence == OPENING && pending.containsKey(OPENING)) {
                 enqueueOpening();
                 send(OPENING);

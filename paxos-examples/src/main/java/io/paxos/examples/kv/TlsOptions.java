@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.TlsMode;
@@ -58,7 +57,7 @@ final class TlsOptions {
     }
 
     /** Builds the transport with these options. This step reads the TLS files. */
-    NettyTransport build(NettyTransportBuilder builder) throws OperatorException {
+    NettyTransport build(NettyTransportBuilder builder) throws LastingFailure {
         if (certificate != null && key != null && ca != null) {
             builder.tls(certificate, key, ca);
         }
@@ -68,7 +67,7 @@ final class TlsOptions {
         try {
             return builder.build();
         } catch (IllegalArgumentException unusable) {
-            throw new OperatorException(String.valueOf(unusable.getMessage()));
+            throw new LastingFailure(String.valueOf(unusable.getMessage()));
         }
     }
 

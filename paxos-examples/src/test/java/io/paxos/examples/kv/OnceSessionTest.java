@@ -109,6 +109,30 @@ class OnceSessionTest {
         return reply;
     }
 
+    /** Opens a session with the id of the name. Another user stands for a hash collision. */
+    private SessionResult openAs(String user) {
+        byte[] opening = SessionUser.named(user)
+                .openingInLog(SessionOpening.at(0, 1, 2, 1_000))
+                .encode();
+        table.judge(new Command(Command.Kind.SESSION_OPEN, session.name().session(), 1, 1, 1, opening), 0);
+        return table.applied(Position.FIRST, new byte[0]);
+    }
+
+    @Test
+    void commandAfterTheExpiryCannotEnterTheNextSessionWithTheSameId() {
+        session.attached(2, List.of(openAs("orders")));
+        table.timeIs(1_001);
+
+        CompletableFuture<byte[]> reply = call(1);
+
+        assertEquals(1, sent.size());
+        assertEquals(SessionTable.Verdict.NOT_OPEN, table.judge(sent.get(0), 1_001));
+        session.results(List.of(new SessionResult(1, SessionResult.Status.EXPIRED, Position.FIRST, new byte[0])));
+        assertTrue(text(reply).startsWith("-EXPIRED"), text(reply));
+        openAs("billing");
+        assertEquals(SessionTable.Verdict.DUPLICATE, table.judge(sent.get(0), 1_001));
+    }
+
     private static String text(CompletableFuture<byte[]> reply) {
         return new String(reply.join(), StandardCharsets.US_ASCII);
     }
@@ -116,6 +140,7 @@ class OnceSessionTest {
     /** The command took effect, and then the session expired. The node sees only a snapshot of the final state. */
     @Test
     void whatBecameOfACommandIsNotClaimedWhereASnapshotHidesIt() {
+        openAs("orders");
         session.attached(3, List.of());
         CompletableFuture<byte[]> reply = call(2);
         assertEquals(3, sent.get(0).sequence());
@@ -136,11 +161,7 @@ class OnceSessionTest {
     void reportAboutTheSessionOfAnotherUserSendsNoCommand(boolean isSnapshot) {
         session.attached(1, List.of());
         CompletableFuture<byte[]> reply = call(1);
-        byte[] other = SessionUser.named("billing")
-                .openingInLog(SessionOpening.at(0, 1, 2, 1_000))
-                .encode();
-        table.judge(new Command(Command.Kind.SESSION_OPEN, session.name().session(), 1, 1, 1, other), 0);
-        List<SessionResult> results = List.of(table.applied(Position.FIRST, new byte[0]));
+        List<SessionResult> results = List.of(openAs("billing"));
 
         if (isSnapshot) {
             session.attached(2, results);

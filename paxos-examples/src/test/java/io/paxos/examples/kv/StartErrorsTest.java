@@ -28,7 +28,7 @@ class StartErrorsTest {
         assertFails(2, "--tls-ca: missing", server("--tls-certificate", absent, "--tls-key", absent));
         assertFails(2, "'on' is not off, optional or required", server("--member-tls", "on"));
         assertFails(
-                1,
+                4,
                 "tls: " + absent + ": no such file",
                 server("--tls-certificate", absent, "--tls-key", absent, "--tls-ca", absent));
     }

@@ -19,6 +19,7 @@ import io.paxos.model.Command;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionResult.Status;
@@ -399,6 +400,50 @@ class LoginTest {
         orders.expect(ClientMessage.Ended.class);
         serveWithGuard();
         assertArrayEquals(ONE, connectAs("root").submitAndWait(ONE, TIMEOUT));
+    }
+
+    /** Returns a gateway to the node whose census has not seen any opening. */
+    private ClientGateway laggingGateway() {
+        ClientGateway node = cluster.node(1).clients();
+        return (ClientGateway) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ClientGateway.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("sessionCensus")) {
+                        return new SessionCensus();
+                    }
+                    return method.invoke(node, arguments);
+                });
+    }
+
+    @Test
+    void laggingNodeForwardsNoCommandIntoTheSessionOfAnotherUser() throws IOException {
+        plant(SessionUser.named("billing"), SessionUser.named("orders").idInLog(CHOSEN));
+        serve(builder -> builder.gateway(laggingGateway()).guard(this::check));
+        WireClient orders = wireAs("orders");
+        orders.send(new Attach(CHOSEN, 1));
+        orders.expect(Results.class);
+        orders.expect(Attached.class);
+
+        orders.send(new Submit(List.of(command(CHOSEN, 2), opening(CHOSEN))));
+
+        assertEquals(
+                Status.COLLISION, orders.expect(Results.class).results().get(0).status());
+        assertArrayEquals(
+                new byte[1],
+                connectAs("root").query(ReadLevel.LINEARIZABLE, ONE).join().value());
+    }
+
+    @Test
+    void commandBeforeTheAppliedOpeningIsRequestedAgain() throws IOException {
+        serveWithGuard();
+        WireClient orders = wireAs("orders");
+        orders.send(new Attach(CHOSEN, 1));
+        orders.expect(Attached.class);
+
+        orders.send(new Submit(List.of(opening(CHOSEN), command(CHOSEN, 2))));
+
+        assertEquals(1, orders.expect(Results.class).results().size());
+        assertEquals(new ClientMessage.Gap(CHOSEN, 2), orders.expect(ClientMessage.Gap.class));
+        assertArrayEquals(ONE, submit(orders, command(CHOSEN, 2)).result());
     }
 
     @Test

@@ -57,6 +57,9 @@ final class EndpointSession implements SessionReceiver {
 
     private boolean isForbidden;
 
+    /** The lowest sequence number that was dropped because the session's opening was not applied, or 0. */
+    private long firstWithheldSequence;
+
     private final RejectionFence fence = new RejectionFence();
 
     /** The sequence number of the session's next command to apply, according to the reports sent to the client. */
@@ -109,6 +112,21 @@ final class EndpointSession implements SessionReceiver {
 
     boolean isForbidden() {
         return isForbidden;
+    }
+
+    /** Records a dropped command, which the client must send again. */
+    void withhold(long sequence) {
+        firstWithheldSequence = hasWithheld() ? Math.min(firstWithheldSequence, sequence) : sequence;
+    }
+
+    boolean hasWithheld() {
+        return firstWithheldSequence > 0;
+    }
+
+    /** Asks the client to send the dropped commands again. */
+    void requestWithheld(ResponsePacker answers) {
+        answers.message(new ClientMessage.Gap(id, Math.max(firstWithheldSequence, nextSequenceToApply)));
+        firstWithheldSequence = 0;
     }
 
     /** Answers a command that does not enter the log. */

@@ -107,6 +107,13 @@ final class EndpointSessions {
         return endpoint.guard() != null && SessionUser.isReserved(session.idInLog());
     }
 
+    private boolean mayForward(EndpointSession session) {
+        return !mayCollide(session)
+                || endpoint.gateway()
+                        .sessionCensus()
+                        .mayForward(connection.login().user(), session.idInLog());
+    }
+
     /** Ends the attachment if another user has opened a session with its id in the meantime. */
     private boolean endIfForeign(EndpointSession session) {
         boolean isForeign = mayCollide(session)
@@ -155,11 +162,15 @@ final class EndpointSessions {
     @Nullable
     String submit(List<Command> commands) {
         EndpointSession session = null;
+        boolean mayForward = false;
+        boolean hasProbed = false;
         for (Command command : commands) {
             boolean sameSession = session != null && session.id().equals(command.session());
             session = sameSession ? session : sessions.get(command.session());
-            if (session != null && !sameSession && endIfForeign(session)) {
-                session = null;
+            if (session != null && !sameSession) {
+                mayForward = mayForward(session);
+                hasProbed = false;
+                session = endIfForeign(session) ? null : session;
             }
             if (session == null || session.fence().isBlocked(command.sequence())) {
                 continue;
@@ -171,6 +182,13 @@ final class EndpointSessions {
                 session.answer(command, SessionResult.Status.EXPIRED);
             } else if (command.kind() == Command.Kind.SESSION_OPEN && !reserveOpening(session)) {
                 session.answer(command, SessionResult.Status.REFUSED_TOO_MANY_SESSIONS);
+            } else if (command.kind() != Command.Kind.SESSION_OPEN && !mayForward) {
+                session.withhold(command.sequence());
+                if (!hasProbed) {
+                    hasProbed = true;
+                    intake.add(SessionCensus.probeOf(
+                            session.inLog(command, connection.login().user())));
+                }
             } else {
                 session.countInFlight(command.sequence(), command.payload().length, !sameSession, load);
                 intake.add(session.inLog(command, connection.login().user()));
@@ -275,5 +293,8 @@ final class EndpointSessions {
             }
         }
         session.reportDeferredRejection(answers);
+        if (session.hasWithheld() && mayForward(session)) {
+            session.requestWithheld(answers);
+        }
     }
 }
