@@ -59,7 +59,7 @@ public final class LogApplier {
     private final long digestEverySlots;
     private final AttachedSession ownAttachment;
     private final AttachedSessions attached;
-    private ReplicatedTables tables = new ReplicatedTables();
+    private volatile ReplicatedTables tables = new ReplicatedTables();
     private StateHashChain chain = new StateHashChain(0, true);
 
     /** Null unless the state lives in a store. */
@@ -574,7 +574,7 @@ public final class LogApplier {
         return appliedCommands;
     }
 
-    /** Returns the census of the current session table. */
+    /** Returns the census of the current session table. Any thread may call this. */
     public SessionCensus sessionCensus() {
         return tables.sessions.census();
     }

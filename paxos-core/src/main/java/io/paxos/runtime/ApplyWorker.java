@@ -80,7 +80,6 @@ final class ApplyWorker implements TaskApplier.Host {
     private volatile long agreedTimeMillis;
 
     private volatile int sessionCount;
-    private volatile SessionCensus sessionCensus = new SessionCensus();
 
     /** @param appliesQuickly whether borrowed threads may call the state machine */
     ApplyWorker(
@@ -113,7 +112,7 @@ final class ApplyWorker implements TaskApplier.Host {
     }
 
     SessionCensus sessionCensus() {
-        return sessionCensus;
+        return logApplier.sessionCensus();
     }
 
     int sessionCount() {
@@ -287,7 +286,6 @@ final class ApplyWorker implements TaskApplier.Host {
     private void publishProgress() {
         agreedTimeMillis = logApplier.agreedTimeMillis();
         sessionCount = logApplier.sessionCount();
-        sessionCensus = logApplier.sessionCensus();
         if (!watchers.isEmpty()) {
             watchers.report(logApplier.applied());
         }
