@@ -286,6 +286,8 @@ public final class Driver {
         } else if (!(message instanceof AppliedDigest)) {
             if (message instanceof Heartbeat heartbeat) {
                 leaderMonitor.onHeartbeatReceived(heartbeat);
+            } else if (message instanceof Message.CatchUpPage page) {
+                snapshots.onPage(from.node(), page);
             } else if (message instanceof Message.ForwardRefused || message instanceof Message.ClientRefused) {
                 commandFeeder.onForwardRefused();
             } else if (message instanceof Message.DurableProgress progress) {

@@ -8,6 +8,7 @@ import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogIndex;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.SnapshotReadRequest;
+import io.paxos.message.Message.CatchUpPage;
 import io.paxos.message.Message.SnapshotOrder;
 import io.paxos.message.Message.SnapshotPending;
 import io.paxos.message.Message.SnapshotPiece;
@@ -102,7 +103,8 @@ public final class SnapshotCoordinator {
         this.session = session;
         this.log = log;
         this.mark = mark;
-        this.trimmedPeers = new TrimmedPeers(feed, outbox, options.timing().electionTimeoutMaxMillis());
+        this.trimmedPeers =
+                new TrimmedPeers(feed, outbox::send, options.timing().electionTimeoutMaxMillis());
         this.knownChosenAtStart = Math.max(recovered.floor(), recovered.knownChosen());
         this.isGapDamaged = recovered.unknown().stream()
                 .anyMatch(damaged -> damaged.contains(knownChosenAtStart + 1) && damaged.contains(restored.slot()));
@@ -237,6 +239,11 @@ public final class SnapshotCoordinator {
         } else {
             fetchSnapshot(needed);
         }
+    }
+
+    /** Records how far another member's log reaches. Call it before the core receives the page. */
+    void onPage(NodeId from, CatchUpPage page) {
+        trimmedPeers.onPrefix(from, page.knownChosen());
     }
 
     private void fetchSnapshot(Notice.SnapshotNeeded needed) {

@@ -5,18 +5,20 @@ import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.model.SlotRange;
 import io.paxos.protocol.Notice;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Delays the fetch of a snapshot while another member may have the missing log. An installed snapshot trims the whole
  * log of this node, which its readers need.
  *
- * <p>The fetch begins when all other members have reported a trimmed log, or after four election timeouts without
- * progress. It starts from the lowest reported floor.
+ * <p>The fetch begins when all other members have reported a trimmed log or lag too, or after four election timeouts
+ * without progress. It starts from the lowest reported floor from which the members' logs reach the highest one.
  */
 final class TrimmedPeers {
     private static final int TIMEOUTS_MAX = 4;
@@ -25,9 +27,12 @@ final class TrimmedPeers {
     private static final long PROBE_NONCE = 1;
 
     private final ApplyFeed feed;
-    private final FrameSender outbox;
+    private final BiConsumer<NodeId, Message> send;
     private final long timeoutMillis;
     private final TreeMap<NodeId, Long> floors = new TreeMap<>();
+
+    /** The known-chosen prefix in each node's latest page, since the wait began. */
+    private final TreeMap<NodeId, Long> prefixes = new TreeMap<>();
 
     /** Whether the missing value is known to be chosen, but damaged. Only applied slots count as progress then. */
     private boolean isValueLost;
@@ -37,9 +42,9 @@ final class TrimmedPeers {
     private long probeDueMillis;
     private List<NodeId> silent = List.of();
 
-    TrimmedPeers(ApplyFeed feed, FrameSender outbox, long timeoutMillis) {
+    TrimmedPeers(ApplyFeed feed, BiConsumer<NodeId, Message> send, long timeoutMillis) {
         this.feed = feed;
-        this.outbox = outbox;
+        this.send = send;
         this.timeoutMillis = timeoutMillis;
     }
 
@@ -49,12 +54,39 @@ final class TrimmedPeers {
         }
         if (floors.isEmpty() || progress() != stalledSlot) {
             floors.clear();
+            prefixes.keySet().retainAll(Set.of(needed.from()));
             isValueLost = needed.floor() <= feed.knownChosen();
             stalledSlot = progress();
             stalledSinceMillis = nowMillis;
             probeDueMillis = nowMillis;
         }
         floors.put(needed.from(), needed.floor());
+    }
+
+    void onPrefix(NodeId from, long knownChosen) {
+        if (floors.isEmpty()) {
+            prefixes.clear(); // only the page that begins a wait matters
+        }
+        prefixes.put(from, knownChosen);
+    }
+
+    /** Returns whether the node has answered that it cannot provide the first missing slot. */
+    private boolean lacksLog(NodeId node) {
+        return floors.containsKey(node) || prefixes.getOrDefault(node, Long.MAX_VALUE) <= stalledSlot;
+    }
+
+    /** Skips a node whose log ends below the next floor, because a second fetch would follow its snapshot. */
+    private Notice.SnapshotNeeded lowestUsefulFloor() {
+        List<Map.Entry<NodeId, Long>> descending = new ArrayList<>(floors.entrySet());
+        descending.sort(Map.Entry.<NodeId, Long>comparingByValue().reversed());
+        Map.Entry<NodeId, Long> lowest = descending.get(0);
+        for (Map.Entry<NodeId, Long> each : descending) {
+            if (each.getValue() < lowest.getValue()
+                    && prefixes.getOrDefault(each.getKey(), Long.MAX_VALUE) >= lowest.getValue()) {
+                lowest = each;
+            }
+        }
+        return new Notice.SnapshotNeeded(lowest.getKey(), lowest.getValue());
     }
 
     private long progress() {
@@ -72,13 +104,12 @@ final class TrimmedPeers {
             return null;
         }
         List<NodeId> unreported =
-                others.stream().filter(node -> !floors.containsKey(node)).toList();
+                others.stream().filter(node -> !lacksLog(node)).toList();
         if (!unreported.isEmpty() && nowMillis - stalledSinceMillis < TIMEOUTS_MAX * timeoutMillis) {
             probe(unreported, nowMillis);
             return null;
         }
-        Map.Entry<NodeId, Long> lowest = Collections.min(floors.entrySet(), Map.Entry.comparingByValue());
-        var needed = new Notice.SnapshotNeeded(lowest.getKey(), lowest.getValue());
+        Notice.SnapshotNeeded needed = lowestUsefulFloor();
         floors.clear();
         silent = unreported;
         return needed;
@@ -95,7 +126,7 @@ final class TrimmedPeers {
             probeDueMillis = nowMillis + timeoutMillis;
             SlotRange missing = new SlotRange(feed.knownChosen() + 1, feed.knownChosen() + 1);
             for (NodeId node : nodes) {
-                outbox.send(node, new Message.CatchUpRequest(PROBE_NONCE, missing, feed.knownChosen()));
+                send.accept(node, new Message.CatchUpRequest(PROBE_NONCE, missing, feed.knownChosen()));
             }
         }
     }
