@@ -12,6 +12,7 @@ import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.StopsOnlyForCause;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.snapshot.SnapshotSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,11 +84,14 @@ final class RestoredRun<I, O> {
 
     void execute(SimulatedRestore restore) {
         RestoredSlots slots = null;
+        boolean isStoreOutdated = false;
         try {
             node.disk().wipe();
             slots = restore.writeTo(node.disk());
             if (cluster.config().hasStores()) {
-                slots = including(slots, SimulatedStore.slotOfArchive(node.disk()));
+                long storeSlot = SimulatedStore.slotOfArchive(node.disk());
+                isStoreOutdated = isArchiveBelowItsLog(slots, storeSlot);
+                slots = including(slots, storeSlot);
                 node.migrateToStore();
             }
         } catch (IOException refused) {
@@ -97,13 +101,33 @@ final class RestoredRun<I, O> {
         }
         if (slots != null && isPlausible(slots, restore)) {
             createOracle(slots, restore.survivor());
-            run(slots);
+            if (isStoreOutdated && restore.survivor().isDamaged()) {
+                expectRefusedStart();
+            } else {
+                run(slots);
+            }
         }
         oldCluster.recorder().addToFingerprint(recorder.trace().fingerprint());
         Judges.Violation violation = recorder.judges().violation();
         if (violation != null) {
             String subject = restore + (slots == null ? "" : " with " + slots);
             oldCluster.recorder().reportViolation(PROPERTY, subject + ": " + violation.explanation());
+        }
+    }
+
+    private boolean isArchiveBelowItsLog(RestoredSlots slots, long storeSlot) throws IOException {
+        try (SnapshotSource restored = SnapshotSource.open(node.disk(), SnapshotSource.fileOf(slots.firstNew() - 1))) {
+            return restored.meta().isArchive() && storeSlot < restored.meta().stateSlot();
+        }
+    }
+
+    /** A restore cannot read the slot of a store. So the first start must notice a store that a fault has replaced. */
+    private void expectRefusedStart() {
+        recorder.record(new TraceEvent.DiskFault(
+                scheduler.nowMicros(), node.id(), TraceEvent.Harm.SNAPSHOTS_DAMAGED, "the survivor's store is lost"));
+        node.tryToStart();
+        if (node.isUp()) {
+            report("the node has started, although its log does not continue its store");
         }
     }
 
