@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The applying thread calls the methods, unless they state otherwise.
  */
 public final class DiskState {
-    /** Packing leaves this much of the disk free, or the size of the store if that is less. */
+    /** A copy leaves this much of the disk free, or the size of the store if that is less. */
     private static final long FREE_BYTES_MIN = 1L << 30;
 
     /** The session chunks of an archive stay empty, because its store holds the tables. */
@@ -97,7 +97,7 @@ public final class DiskState {
             if (!snapshot.isNone()) {
                 install(snapshot, founding);
             } else if (metadata == null) {
-                store.replace(null, StoreMetadata.ofEmpty(store)::commitState);
+                store.replace(null, 0, StoreMetadata.ofEmpty(store)::commitState);
                 load();
             } else if (baseSlot < floor && floor <= storeSlot()) {
                 advanceBase(floor);
@@ -161,7 +161,7 @@ public final class DiskState {
             baseSlot = 0; // cancels a copy, and protects the snapshot until the store holds its state
             StoreImport completion = new StoreImport(store, application, applier, reader);
             try {
-                store.replace(isArchive ? reader.state() : null, completion::run);
+                store.replace(isArchive ? reader.state() : null, withReserve(id.bytes()), completion::run);
             } catch (IOException failed) {
                 throw isArchive && !reader.meta().isRestored() ? withRemedy(id, failed) : failed;
             }
@@ -243,10 +243,18 @@ public final class DiskState {
     }
 
     private WriteThrottle untilStop(WriteThrottle throttle) {
-        return () -> {
-            throttle.stepDone();
-            if (isStopping) {
-                throw new UncheckedIOException("the node has stopped", new InterruptedIOException());
+        return new WriteThrottle() {
+            @Override
+            public void stepDone() {
+                throttle.stepDone();
+                if (isStopping) {
+                    throw new UncheckedIOException("the node has stopped", new InterruptedIOException());
+                }
+            }
+
+            @Override
+            public boolean isIdle() {
+                return throttle.isIdle();
             }
         };
     }
@@ -264,8 +272,12 @@ public final class DiskState {
         requireSpace(application.tree().usableBytes(), application.tree().describe(DirectoryTree.ROOT), bytes);
     }
 
+    private static long withReserve(long bytes) {
+        return bytes + Math.min(bytes, FREE_BYTES_MIN);
+    }
+
     private static void requireSpace(long usableBytes, String directory, long bytes) throws IOException {
-        long neededBytes = bytes + Math.min(bytes, FREE_BYTES_MIN);
+        long neededBytes = withReserve(bytes);
         if (usableBytes > 0 && usableBytes < neededBytes) {
             throw new IOException("a copy of the store needs " + neededBytes + " free bytes in " + directory
                     + ", which has " + usableBytes);

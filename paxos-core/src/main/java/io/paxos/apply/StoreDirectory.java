@@ -155,16 +155,20 @@ final class StoreDirectory {
     /**
      * Replaces the store, and opens the new one.
      *
-     * @param archive the files of the new store, or null to begin with an empty one. They come from a durable snapshot,
-     *     so the old store is deleted first, to free its space
+     * @param archive the files of the new store, or null to begin with an empty one
+     * @param neededBytes the space that the archive needs. If less is free, the old store is deleted first, because
+     *     the archive is durable. Otherwise the old store stays until the new one has opened
      * @param fill completes the new store, and commits it
      */
-    synchronized void replace(@Nullable DataInputStream archive, StoreTask fill) throws IOException {
+    synchronized void replace(@Nullable DataInputStream archive, long neededBytes, StoreTask fill) throws IOException {
         requireNoFailedFlush();
         close();
         tree.createDirectory(NEW);
         if (archive != null) {
-            deleteCurrent();
+            long usableBytes = tree.usableBytes();
+            if (usableBytes > 0 && usableBytes < neededBytes) {
+                deleteCurrent();
+            }
             StoreArchive.unpack(archive, tree, NEW);
         }
         open(NEW);

@@ -37,6 +37,7 @@ final class StoreTasks {
     private final LogFiles logFiles;
     private final ReportInbox inbox;
     private final SnapshotTasks.Host host;
+    private final LogActivity activity = new LogActivity();
 
     /** The flush that waits for the journal's mark. */
     private @Nullable StoreFlush postponed;
@@ -82,7 +83,8 @@ final class StoreTasks {
     }
 
     /** Brings the next flush forward, because only a flush bounds the stored results and the time of a restart. */
-    void reportFlushWeight() {
+    void onSlotsApplied() {
+        activity.onSlotsApplied();
         long bytes = state.takeFlushWeight();
         if (bytes > 0) {
             inbox.putWithoutWakeup(driver -> driver.snapshots().onResultsStored(bytes));
@@ -143,7 +145,8 @@ final class StoreTasks {
         }
         files.store().deleteUpTo(slot);
         WriteThrottle throttle = host.beforeWrite();
-        SnapshotId packed = state.pack(flush, directory, request.isThrottled() ? throttle : WriteThrottle.NONE);
+        SnapshotId packed =
+                state.pack(flush, directory, activity.whileBusy(request.isThrottled() ? throttle : WriteThrottle.NONE));
         host.afterWrite(packed);
         return packed;
     }

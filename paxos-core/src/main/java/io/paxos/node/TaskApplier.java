@@ -141,7 +141,7 @@ public final class TaskApplier {
             AppliedReport report = logApplier.apply(chunk);
             host.afterSlots(report);
             if (store != null) {
-                store.reportFlushWeight();
+                store.onSlotsApplied();
             }
             // The core completes the futures, so it must run at once if a caller waits for these results.
             if ((report.concernsOwnSession() || reportsAtOnce) && !host.runsCoreNext()) {

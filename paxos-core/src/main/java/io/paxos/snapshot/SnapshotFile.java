@@ -19,6 +19,9 @@ final class SnapshotFile implements Closeable {
      */
     private static final long FREE_BYTES_MIN = 16 << 20;
 
+    /** Bytes between two forces while the journal is idle. Small steps would make the forces the main cost. */
+    private static final long IDLE_STEP_BYTES = 16 << 20;
+
     private final Storage storage;
     private final StorageFile file;
     private final String path;
@@ -98,7 +101,7 @@ final class SnapshotFile implements Closeable {
             at += written;
         }
         unforcedBytes += length;
-        if (unforcedBytes >= forceEveryBytes) {
+        if (unforcedBytes >= forceEveryBytes && (unforcedBytes >= IDLE_STEP_BYTES || !throttle.isIdle())) {
             force();
             throttle.stepDone();
         }

@@ -12,8 +12,13 @@ public interface WriteThrottle {
     WriteThrottle NONE = () -> {};
 
     /**
-     * Blocks until the writing thread may continue. That thread calls this method after each MiB that it has synced to
-     * disk, or read back for verification.
+     * Blocks until the writing thread may continue. That thread calls this method after each step, which is
+     * usually one MiB that it has synced to disk or read back.
      */
     void stepDone();
+
+    /** Returns whether the journal has been idle since the last step. The writer then takes larger steps. */
+    default boolean isIdle() {
+        return false;
+    }
 }

@@ -150,6 +150,19 @@ class StoreCrashTest {
     }
 
     @Test
+    void startCompletesAnInstallationThatHasDeletedTheOldStoreForItsSpace() throws IOException {
+        StoreRig source = StoreRig.withSlots(1, 20, 22);
+        SnapshotId copy = source.pack(source.flush());
+        crashAtEachCall(
+                rig -> {
+                    rig.usableBytes = 1;
+                    rig.receive(source, copy);
+                },
+                rig -> rig.state.install(copy, null),
+                this::restartsAtCopy);
+    }
+
+    @Test
     void startCompletesAnInstallationThatAnEarlierStartHasBegun() throws IOException {
         StoreRig source = StoreRig.withSlots(1, 20, 22);
         SnapshotId copy = source.pack(source.flush());

@@ -35,6 +35,8 @@ import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.StorageFile;
 import io.paxos.storage.StorageIo;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +61,12 @@ final class StoreRig {
     LogApplier applier;
     SnapshotFiles files;
     DiskState state;
+
+    /** The store directory whose opening fails. */
+    String unopenable = "";
+
+    /** The free space that the store's directory reports; 0 if unknown. */
+    long usableBytes;
 
     StoreRig(long seed) {
         this.disk = new SimulatedDisk("disk", new SplittableRandom(seed));
@@ -186,11 +194,23 @@ final class StoreRig {
 
         @Override
         public DirectoryTree tree() {
-            return disk.stores();
+            return (DirectoryTree) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {DirectoryTree.class}, (proxy, method, arguments) -> {
+                        try {
+                            return method.getName().equals("usableBytes")
+                                    ? usableBytes
+                                    : method.invoke(disk.stores(), arguments);
+                        } catch (InvocationTargetException failed) {
+                            throw failed.getCause();
+                        }
+                    });
         }
 
         @Override
         public void open(String directory) throws IOException {
+            if (directory.equals(unopenable)) {
+                throw new IOException("unknown format");
+            }
             String path = directory + "/sum";
             file = tree().list(directory).isEmpty() ? tree().create(path) : tree().open(path);
             ByteBuffer content = ByteBuffer.allocate((int) file.size());

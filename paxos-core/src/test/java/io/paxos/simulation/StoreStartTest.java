@@ -74,6 +74,32 @@ class StoreStartTest {
     }
 
     @Test
+    void outdatedStoreSurvivesAnArchiveThatCannotBeOpened() throws IOException {
+        StoreRig rig = withReceivedCopyOf(20);
+        rig.usableBytes = 1L << 40;
+        rig.unopenable = "new";
+        assertThrows(IOException.class, () -> rig.start(3, 9));
+
+        rig.files.store().deleteUpTo(20);
+
+        assertEquals(3, rig.start(3, 9).slot());
+        rig.assertContinuesTo(10);
+    }
+
+    @Test
+    void outdatedStoreIsDeletedFirstIfTheArchiveNeedsItsSpace() throws IOException {
+        StoreRig rig = withReceivedCopyOf(20);
+        rig.usableBytes = 1;
+        rig.unopenable = "new";
+        assertThrows(IOException.class, () -> rig.start(3, 9));
+        assertEquals(List.of("new"), rig.storeDirectories());
+
+        rig.unopenable = "";
+
+        assertEquals(20, rig.start(3, 9).slot());
+    }
+
+    @Test
     void snapshotReplacesAStoreBelowTheFloor() throws IOException {
         assertEquals(20, withReceivedCopyOf(20).start(20, 30).slot());
     }
@@ -132,6 +158,6 @@ class StoreStartTest {
         String refusal = assertThrows(IOException.class, () -> rig.start(3, 9)).getMessage();
         assertTrue(refusal.contains("include all earlier commits; repair the cause, or move the snapshot"), refusal);
         rig.disk.delete(SnapshotSource.fileOf(22));
-        assertEquals(0, rig.start(3, 9).slot());
+        assertEquals(3, rig.start(3, 9).slot());
     }
 }
