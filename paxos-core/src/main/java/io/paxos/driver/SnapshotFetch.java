@@ -83,6 +83,12 @@ final class SnapshotFetch {
     /** Members that did not answer in time. Each is skipped once, because asking a dead member costs a timeout. */
     private final Set<NodeId> silentMembers = new TreeSet<>();
 
+    /** The member that last reported a trimmed log. It was alive then, so it is asked after a silent source. */
+    private NodeId reporter = NodeId.NONE;
+
+    /** Each reporter is preferred once in a fetch, because it may be unable to serve. */
+    private final Set<NodeId> askedReporters = new TreeSet<>();
+
     private State state = State.NONE;
     private NodeId source = NodeId.NONE;
     private NodeId leader = NodeId.NONE;
@@ -206,6 +212,8 @@ final class SnapshotFetch {
         floor = Math.max(floor, trimmedSlot);
         if (state == State.NONE && nowMillis >= notBeforeMillis) {
             askSource(from.isNone() || from.equals(leader) ? nextSource(from) : from, nowMillis);
+        } else if (state == State.ASKING) {
+            reporter = from;
         }
     }
 
@@ -244,6 +252,8 @@ final class SnapshotFetch {
         stored = 0;
         floor = 0;
         silentMembers.clear();
+        reporter = NodeId.NONE;
+        askedReporters.clear();
         requests.clear();
         arrivedPieces.clear();
     }
@@ -256,6 +266,12 @@ final class SnapshotFetch {
         }
         NodeId next = order.isEmpty() ? after : order.get((order.indexOf(after) + 1) % order.size());
         return silentMembers.remove(next) ? nextSource(next) : next;
+    }
+
+    /** A lagging node may know many members that no longer exist. Asking each of them would cost a timeout. */
+    private NodeId sourceAfterTimeout() {
+        boolean prefersReporter = !reporter.isNone() && !reporter.equals(source) && !reporter.equals(leader);
+        return prefersReporter && askedReporters.add(reporter) ? reporter : nextSource(source);
     }
 
     private void askSource(NodeId target, long nowMillis) {
@@ -470,7 +486,7 @@ final class SnapshotFetch {
             if (!sourceAnswered) {
                 silentMembers.add(source);
             }
-            askSource(nextSource(source), nowMillis);
+            askSource(sourceAfterTimeout(), nowMillis);
         } else if (state == State.NONE && floor > 0 && nowMillis >= notBeforeMillis) {
             askSource(nextSource(source), nowMillis);
         } else if (state == State.FETCHING) {

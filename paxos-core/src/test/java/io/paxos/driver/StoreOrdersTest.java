@@ -68,6 +68,18 @@ class StoreOrdersTest {
     }
 
     @Test
+    void memberThatReportsItsTrimmedLogIsAskedOnceBeforeFurtherSilentOnes() {
+        NodeId alive = new NodeId(4);
+        fetch.members(List.of(N1, N2, new NodeId(3), alive));
+        fetch.onSnapshotNeeded(N1, 25, 3, 0);
+        for (int timeouts = 1; timeouts <= 3; timeouts++) {
+            fetch.onSnapshotNeeded(alive, 25, 3, timeouts * TIMEOUT_MILLIS - 1);
+            fetch.onTime(timeouts * TIMEOUT_MILLIS);
+        }
+        assertEquals(List.of("n1 order 25", "n4 request", "n2 request", "n3 request"), sent);
+    }
+
+    @Test
     void sourceThatHasConfirmedGetsFourTimeouts() {
         fetch.onSnapshotNeeded(N1, 25, 3, 0);
         fetch.onPending(N1, nonces.get(0), 0);
