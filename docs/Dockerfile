@@ -1,8 +1,13 @@
 # After mvn package: docker build -f docs/Dockerfile -t paxos-kv paxos-examples/target
 FROM eclipse-temurin:17-jre
 COPY paxos-kv.jar rocksdbjni-*.jar /opt/paxos-kv/
+# Records the classes of a trial run, which shortens each start. Java ignores a missing or outdated archive.
+RUN timeout 10 java -XX:ArchiveClassesAtExit=/opt/paxos-kv/classes.jsa -jar /opt/paxos-kv/paxos-kv.jar server \
+    --id n1 --cluster n1=127.0.0.1:27101 --port 27001 --admin-port 27002 --store disk --data /opt/paxos-kv/trial; \
+    rm -rf /opt/paxos-kv/trial
 RUN install -d -o 10001 -g 10001 -m 700 /data
 VOLUME /data
 ENV PAXOS_KV_DATA=/data/node PAXOS_KV_HOST=0.0.0.0
 USER 10001:10001
-ENTRYPOINT ["java", "-XX:MaxRAMPercentage=50", "-XX:+ExitOnOutOfMemoryError", "-jar", "/opt/paxos-kv/paxos-kv.jar"]
+ENTRYPOINT ["java", "-XX:MaxRAMPercentage=50", "-XX:+ExitOnOutOfMemoryError", \
+    "-XX:SharedArchiveFile=/opt/paxos-kv/classes.jsa", "-jar", "/opt/paxos-kv/paxos-kv.jar"]

@@ -32,7 +32,8 @@ spec:
       containers:
         - name: server
           image: paxos-kv # replace it with your image
-          command: [java, -Xmx1g, "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError", -jar, /opt/paxos-kv/paxos-kv.jar]
+          command: [java, -Xmx1g, "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError",
+            "-XX:SharedArchiveFile=/opt/paxos-kv/classes.jsa", -jar, /opt/paxos-kv/paxos-kv.jar]
           args: [server]
           env:
             # Set this to "true" once all pods have been ready. An empty volume then never founds a cluster.

@@ -54,8 +54,26 @@ class DeploymentFilesTest {
     }
 
     @Test
+    void everyFileUsesTheClassArchiveThatTheImageCreates() throws IOException {
+        String creation = ClassArchive.creation();
+        assertTrue(creation.contains("-XX:ArchiveClassesAtExit=" + ClassArchive.FILE + " "), creation);
+        List<String> server =
+                List.of(creation.substring(0, creation.indexOf(';')).split(" +", -1));
+        String[] arguments =
+                server.subList(server.indexOf("server"), server.size()).toArray(String[]::new);
+        ParseResult options =
+                Main.commandLine(Map.of(), arguments).parseArgs(arguments).subcommand();
+        assertTrue(creation.endsWith("rm -rf " + textOf(options, "--data")), creation);
+
+        String use = "-XX:SharedArchiveFile=" + ClassArchive.FILE;
+        assertTrue(new Manifest().command().contains(use));
+        assertTrue(Files.readString(UNIT).contains(use + " "));
+        assertTrue(Files.readString(Path.of("../docs/Dockerfile")).contains('"' + use + '"'));
+    }
+
+    @Test
     void serverAcceptsTheUnitWithItsExample() throws IOException {
-        String unit = Files.readString(UNIT);
+        String unit = Files.readString(UNIT).replace("\\\n  ", "");
         Map<String, String> environment = new HashMap<>();
         Pattern.compile("(PAXOS_KV_\\w+)=(.*)")
                 .matcher(unit)

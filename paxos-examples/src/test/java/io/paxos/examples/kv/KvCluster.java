@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ final class KvCluster implements AutoCloseable {
     private final Process[] processes = new Process[NODES_MAX];
     private final KvServer[] embedded = new KvServer[NODES_MAX];
     private boolean hasLearner;
+    private Supplier<List<String>> defaultProgram = CurrentServer::program;
     private final int[] remotePorts = freePorts(NODES_MAX);
     private @Nullable CutLinks links;
 
@@ -113,6 +115,12 @@ final class KvCluster implements AutoCloseable {
         }
     }
 
+    /** Sets the program of the nodes that start after this call. */
+    KvCluster withProgram(List<String> program) {
+        defaultProgram = () -> program;
+        return this;
+    }
+
     /** Adds the learner to the configuration of every node that starts after this call. */
     KvCluster withLearner() {
         hasLearner = true;
@@ -125,7 +133,7 @@ final class KvCluster implements AutoCloseable {
 
     /** Starts a node as a process, with additional server options. */
     void start(int node, List<String> more) {
-        start(node, CurrentServer.program(), more);
+        start(node, defaultProgram.get(), more);
     }
 
     /** Starts a node with the given program, such as {@link ReleasedServer#program}. */

@@ -18,9 +18,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Measures servers with {@code --store disk} and heaps of 256 MiB: joins, and restarts after kills and power losses.
  * The arguments are a new directory and the size of the state in GiB. The disk needs six times that size. The power
  * losses need root, for a loop mount. The program fails if a reply changes, or if a restart fetches the state.
+ *
+ * <p>Run it in {@code paxos-examples}, after {@code mvn package}. The servers use a {@link ClassArchive}.
  */
 final class LargeStoreBenchmark {
-    private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseSerialGC");
+    private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseG1GC");
     private static final List<String> STORE = List.of("--store=disk", "--store-bytes-max=" + (1L << 40));
 
     /** n1 alone receives the state, which saves time. n4 and n5 then join it. */
@@ -44,7 +46,9 @@ final class LargeStoreBenchmark {
     public static void main(String[] arguments) throws Exception {
         Path home = Files.createDirectory(Path.of(arguments[0])).toAbsolutePath();
         long bytes = (long) (Double.parseDouble(arguments[1]) * (1 << 30));
-        try (KvCluster cluster = new KvCluster(home, JVM)) {
+        Path jar = Path.of(System.getProperty("kv.jar", "target/paxos-kv.jar"));
+        List<String> program = ClassArchive.install(jar, home.resolve("program"));
+        try (KvCluster cluster = new KvCluster(home, JVM).withProgram(program)) {
             var benchmark = new LargeStoreBenchmark(home, cluster, (int) (bytes / KvLoad.VALUE_BYTES));
             benchmark.fill();
             benchmark.join(3, 0);

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +30,7 @@ final class Pods {
 
     /** Mounts a pod's file system, and then runs the remaining arguments in it. */
     private static final String ENTER = """
-            root=$1 volume=$2 data=$3 hosts=$4 user=$5 java=$6; shift 6
+            root=$1 volume=$2 data=$3 hosts=$4 user=$5 java=$6 mode=$7; shift 7
             mount --bind "$root" "$root"
             for path in /bin /dev /etc /lib /lib64 /usr "$java"; do
               if [ -e "$path" ]; then mkdir -p "$root$path"; mount --bind -o ro "$path" "$root$path"; fi
@@ -41,7 +40,7 @@ final class Pods {
             mount -t tmpfs -o size=64m tmpfs "$root/tmp"
             mount --bind "$volume" "$root$data"
             mount --bind -o ro "$hosts" "$root/etc/hosts"
-            mount -o remount,bind,ro "$root"
+            mount -o remount,bind,"$mode" "$root"
             exec setpriv --no-new-privs chroot --userspec="$user" --groups= "$root" env -i PATH="$java/bin" "$@"
             """;
 
@@ -66,19 +65,25 @@ final class Pods {
                 + manifest.text(Manifest.POD + "securityContext/runAsGroup");
         List<String> command = manifest.command();
         Path installed = Path.of(root + command.get(command.indexOf("-jar") + 1));
-        Files.createDirectories(installed.getParent());
-        Files.copy(jar, installed);
-        try (DirectoryStream<Path> libraries = Files.newDirectoryStream(jar.getParent(), "rocksdbjni-*.jar")) {
-            for (Path library : libraries) {
-                Files.copy(library, installed.resolveSibling(library.getFileName()));
-            }
-        }
+        ClassArchive.copyJars(jar, installed.getParent());
         Path secrets = Files.createDirectories(Path.of(root + manifest.mountPath("users")));
         Tools.must("chmod", "-R", "a+rX", root.toString());
         Tools.must("install", "-m", "440", "-g", group(), users.toString(), secrets.toString());
         publishNames();
         Tools.must("mount", "-t", "tmpfs", "tmpfs", "/run"); // keeps the names of the namespaces private
-        ip("link add pods type bridge", "address add 10.77.0.1/24 dev pods", "link set pods up");
+        ip("link add pods type bridge", "address add 10.77.0.1/24 dev pods", "link set pods up", "link set lo up");
+        createClassArchive();
+    }
+
+    /** Runs the Dockerfile's step as an image build does: as root, and with a writable file system. */
+    private void createClassArchive() throws IOException {
+        String java = System.getProperty("java.home");
+        String volume = Files.createDirectory(volume(0)).toString();
+        List<String> command = new ArrayList<>(List.of("unshare", "--mount", "--pid", "--fork", "sh", "-ec", ENTER));
+        command.addAll(List.of("enter", root.toString(), volume, manifest.mountPath("data")));
+        command.addAll(List.of(home.resolve("hosts").toString(), "0:0", java, "rw"));
+        command.addAll(List.of("PATH=" + java + "/bin:/usr/bin:/bin", "sh", "-c", ClassArchive.creation()));
+        Tools.must(command.toArray(String[]::new));
     }
 
     /** Edits a variable of the template. It applies to later starts. */
@@ -101,7 +106,7 @@ final class Pods {
         List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", namespace));
         command.addAll(List.of("unshare", "--mount", "--pid", "--fork", "sh", "-ec", ENTER, "enter"));
         command.addAll(List.of(root.toString(), volume(index).toString(), manifest.mountPath("data")));
-        command.addAll(List.of(home.resolve("hosts").toString(), user, System.getProperty("java.home")));
+        command.addAll(List.of(home.resolve("hosts").toString(), user, System.getProperty("java.home"), "ro"));
         Map<String, String> environment = manifest.environment(index, address);
         environment.putAll(settings);
         environment.forEach((name, value) -> command.add(name + "=" + value));
@@ -172,6 +177,8 @@ final class Pods {
         String status = Files.readString(process.resolve("status"));
         assertTrue(status.contains("Uid:\t" + user.substring(0, user.indexOf(':'))), status);
         assertTrue(status.matches("(?s).*NSpid:[\\t\\d]*\\t1\\n.*CapEff:\\t0+\\n.*"), status);
+        assertTrue(
+                Files.readString(process.resolve("maps")).contains(ClassArchive.FILE), "the class archive is unused");
         List<String> writable = Files.readAllLines(process.resolve("mountinfo")).stream()
                 .map(mount -> mount.split(" ", -1))
                 .filter(fields -> fields[5].startsWith("rw"))

@@ -11,12 +11,16 @@ import java.util.Locale;
 
 /**
  * Compares three servers with {@code --store disk} to three in memory. The clusters take turns. The argument is a new
- * directory, on a block device of Linux. Needs {@code redis-benchmark}.
+ * directory, on a block device of Linux. Needs {@code redis-benchmark}. A second argument {@code --flushes-only}
+ * skips the comparison of rates.
  */
 final class StoreSpeedBenchmark {
     private static final List<String> JVM = List.of("-Xmx1g", "-XX:+UseSerialGC");
     private static final int WARM_UP_ROUNDS = 2;
     private static final int ROUNDS = 5;
+
+    /** Writes 32 MiB, so that each store flushes about twice. */
+    private static final int COUNTED_SETS = 8_192;
 
     /** The column of flush requests in the statistics of a block device. */
     private static final int FLUSHES_COLUMN = 15;
@@ -31,26 +35,36 @@ final class StoreSpeedBenchmark {
                 KvCluster disk = new KvCluster(Files.createDirectory(home.resolve("disk")), JVM)) {
             memory.restartStopped(List.of());
             disk.restartStopped(List.of("--store=disk"));
-            List<Double> ratios = new ArrayList<>();
-            for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
-                double inMemory = secondsOfSets(memory, 50, 256, 100_000);
-                double onDisk = secondsOfSets(disk, 50, 256, 100_000);
-                if (round >= 0) {
-                    ratios.add(inMemory / onDisk);
-                }
+            if (!List.of(arguments).contains("--flushes-only")) {
+                compareRates(memory, disk);
             }
-            Collections.sort(ratios);
+            double inMemory = flushesPerSet(memory, statistics);
+            double onDisk = flushesPerSet(disk, statistics);
             System.out.printf(
                     Locale.ROOT,
-                    "SET with 50 clients, disk / memory: %.2f (%.2f to %.2f)%n",
-                    ratios.get(ROUNDS / 2),
-                    ratios.get(0),
-                    ratios.get(ROUNDS - 1));
-            System.out.printf(
-                    Locale.ROOT,
-                    "flushes of the device for one client's SET of 4 KiB, disk / memory: %.2f%n",
-                    (double) flushesOfSets(disk, statistics) / flushesOfSets(memory, statistics));
+                    "flushes of the device for one client's SET of 4 KiB, disk / memory: %.2f / %.2f = %.2f%n",
+                    onDisk,
+                    inMemory,
+                    onDisk / inMemory);
         }
+    }
+
+    private static void compareRates(KvCluster memory, KvCluster disk) {
+        List<Double> ratios = new ArrayList<>();
+        for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
+            double inMemory = secondsOfSets(memory, 50, 256, 100_000);
+            double onDisk = secondsOfSets(disk, 50, 256, 100_000);
+            if (round >= 0) {
+                ratios.add(inMemory / onDisk);
+            }
+        }
+        Collections.sort(ratios);
+        System.out.printf(
+                Locale.ROOT,
+                "SET with 50 clients, disk / memory: %.2f (%.2f to %.2f)%n",
+                ratios.get(ROUNDS / 2),
+                ratios.get(0),
+                ratios.get(ROUNDS - 1));
     }
 
     private static double secondsOfSets(KvCluster cluster, int clients, int valueBytes, int requests) {
@@ -61,10 +75,10 @@ final class StoreSpeedBenchmark {
         return (System.nanoTime() - begun) / 1e9;
     }
 
-    private static long flushesOfSets(KvCluster cluster, Path statistics) throws IOException {
+    private static double flushesPerSet(KvCluster cluster, Path statistics) throws IOException {
         long before = flushesIn(statistics);
-        secondsOfSets(cluster, 1, 4_096, 16_000);
-        return flushesIn(statistics) - before;
+        secondsOfSets(cluster, 1, 4_096, COUNTED_SETS);
+        return (double) (flushesIn(statistics) - before) / COUNTED_SETS;
     }
 
     private static long flushesIn(Path statistics) throws IOException {
