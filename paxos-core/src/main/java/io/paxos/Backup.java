@@ -23,6 +23,8 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the state of a node into a file, and makes a new cluster from such a file or from a surviving directory.
@@ -149,6 +151,18 @@ public final class Backup {
     public static RestoreReport restore(
             Path source, Path newDirectory, ClusterId cluster, NodeId node, BackupListener listener)
             throws IOException {
+        return restore(source, newDirectory, cluster, node, listener, null);
+    }
+
+    /** @param groupCheck throws if a group must not restore a source with this cluster name; null for a cluster */
+    static RestoreReport restore(
+            Path source,
+            Path newDirectory,
+            ClusterId cluster,
+            NodeId node,
+            BackupListener listener,
+            @Nullable Consumer<ClusterId> groupCheck)
+            throws IOException {
         Path target = PathCheck.resolve(newDirectory);
         if (Files.exists(target) && !Files.isDirectory(target)) {
             throw new IOException(newDirectory + " is not a directory");
@@ -160,6 +174,9 @@ public final class Backup {
                 new SecureRandom(),
                 WallClock.epochMicros(),
                 new ListenerObserver(listener));
+        if (groupCheck != null) {
+            writer.restoreAsGroup(groupCheck);
+        }
         if (Files.isDirectory(PathCheck.resolve(source))) {
             DirectoryTree stores = DirectoryProbes.hasStore(source) ? DirectoryProbes.storesIn(source) : null;
             return finishRestore(target, writer.restoreDirectory(new FileStorage(source), stores));

@@ -104,6 +104,9 @@ public final class NodeBuilder {
     @Nullable
     Duration diskWellAfter;
 
+    @Nullable
+    Hosting hosting;
+
     NodeBuilder() {}
 
     // ---- identity and membership ------------------------------------------------------------------------------------

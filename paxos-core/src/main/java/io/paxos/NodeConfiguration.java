@@ -11,6 +11,7 @@ import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingPlan;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.range.AllowedRange;
@@ -58,11 +59,16 @@ public final class NodeConfiguration {
     private final @Nullable Executor completionExecutor;
     private final NodeListener listener;
     private final Duration submitTimeout;
+    private final @Nullable Hosting hosting;
 
     NodeConfiguration(NodeBuilder builder) {
         ClusterId cluster = requirePresent("cluster", builder.cluster);
         node = requirePresent("node", builder.node);
         boolean join = builder.join;
+        hosting = builder.hosting;
+        if (hosting == null) {
+            AllowedRange.require("founding learners", builder.learners.size(), 0, Membership.LEARNERS_MAX);
+        }
         // A joining node may list only some of the voters, so the cluster's quorums may be invalid for its list.
         QuorumSystem quorums = join ? new QuorumSystem.Majority() : builder.quorums;
         FoundingPlan plan =
@@ -268,7 +274,7 @@ public final class NodeConfiguration {
                 stopAfter);
     }
 
-    private static <T> T requirePresent(String field, @Nullable T value) {
+    static <T> T requirePresent(String field, @Nullable T value) {
         if (value == null) {
             throw new IllegalArgumentException(field + ": missing; call " + field + "(…) on the builder");
         }
@@ -325,6 +331,11 @@ public final class NodeConfiguration {
 
     NodeSettings settings() {
         return settings;
+    }
+
+    @Nullable
+    Hosting hosting() {
+        return hosting;
     }
 
     String clientAddress() {

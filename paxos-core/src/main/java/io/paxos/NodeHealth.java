@@ -12,7 +12,7 @@ public final class NodeHealth {
     private final boolean ready;
     private final List<String> reasons;
 
-    private NodeHealth(boolean live, boolean ready, List<String> reasons) {
+    NodeHealth(boolean live, boolean ready, List<String> reasons) {
         this.live = live;
         this.ready = ready;
         this.reasons = List.copyOf(reasons);

@@ -5,7 +5,6 @@ import io.paxos.apply.NodeAddress;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalDamage;
 import io.paxos.journal.JournalException;
-import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.model.ClusterId;
 import io.paxos.model.DurableState;
@@ -35,7 +34,9 @@ final class NodeStarter {
         Journal journal = openJournal(configuration);
         NodeRuntime runtime = null;
         try {
-            checkMembers(configuration, journal.recovered());
+            if (!Hosting.isReplica(configuration.hosting())) {
+                checkMembers(configuration, journal.recovered());
+            }
             runtime = assembleOrFail(configuration, journal);
             DirectoryProbes.newestSnapshotMillis(configuration.directory())
                     .ifPresent(runtime.instruments()::onSnapshotFound);
@@ -84,6 +85,7 @@ final class NodeStarter {
     }
 
     private static NodeRuntime newRuntime(NodeConfiguration configuration, Journal journal) throws IOException {
+        Hosting hosting = configuration.hosting();
         return new NodeRuntime(new NodeComponents(
                 configuration.settings(),
                 journal,
@@ -92,7 +94,11 @@ final class NodeStarter {
                 StateMachineAdapter.of(configuration.stateMachine(), configuration.directory()),
                 configuration.completionExecutor(),
                 new ListenerAdapter(configuration.listener(), configuration.transport()),
-                DirectoryProbes.freeBytes(configuration.directory())));
+                hosting != null && hosting.resources() != null
+                        ? hosting.resources()::diskFreeBytes
+                        : DirectoryProbes.freeBytes(configuration.directory()),
+                configuration.node() + (hosting == null ? "" : "/g" + hosting.group()),
+                hosting == null ? null : hosting.resources()));
     }
 
     /** Only logs a failure to close, so that it does not hide why the start failed. */
@@ -117,7 +123,8 @@ final class NodeStarter {
             if (!formatted) {
                 requireNoStore(directory);
             }
-            boolean withoutVote = configuration.settings().joining() || configuration.rejoin();
+            boolean withoutVote = (configuration.settings().joining() || configuration.rejoin())
+                    && !Hosting.isReplica(configuration.hosting());
             if (withoutVote && formatted) {
                 renounceVote(storage, configuration);
             } else if (withoutVote) {
@@ -137,7 +144,7 @@ final class NodeStarter {
                     storage,
                     configuration.cluster(),
                     configuration.node(),
-                    JournalOptions.DEFAULT,
+                    Hosting.journalOptionsOf(configuration.hosting()),
                     NodeWorkers.coveredSlotOf(storage, hasStore));
             for (JournalDamage each : journal.damage()) {
                 LoggerFactory.getLogger(PaxosNode.class).warn("damage in {}: {}", directory, each);

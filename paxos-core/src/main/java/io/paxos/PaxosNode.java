@@ -465,8 +465,10 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
      *
      * @param timeout 1 ms to 1 day. It includes the time in which new voters catch up
      * @return a future that never fails. It completes on the {@link NodeBuilder#completionExecutor}
+     * @throws UnsupportedOperationException if the node belongs to a {@link PaxosHost}
      */
     public CompletableFuture<MembershipOutcome> changeMembership(MembershipChange change, Duration timeout) {
+        requireNotHosted("use addHost, drainHost or moveGroup");
         return new ChangeSubmitter(runtime, configuration.transport()).submit(change, timeout);
     }
 
@@ -559,10 +561,19 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
      * <p>A leader first stops its {@linkplain #whileLeading tasks}, and waits at most five seconds for them. It then
      * transfers leadership, for at most one election timeout. Commands that were never sent fail with
      * {@link NodeClosedException}. Other pending commands fail with {@link UnknownOutcomeException}.
+     *
+     * @throws UnsupportedOperationException if the node belongs to a {@link PaxosHost}
      */
     @Override
     public void close() {
+        requireNotHosted("close the host");
         runtime.close();
+    }
+
+    private void requireNotHosted(String remedy) {
+        if (configuration.hosting() != null) {
+            throw new UnsupportedOperationException("this node belongs to a PaxosHost; " + remedy);
+        }
     }
 
     /** Returns the settings with which this node was started. */

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ public final class RestoreWriter {
     private final FoundingId foundingId;
     private final long epochMicros;
     private final BackupObserver observer;
+    private @Nullable Consumer<ClusterId> groupCheck;
 
     /**
      * Prepares one restore.
@@ -71,11 +73,13 @@ public final class RestoreWriter {
     /** Restores a backup, or a single snapshot file. */
     public RestoredSlots restoreBackup(SnapshotSource backup) throws IOException {
         ClusterId oldCluster = backup.meta().cluster();
-        if (oldCluster == null) {
+        if (oldCluster == null && groupCheck != null) {
+            throw new IllegalArgumentException("a plain snapshot does not name its group; use a backup or a directory");
+        } else if (oldCluster == null) {
             observer.warning(
                     "a plain snapshot does not name its cluster; make sure that '" + cluster + "' is a new name");
         } else {
-            requireNewName(oldCluster);
+            checkOldName(oldCluster);
         }
         return write(
                 backup.meta().membership(),
@@ -146,7 +150,7 @@ public final class RestoreWriter {
                     source + " holds no usable log of a node; restore from a backup, or from one snapshot file",
                     unusable);
         }
-        requireNewName(owner.cluster());
+        checkOldName(owner.cluster());
         Founding founding = owner.founding();
         if (founding == null) {
             throw new IOException(source + " holds no data, because its node never joined a cluster");
@@ -154,8 +158,20 @@ public final class RestoreWriter {
         return founding;
     }
 
-    private void requireNewName(ClusterId oldCluster) {
-        if (oldCluster.equals(cluster)) {
+    /**
+     * Replaces the rule that the cluster needs a new name. A group keeps its name, because its old replicas are
+     * stopped.
+     *
+     * @param check throws if the source's cluster name is not acceptable
+     */
+    public void restoreAsGroup(Consumer<ClusterId> check) {
+        groupCheck = check;
+    }
+
+    private void checkOldName(ClusterId oldCluster) {
+        if (groupCheck != null) {
+            groupCheck.accept(oldCluster);
+        } else if (oldCluster.equals(cluster)) {
             throw new IllegalArgumentException(
                     "choose another cluster name than '" + oldCluster + "', so that old members cannot interfere");
         }

@@ -168,4 +168,8 @@ final class ApplyFeed {
     boolean isCaughtUp() {
         return next > knownChosen;
     }
+
+    long backlogBytes() {
+        return backlogBytes;
+    }
 }

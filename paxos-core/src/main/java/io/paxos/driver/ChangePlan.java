@@ -39,7 +39,7 @@ final class ChangePlan {
         voters.addAll(baseVoters.keySet());
         learners.addAll(base.learners());
         request.edits().forEach(this::apply);
-        validate();
+        validate(request.learnersMax());
 
         Set<NodeId> stepLearners = new TreeSet<>(joiningVoters());
         stepLearners.addAll(base.learners());
@@ -77,15 +77,16 @@ final class ChangePlan {
         }
     }
 
-    private void validate() {
+    private void validate(int learnersMax) {
         require(!voters.isEmpty(), "no voter would be left");
         require(!voters.contains(NodeId.NONE) && !learners.contains(NodeId.NONE), "a member needs a node id");
         require(
                 voters.size() <= Membership.VOTERS_MAX,
                 voters.size() + " voters exceed the limit of " + Membership.VOTERS_MAX);
+        require(learners.size() <= learnersMax, learners.size() + " learners exceed the limit of " + learnersMax);
         require(
-                learners.size() <= Membership.LEARNERS_MAX,
-                learners.size() + " learners exceed the limit of " + Membership.LEARNERS_MAX);
+                voters.size() + learners.size() <= Membership.MEMBERS_MAX,
+                "the members exceed the limit of " + Membership.MEMBERS_MAX);
         quorums.requireFits(voters.size());
         require(!isResult(base), "version " + base.version() + " already has these members and quorums");
     }

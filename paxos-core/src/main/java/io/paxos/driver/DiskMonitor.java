@@ -103,4 +103,8 @@ final class DiskMonitor {
     DiskStatus report() {
         return health.report();
     }
+
+    long unforcedBytes() {
+        return unforced.bytes();
+    }
 }

@@ -695,6 +695,11 @@ public final class Driver {
                 && feed.isCaughtUp();
     }
 
+    /** Returns the bytes that wait for the journal and for the state machine. */
+    public long backlogBytes() {
+        return disk.unforcedBytes() + feed.backlogBytes();
+    }
+
     /** Whether this node leads, and takes commands. */
     public boolean isLeading() {
         return leaderMonitor.isSelfLeading();

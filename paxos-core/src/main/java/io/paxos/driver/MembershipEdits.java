@@ -2,6 +2,8 @@
 package io.paxos.driver;
 
 import io.paxos.apply.NodeAddress;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import java.util.ArrayList;
@@ -18,9 +20,16 @@ import org.jspecify.annotations.Nullable;
  * @param edits the edits, in the order in which they apply
  * @param quorums the new quorum system, or null to keep that of the base version
  * @param force whether the leader skips its checks that new voters have caught up and that a quorum is reachable
+ * @param directories the data directories that may become voters. If the list is empty, any directory may
+ * @param learnersMax the most learners that the result may have
  */
 public record MembershipEdits(
-        long baseVersion, List<Edit> edits, @Nullable QuorumSystem quorums, boolean force) {
+        long baseVersion,
+        List<Edit> edits,
+        @Nullable QuorumSystem quorums,
+        boolean force,
+        List<MemberId> directories,
+        int learnersMax) {
     /** The kinds of edit. The methods of {@link MembershipEdits} describe them. */
     public enum EditKind {
         ADD,
@@ -49,6 +58,26 @@ public record MembershipEdits(
             throw new IllegalArgumentException("base version: " + baseVersion + " is below 1");
         }
         edits = List.copyOf(edits);
+        directories = List.copyOf(directories);
+    }
+
+    /** Creates a request of a {@code PaxosNode}. */
+    public MembershipEdits(long baseVersion, List<Edit> edits, @Nullable QuorumSystem quorums, boolean force) {
+        this(baseVersion, edits, quorums, force, List.of(), Membership.LEARNERS_MAX);
+    }
+
+    /** Returns a copy in which only this directory may become a voter. */
+    public MembershipEdits onlyWith(MemberId directory) {
+        return new MembershipEdits(baseVersion, edits, quorums, force, List.of(directory), learnersMax);
+    }
+
+    /** Returns a copy that allows as many learners as a cluster may have hosts. */
+    public MembershipEdits forHosts() {
+        return new MembershipEdits(baseVersion, edits, quorums, force, directories, Membership.MEMBERS_MAX);
+    }
+
+    boolean allowsAsVoter(MemberId directory) {
+        return directories.isEmpty() || directories.contains(directory);
     }
 
     /** Returns a request without edits. */
@@ -97,17 +126,17 @@ public record MembershipEdits(
 
     /** Changes the quorum system. */
     public MembershipEdits quorums(QuorumSystem system) {
-        return new MembershipEdits(baseVersion, edits, system, force);
+        return new MembershipEdits(baseVersion, edits, system, force, directories, learnersMax);
     }
 
     /** Returns a copy with {@link #force} set. */
     public MembershipEdits forced() {
-        return new MembershipEdits(baseVersion, edits, quorums, true);
+        return new MembershipEdits(baseVersion, edits, quorums, true, directories, learnersMax);
     }
 
     private MembershipEdits with(EditKind kind, NodeId node, String address) {
         List<Edit> all = new ArrayList<>(edits);
         all.add(new Edit(kind, node, address));
-        return new MembershipEdits(baseVersion, all, quorums, force);
+        return new MembershipEdits(baseVersion, all, quorums, force, directories, learnersMax);
     }
 }

@@ -241,7 +241,7 @@ final class PendingChanges {
             }
             // Ignore answers from before this request, because the operator may have wiped the node's directory since.
             MemberId voter = reports.memberAnsweringSince(node, change.startMillis);
-            if (voter == null) {
+            if (voter == null || !change.request.allowsAsVoter(voter)) {
                 return ChangeMessages.unreachable(node, table, members.wipedVoters());
             }
             if (table.history().current().isVoter(voter)) {

@@ -62,6 +62,9 @@ record Identity(
     /** Upper bound of the file's length. A longer file is damaged. */
     static final int BYTES_MAX = 4096;
 
+    /** The version of the file with the same name in the directory of a host. */
+    private static final int HOST_FORMAT_VERSION = 2;
+
     private static final long MAGIC = 0x5041584f53494446L; // "PAXOSIDF"
     private static final int LENGTH_OFFSET = 8 + 2 + 2;
     private static final int FLAG_ADOPTED = 1;
@@ -212,6 +215,12 @@ record Identity(
         in.getLong();
         int version = Short.toUnsignedInt(in.getShort());
         int flags = Short.toUnsignedInt(in.getShort());
+        if (version == HOST_FORMAT_VERSION) {
+            throw new JournalException(
+                    JournalException.Kind.FOREIGN,
+                    "the directory holds groups; start with --groups, or as a PaxosHost. Each subdirectory of groups"
+                            + " holds one log");
+        }
         if (version != FORMAT_VERSION || (flags & ~KNOWN_FLAGS) != 0) {
             throw new JournalException(
                     JournalException.Kind.UNSUPPORTED,
@@ -285,7 +294,7 @@ record Identity(
     }
 
     private static List<NodeId> decodeLearners(ByteBuffer in) {
-        int count = requireCountInRange(in.getInt(), Membership.LEARNERS_MAX);
+        int count = requireCountInRange(in.getInt(), Membership.MEMBERS_MAX);
         List<NodeId> learners = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             NodeId learner = new NodeId(in.getInt());

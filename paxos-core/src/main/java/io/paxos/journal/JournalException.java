@@ -34,7 +34,8 @@ public final class JournalException extends IOException {
 
     private final Kind kind;
 
-    JournalException(Kind kind, String message) {
+    /** Creates an exception without a cause. */
+    public JournalException(Kind kind, String message) {
         super(message);
         this.kind = kind;
     }

@@ -8,8 +8,9 @@ package io.paxos.journal;
  *     segment. At startup, the journal copies its last records into one new segment, which may also exceed this size
  * @param obtainsAhead whether the journal reserves disk space and files in advance, and reuses the files of trimmed
  *     segments. If false, a lack of space or files makes the write fail
+ * @param bufferBytes the initial size of the write buffer, a power of two from 16 KiB. It grows with the batches
  */
-public record JournalOptions(int segmentBytesMax, boolean obtainsAhead) {
+public record JournalOptions(int segmentBytesMax, boolean obtainsAhead, int bufferBytes) {
 
     /** Segments of 64 MiB, reserved in advance. */
     public static final JournalOptions DEFAULT = new JournalOptions(64 << 20, true);
@@ -22,7 +23,15 @@ public record JournalOptions(int segmentBytesMax, boolean obtainsAhead) {
         this(segmentBytesMax, false);
     }
 
+    /** Creates settings with the default buffer. */
+    public JournalOptions(int segmentBytesMax, boolean obtainsAhead) {
+        this(segmentBytesMax, obtainsAhead, WriteBuffer.INITIAL_BYTES);
+    }
+
     public JournalOptions {
+        if (Integer.bitCount(bufferBytes) != 1 || bufferBytes < 16 << 10 || bufferBytes > WriteBuffer.BYTES_MAX / 2) {
+            throw new IllegalArgumentException("bufferBytes: " + bufferBytes + " is no power of two in the range");
+        }
         if (segmentBytesMax < SEGMENT_BYTES_MIN || segmentBytesMax > SEGMENT_BYTES_MAX) {
             throw new IllegalArgumentException("segmentBytesMax: " + segmentBytesMax
                     + " bytes is outside the allowed range " + SEGMENT_BYTES_MIN + ".." + SEGMENT_BYTES_MAX);

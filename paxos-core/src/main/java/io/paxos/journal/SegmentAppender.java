@@ -20,7 +20,7 @@ final class SegmentAppender {
     private final SegmentTrimmer trimmer;
     private final JournalReadView readView;
     private final LogSummary summary;
-    private final WriteBuffer buffer = new WriteBuffer();
+    private final WriteBuffer buffer;
     private final UnforcedRecords unforced;
     private @Nullable SegmentWriter writer;
     private long lastSegment;
@@ -39,6 +39,7 @@ final class SegmentAppender {
             Recovery.Log log) {
         this.directory = directory;
         this.options = options;
+        this.buffer = new WriteBuffer(options.bufferBytes());
         this.allocator = allocator;
         this.trimmer = trimmer;
         this.readView = readView;

@@ -15,8 +15,12 @@ final class WriteBuffer {
     /** At this size, the transfer takes much longer than the disk's latency, so a larger buffer would gain little. */
     static final int BYTES_MAX = 4 << 20;
 
-    private ByteBuffer bytes = StorageIo.allocateAligned(INITIAL_BYTES);
+    private ByteBuffer bytes;
     private boolean mayGrow = true;
+
+    WriteBuffer(int initialBytes) {
+        bytes = StorageIo.allocateAligned(initialBytes);
+    }
 
     /** Returns the current buffer. {@link #tryGrow} replaces it. */
     ByteBuffer bytes() {

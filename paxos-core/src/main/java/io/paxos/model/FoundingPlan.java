@@ -8,7 +8,7 @@ import java.util.List;
  * The configuration for founding (bootstrapping) a cluster. It must be equal on all initial members.
  *
  * @param voters 1 to {@link Membership#VOTERS_MAX} distinct node ids; stored in ascending order
- * @param learners at most {@link Membership#LEARNERS_MAX} distinct ids of other nodes; stored in ascending order
+ * @param learners distinct ids of other nodes, up to {@link Membership#MEMBERS_MAX} in total; stored in ascending order
  * @param quorums a quorum system that is valid for the number of voters
  * @param alpha how many slots beyond the commit index a leader may propose, 1 to {@link Membership#ALPHA_MAX}
  */
@@ -19,7 +19,7 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
         AllowedRange.require("founding voters", voters.size(), 1, Membership.VOTERS_MAX);
         requireDistinct("founding voters", voters);
         learners = learners.stream().sorted().toList();
-        AllowedRange.require("founding learners", learners.size(), 0, Membership.LEARNERS_MAX);
+        AllowedRange.require("founding learners", learners.size(), 0, Membership.MEMBERS_MAX - voters.size());
         requireDistinct("founding learners", learners);
         for (NodeId learner : learners) {
             if (voters.contains(learner)) {

@@ -24,8 +24,11 @@ public record Membership(long version, List<MemberId> voters, List<NodeId> learn
     /** Maximum number of voters. */
     public static final int VOTERS_MAX = 31;
 
-    /** Maximum number of learners. */
+    /** Maximum number of learners of a {@code PaxosNode}. Earlier releases cannot read a membership with more. */
     public static final int LEARNERS_MAX = 64;
+
+    /** Maximum number of voters and learners together. Only the hosts of a cluster with groups reach it. */
+    public static final int MEMBERS_MAX = 100;
 
     /** Largest α, in slots. */
     public static final int ALPHA_MAX = 65_536;
@@ -37,7 +40,7 @@ public record Membership(long version, List<MemberId> voters, List<NodeId> learn
             throw new IllegalArgumentException("membership version: " + version + " is below 1");
         }
         AllowedRange.require("membership voters", voters.size(), 1, VOTERS_MAX);
-        AllowedRange.require("membership learners", learners.size(), 0, LEARNERS_MAX);
+        AllowedRange.require("membership learners", learners.size(), 0, MEMBERS_MAX - voters.size());
         AllowedRange.require("membership alpha", alpha, "slots", 1, ALPHA_MAX);
         requireDistinctNodes(voters, learners);
         quorums.requireFits(voters.size());

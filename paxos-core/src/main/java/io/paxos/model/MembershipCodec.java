@@ -184,7 +184,7 @@ public final class MembershipCodec {
     }
 
     private static List<NodeId> getLearners(ByteBuffer in) {
-        int count = getCount("learners", Membership.LEARNERS_MAX, in);
+        int count = getCount("learners", Membership.MEMBERS_MAX, in);
         List<NodeId> learners = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             NodeId learner = new NodeId(in.getInt());

@@ -45,6 +45,7 @@ public final class JournalTasks {
     private final LongSupplier clockMillis;
 
     private boolean idleMarkWritten = true;
+    private volatile boolean isMarkedAsCopy;
     private long lastAppendEndMillis;
     private long ownershipCheckedMillis;
 
@@ -219,6 +220,12 @@ public final class JournalTasks {
     }
 
     void markAsCopy() {
+        isMarkedAsCopy = true;
         journal.markAsCopy();
+    }
+
+    /** Any thread may call this method. */
+    public boolean isMarkedAsCopy() {
+        return isMarkedAsCopy;
     }
 }

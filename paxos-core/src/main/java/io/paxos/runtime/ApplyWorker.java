@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>No task is missed, because a thread checks the queue again after it releases the lock. If the state machine proves
  * slow, only the apply thread calls it until it is fast again.
  */
-final class ApplyWorker implements TaskApplier.Host {
+final class ApplyWorker implements SerialTask, TaskApplier.Host {
 
     private static final Logger LOG = LoggerFactory.getLogger(ApplyWorker.class);
 
@@ -193,32 +193,29 @@ final class ApplyWorker implements TaskApplier.Host {
 
     // ---- the apply thread ------------------------------------------------------------------------------------------
 
-    /** The body of the apply thread. When it returns, no thread uses the state machine any more. */
-    void run() throws IOException {
+    @Override
+    public BatchQueue<?> queue() {
+        return tasks;
+    }
+
+    @Override
+    public long runOnce() throws IOException {
+        applyLock.lock();
         try {
-            while (!stop.isRequested()) {
-                tasks.await(Long.MAX_VALUE);
-                applyLock.lock();
-                try {
-                    run(tasks.poll(), false);
-                } catch (Throwable thrown) {
-                    stop.fail("apply of " + node, thrown); // Stop before unlocking, so that no later slot is applied.
-                    throw thrown;
-                } finally {
-                    applyLock.unlock();
-                }
-            }
+            run(tasks.poll(), false);
+            return UNTIL_WOKEN;
         } catch (Throwable thrown) {
-            stop.fail("apply of " + node, thrown);
+            stop.fail("apply of " + node, thrown); // Stop before unlocking, so that no later slot is applied.
             throw thrown;
         } finally {
-            awaitBorrowedThread();
+            applyLock.unlock();
         }
     }
 
     /** Waits for a batch on a borrowed thread. Any later thread sees the stop, and applies nothing. */
     @SuppressWarnings("LockNotBeforeTry") // there is nothing to run with the lock
-    private void awaitBorrowedThread() {
+    @Override
+    public void finish() {
         applyLock.lock();
         applyLock.unlock();
     }

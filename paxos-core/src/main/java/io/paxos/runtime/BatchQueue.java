@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A queue with many producers and one consumer, which takes all items at once. A producer signals only while the
@@ -19,6 +20,9 @@ final class BatchQueue<T> {
     private boolean consumerWaiting;
     private boolean wakeupRequested;
     private boolean closed;
+
+    /** Submits a pooled consumer. Null if the consumer has its own thread, which waits in {@link #await}. */
+    private @Nullable Runnable submitConsumer;
 
     /** Adds an item and wakes the consumer. An item that is added after {@link #close} might never be taken. */
     void put(T item) {
@@ -79,7 +83,48 @@ final class BatchQueue<T> {
     private void signalIfWaiting() {
         if (consumerWaiting) {
             consumerWaiting = false;
-            notEmpty.signal();
+            if (submitConsumer == null) {
+                notEmpty.signal();
+            } else {
+                wakeupRequested = false;
+                submitConsumer.run();
+            }
+        }
+    }
+
+    /**
+     * Declares a consumer without its own thread. The action runs when a parked consumer must run, and cannot block.
+     */
+    void wakeWith(Runnable action) {
+        lock.lock();
+        try {
+            submitConsumer = action;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Marks a pooled consumer as waiting. Returns false if it must run again instead. */
+    boolean park() {
+        lock.lock();
+        try {
+            consumerWaiting = items.isEmpty() && !wakeupRequested && !closed;
+            wakeupRequested = false;
+            return consumerWaiting;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns whether the consumer was parked. The caller must then run it. */
+    boolean unpark() {
+        lock.lock();
+        try {
+            boolean wasParked = consumerWaiting;
+            consumerWaiting = false;
+            return wasParked;
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -121,21 +166,6 @@ final class BatchQueue<T> {
         }
     }
 
-    /** Waits for an item and takes all items. Returns an empty list only after {@link #close}. */
-    List<T> takeAll() {
-        lock.lock();
-        try {
-            while (items.isEmpty() && !closed) {
-                consumerWaiting = true;
-                notEmpty.awaitUninterruptibly();
-            }
-            consumerWaiting = false;
-            return closed ? List.of() : swap();
-        } finally {
-            lock.unlock();
-        }
-    }
-
     private List<T> swap() {
         List<T> taken = items;
         items = new ArrayList<>(taken.size()); // The next batch probably has a similar size.
@@ -156,7 +186,7 @@ final class BatchQueue<T> {
         lock.lock();
         try {
             closed = true;
-            notEmpty.signalAll();
+            signalIfWaiting();
         } finally {
             lock.unlock();
         }

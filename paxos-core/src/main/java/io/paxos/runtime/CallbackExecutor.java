@@ -40,28 +40,43 @@ final class CallbackExecutor {
     private final CallbackDispatcher completions;
     private final boolean usesOwnThreads;
     private final int backlogMax;
-    private final ThreadPoolExecutor listenerExecutor;
+    private final Executor listenerExecutor;
+    private final boolean sharesCompletions;
     private final Queue<Runnable> awaitingStatus = new ConcurrentLinkedQueue<>();
 
     /** @param backlogMax when this many results wait for delivery, {@link #isOverloaded} returns true */
     CallbackExecutor(
-            String node, @Nullable Executor executor, int backlogMax, RuntimeListener listener, StopSignal stop) {
+            String node,
+            @Nullable Executor executor,
+            int backlogMax,
+            RuntimeListener listener,
+            StopSignal stop,
+            @Nullable HostResources host) {
         this.node = node;
         this.listener = listener;
         this.stop = stop;
-        this.completions =
-                new CallbackDispatcher("paxos-" + node, executor, error -> stop.fail("completing a future", error));
+        this.sharesCompletions = host != null && executor == null;
+        this.completions = host != null && sharesCompletions
+                ? host.callbacks()
+                : new CallbackDispatcher("paxos-" + node, executor, error -> stop.fail("completing a future", error));
         this.usesOwnThreads = executor == null;
         this.backlogMax = backlogMax;
-        this.listenerExecutor = new ThreadPoolExecutor(
+        this.listenerExecutor = host == null
+                ? newListenerThread()
+                : new SerialExecutor(host.threads().workers(), EVENTS_MAX);
+    }
+
+    /** The idle thread ends by itself, so the executor needs no shutdown. */
+    private Executor newListenerThread() {
+        var executor = new ThreadPoolExecutor(
                 1,
                 1,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(EVENTS_MAX),
                 body -> newDaemonThread("events", body));
-        listenerExecutor.allowCoreThreadTimeOut(
-                true); // The idle thread ends by itself, so the executor needs no shutdown.
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
     }
 
     private Thread newDaemonThread(String role, Runnable body) {
@@ -117,7 +132,9 @@ final class CallbackExecutor {
     /** Delivers the remaining results after the node has stopped. Uses the calling thread if no other can start. */
     void runRemaining() {
         runDeferred();
-        completions.close();
+        if (!sharesCompletions) {
+            completions.close();
+        }
     }
 
     /** Notifies the listener. Its exceptions are logged. An {@link Error} stops the node. */

@@ -24,6 +24,7 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
     private final BatchQueue<DriverInput> queue = new BatchQueue<>();
     private final AtomicLong queuedFrameBytes = new AtomicLong();
     private final AtomicLong droppedFrames = new AtomicLong();
+    private final BacklogBudget.Share backlogShare = new BacklogBudget.Share();
     private final long bytesMax;
     private final StopSignal stop;
     private final Consumer<Message> messageObserver;
@@ -79,7 +80,7 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
             }
             int length = FrameCodec.encodedLength(frame);
             long waitingBytes = queuedFrameBytes.getAndAdd(length);
-            if (waitingBytes > 0 && waitingBytes + length > bytesMax) {
+            if ((waitingBytes > 0 && waitingBytes + length > bytesMax) || exceedsBacklogShare(frame.message())) {
                 queuedFrameBytes.addAndGet(-length);
                 droppedFrames.incrementAndGet();
                 return null;
@@ -146,9 +147,27 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
         }
     }
 
-    /** Waits for an input, a wake-up or the timeout. */
-    void await(long nanosMax) {
-        queue.await(nanosMax);
+    BatchQueue<?> queue() {
+        return queue;
+    }
+
+    long queuedFrameBytes() {
+        return queuedFrameBytes.get();
+    }
+
+    /** Returns the node's part of its host's backlog. A lone node's part never refuses anything. */
+    BacklogBudget.Share backlogShare() {
+        return backlogShare;
+    }
+
+    private boolean exceedsBacklogShare(Message message) {
+        if (!backlogShare.refusesCommands()) {
+            return false;
+        }
+        boolean hasValues = message instanceof Message.Accept
+                || message instanceof Message.CatchUpPage
+                || message instanceof Message.ChosenValues;
+        return message instanceof Message.Forward || (hasValues && backlogShare.refusesValues());
     }
 
     /** Takes all inputs without waiting. */

@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
  * <p>The core thread runs at least one iteration per tick, which is a fixed interval. A thread that delivers an input
  * may also run one itself. See {@link CoreLock}.
  */
-final class CoreLoop {
+final class CoreLoop implements SerialTask {
 
     private final NodeCore core;
     private final Driver driver;
@@ -44,6 +44,8 @@ final class CoreLoop {
     private final CoreLock lock;
     private final WorkQueues queues = new Queues();
     private final AtomicLong iterations = new AtomicLong();
+
+    private volatile long backlogBytes;
 
     /** Whether the thread that runs the current iteration may append its writes. */
     private boolean mayWaitForDisk;
@@ -82,19 +84,29 @@ final class CoreLoop {
         return publisher;
     }
 
-    /** The body of the core thread. After a regular close, it completes the driver's open requests. */
-    void run() {
-        try {
-            inbox.setCoreLock(lock);
-            while (!stop.isRequested()) {
-                inbox.await(tickNanos);
-                lock.runWhenFree();
-            }
-        } catch (Throwable thrown) {
-            // Record the failure, so that driver.close() is skipped below. That call reports commands as never sent,
-            // and after an exception the driver's state is too unreliable for such a claim.
-            stop.fail("core", thrown);
-        }
+    @Override
+    public BatchQueue<?> queue() {
+        return inbox.queue();
+    }
+
+    @Override
+    public long begin() {
+        inbox.setCoreLock(lock);
+        return tickNanos;
+    }
+
+    @Override
+    public long runOnce() {
+        lock.runWhenFree();
+        return tickNanos;
+    }
+
+    /**
+     * After a regular close, completes the driver's open requests. That reports commands as never sent, and after a
+     * failure the driver's state is too unreliable for such a claim.
+     */
+    @Override
+    public void finish() {
         lock.runAfterLastIteration(() -> {
             if (stop.isOrderly()) {
                 driver.close();
@@ -128,6 +140,7 @@ final class CoreLoop {
         iterations.incrementAndGet();
         if (publisher.isDue(nowMillis, driver.isReady()) || callbacks.isAwaitingStatus()) {
             DriverStatus status = driver.status();
+            backlogBytes = driver.backlogBytes();
             instruments.stalls().onStatus(nowNanos);
             publisher.publish(status, nowMillis);
             instruments.observers().report(TimingObservers.Measurement.STATUS, 0, 0);
@@ -140,6 +153,11 @@ final class CoreLoop {
     /** Returns the number of completed iterations. Any thread may use it to check the core's progress. */
     long iterations() {
         return iterations.get();
+    }
+
+    /** Returns the bytes that waited for the journal and the state machine at the last status. */
+    long backlogBytes() {
+        return backlogBytes;
     }
 
     /** Passes the output of an iteration to the threads that handle it. */

@@ -8,12 +8,11 @@ import io.paxos.node.FileTask;
 import io.paxos.node.JournalTasks;
 import io.paxos.node.SnapshotTasks;
 import java.io.IOException;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the read thread, which reads the log and snapshots so that the {@link CoreLoop} never waits for a read. */
-final class DiskReader {
+final class DiskReader implements SerialTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskReader.class);
 
@@ -44,14 +43,17 @@ final class DiskReader {
         reads.close();
     }
 
-    void run() throws IOException {
-        List<FileTask> batch = reads.takeAll();
-        while (!batch.isEmpty() && !stop.isRequested()) {
-            for (FileTask read : batch) {
-                read.run();
-            }
-            batch = reads.takeAll();
+    @Override
+    public BatchQueue<?> queue() {
+        return reads;
+    }
+
+    @Override
+    public long runOnce() throws IOException {
+        for (FileTask read : reads.poll()) {
+            read.run();
         }
+        return UNTIL_WOKEN;
     }
 
     private void warnAboutLoss(UnknownSlotsException unknown) {

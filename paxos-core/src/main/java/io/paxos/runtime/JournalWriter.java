@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every append needs the append lock. A borrowed thread takes it before it releases the core lock, so that no later
  * write can overtake the reserved ones. Once the stop is requested, no append begins.
  */
-final class JournalWriter implements JournalTasks.Observer {
+final class JournalWriter implements SerialTask, JournalTasks.Observer {
 
     /** Maximum size of the values that a borrowed thread appends at once. */
     private static final long RESERVED_BYTES_MAX = 128 << 10;
@@ -157,20 +157,19 @@ final class JournalWriter implements JournalTasks.Observer {
 
     // ---- the journal thread ----
 
-    /** The body of the journal thread. When it returns, no thread writes to the journal any more. */
-    void run() throws IOException {
-        try {
-            long waitMillis = Journal.OWNERSHIP_CHECK_MILLIS;
-            while (!stop.isRequested()) {
-                queue.await(TimeUnit.MILLISECONDS.toNanos(waitMillis));
-                waitMillis = runBatch();
-            }
-        } catch (Throwable thrown) {
-            stop.fail("journal", thrown); // before locking, which a hanging disk can block
-            throw thrown;
-        } finally {
-            finish();
-        }
+    @Override
+    public BatchQueue<?> queue() {
+        return queue;
+    }
+
+    @Override
+    public long begin() {
+        return TimeUnit.MILLISECONDS.toNanos(Journal.OWNERSHIP_CHECK_MILLIS);
+    }
+
+    @Override
+    public long runOnce() throws IOException {
+        return TimeUnit.MILLISECONDS.toNanos(Math.max(0, runBatch()));
     }
 
     /** Appends the waiting writes, and does the periodic work. Returns the milliseconds until more is due. */
@@ -188,7 +187,8 @@ final class JournalWriter implements JournalTasks.Observer {
     }
 
     /** Waits for an append on a borrowed thread. After an orderly stop, writes the last idle mark. */
-    private void finish() throws IOException {
+    @Override
+    public void finish() throws IOException {
         appendLock.lock();
         try {
             if (stop.isOrderly() && !hasFailed) {

@@ -83,6 +83,11 @@ public final class LeaderTasks implements StatusObserver {
         return () -> update(() -> runner.removed = true);
     }
 
+    /** Returns whether the application has added no task. */
+    public boolean isEmpty() {
+        return runners.isEmpty();
+    }
+
     @Override
     public void onStatus(DriverStatus status) {
         onToken(status.fencingToken());

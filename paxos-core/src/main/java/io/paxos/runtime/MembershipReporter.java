@@ -8,10 +8,12 @@ import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.transport.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * Reports membership changes to the log and the listener. Also logs if this node waits to be added, has lost its vote,
@@ -23,6 +25,14 @@ final class MembershipReporter {
     private static final long REPEAT_MILLIS = 10_000;
 
     private final String node;
+    private final NodeId self;
+
+    /** The operator's command that changes this node's membership. */
+    private final String command;
+
+    /** Logs what an operator must do. A host manages its replicas itself, so they log nothing here. */
+    private final Logger advice;
+
     private final CallbackExecutor callbacks;
     private final boolean joining;
     private final Transport transport;
@@ -33,7 +43,10 @@ final class MembershipReporter {
     private long nextReminderMillis;
 
     MembershipReporter(DurableState recovered, NodeComponents components, CallbackExecutor callbacks) {
-        this.node = recovered.self().node().toString();
+        this.node = components.name();
+        this.self = recovered.self().node();
+        this.command = node.equals(self.toString()) ? "member" : "host";
+        this.advice = components.host() == null ? LOG : NOPLogger.NOP_LOGGER;
         this.callbacks = callbacks;
         this.joining = components.settings().joining();
         this.transport = components.transport();
@@ -48,16 +61,17 @@ final class MembershipReporter {
         if (members != null) {
             checkChange(members.history(), status, nowMillis);
         } else if (joining && claimReminderIfDue(nowMillis)) {
-            LOG.info(
-                    "{}: waits to be added. Run `member add {} {}` on a member",
+            advice.info(
+                    "{}: waits to be added. Run `{} add {} {}` on a member",
                     node,
-                    node,
+                    command,
+                    self,
                     transport.advertisedAddress().orElse("HOST:PORT"));
         }
         checkLostVote(status);
         boolean nowRemoved = status.replica().role() == ReplicaStatus.Role.REMOVED;
         if (nowRemoved && !removed) {
-            LOG.warn("{}: this node was removed from the cluster. Stop it and delete its directory", node);
+            advice.warn("{}: this node was removed from the cluster. Stop it and delete its directory", node);
             callbacks.notifyListener("removed", callbacks.listener()::removed);
         }
         removed = nowRemoved;
@@ -78,12 +92,13 @@ final class MembershipReporter {
             return;
         }
         warnedAboutVote = true;
-        LOG.warn(
+        advice.warn(
                 "{}: follows founding {} without a vote: this directory replaces a lost one."
-                        + " Run `member replace {}` to give it the vote",
+                        + " Run `{} replace {}` to give it the vote",
                 node,
                 status.replica().founding(),
-                node);
+                command,
+                self);
     }
 
     private void checkChange(MembershipHistory history, DriverStatus status, long nowMillis) {

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param completionExecutor completes the futures of commands; null selects a thread of the library
  * @param listener receives the node's events
  * @param diskFreeBytes measures the usable space of the data directory
+ * @param name names the node in log lines and threads
+ * @param host the threads and limits that the node shares with other replicas; null for a node with its own
  */
 public record NodeComponents(
         NodeSettings settings,
@@ -29,4 +31,6 @@ public record NodeComponents(
         Application application,
         @Nullable Executor completionExecutor,
         RuntimeListener listener,
-        Supplier<OptionalLong> diskFreeBytes) {}
+        Supplier<OptionalLong> diskFreeBytes,
+        String name,
+        @Nullable HostResources host) {}

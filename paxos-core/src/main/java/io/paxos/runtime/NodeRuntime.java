@@ -16,6 +16,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
 import io.paxos.node.DriverInput;
+import io.paxos.node.JournalTasks;
 import io.paxos.node.NodeCore;
 import io.paxos.node.NodeSeeds;
 import io.paxos.runtime.NodeThreads.ThreadRole;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -74,6 +76,7 @@ public final class NodeRuntime {
     private final FreeSpaceGauge freeSpace;
     private final NodeInstruments instruments;
     private final LeaderTasks leaderTasks;
+    private final JournalTasks journalTasks;
 
     /**
      * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
@@ -84,13 +87,14 @@ public final class NodeRuntime {
         this.components = components;
         this.settings = components.settings();
         this.recovered = components.journal().recovered();
-        this.node = recovered.self().node().toString();
-        long tickMillis = Math.max(1, settings.options().timing().heartbeatMillis() / 5);
+        this.node = components.name();
+        HostResources host = components.host();
+        long tickMillis = tickMillisFor(settings.options().timing().heartbeatMillis());
         this.instruments = new NodeInstruments(node, new NodeClock(), tickMillis);
         this.limiter = new SubmissionLimiter(settings.submittedCommandsMax(), settings.submittedBytesMax());
         int resultsMax = settings.submittedCommandsMax() + settings.readsMax();
-        this.callbacks =
-                new CallbackExecutor(node, components.completionExecutor(), resultsMax, components.listener(), stop);
+        this.callbacks = new CallbackExecutor(
+                node, components.completionExecutor(), resultsMax, components.listener(), stop, host);
         this.reads = new OpenReads(settings.readsMax(), callbacks);
         this.inbox = new CoreInbox(
                 settings.inboxBytesMax(),
@@ -114,7 +118,7 @@ public final class NodeRuntime {
         this.leaderTasks = new LeaderTasks(node, stop, callbacks::run, instruments::uptimeNanos);
         publisher.observe(leaderTasks);
         this.coreLock = loop.lock();
-        this.threads = new NodeThreads(node, stop);
+        this.threads = new NodeThreads(node, stop, host == null ? null : host.threads());
         this.changes = new OpenChanges(inbox, callbacks, stop);
         this.freeSpace = new FreeSpaceGauge(components.diskFreeBytes());
         var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, changes, clients, publisher);
@@ -128,16 +132,40 @@ public final class NodeRuntime {
                 threads,
                 workers.queueClosers(),
                 workers.tasks().applier().diskState());
-        workers.addTo(threads, stop);
-        threads.add(ThreadRole.CORE, loop::run);
-        threads.add(
-                ThreadRole.STOP,
-                () -> shutdown.run(loop::iterations, () -> {
-                    instruments.stalls().check();
-                    leaderReporter.setCoreStalled(instruments.isCoreStalled());
-                    leaderTasks.check(instruments.isCoreStalled());
-                    freeSpace.refresh(workers.reader());
-                }));
+        this.journalTasks = workers.tasks().journal();
+        workers.addTo(threads, stop, host == null ? new Semaphore(1) : host.snapshotWriters());
+        threads.add(ThreadRole.CORE, loop);
+        threads.add(ThreadRole.STOP, newWatchdog(loop, workers.reader(), leaderReporter));
+        if (host != null) {
+            shareBacklog(host.backlog(), loop);
+        }
+    }
+
+    /** Returns the longest time between two iterations of the core. */
+    static long tickMillisFor(long heartbeatMillis) {
+        return Math.max(1, heartbeatMillis / 5);
+    }
+
+    private CoreWatchdog newWatchdog(CoreLoop loop, DiskReader reader, LeaderReporter leaderReporter) {
+        NodeThreads.Body checks = () -> {
+            instruments.stalls().check();
+            leaderReporter.setCoreStalled(instruments.isCoreStalled());
+            leaderTasks.check(instruments.isCoreStalled());
+            if (components.host() == null) {
+                freeSpace.refresh(reader);
+            }
+        };
+        long stopAfterMillis = settings.options().disk().stopAfterMillis();
+        return new CoreWatchdog(
+                stop, stopAfterMillis, loop::iterations, () -> shutdown.attempt(checks), shutdown::shutDown);
+    }
+
+    private void shareBacklog(BacklogBudget budget, CoreLoop loop) {
+        budget.add(
+                inbox.backlogShare(),
+                () -> inbox.queuedFrameBytes() + loop.backlogBytes(),
+                () -> limiter.bytes() + publisher.status().replica().pendingBytes());
+        shutdown.runAtEnd(() -> budget.remove(inbox.backlogShare()));
     }
 
     private CoreLoop newCoreLoop(WorkerThreads workers, long tickMillis) {
@@ -200,7 +228,7 @@ public final class NodeRuntime {
     /** Shuts down after a failed start. Uses the calling thread if the stop thread did not start. */
     private void shutDownAfterFailedStart() {
         stop.close();
-        if (threads.get(ThreadRole.STOP).getState() == Thread.State.NEW) {
+        if (!threads.get(ThreadRole.STOP).isStarted()) {
             shutdown.shutDown();
         }
         close();
@@ -239,7 +267,7 @@ public final class NodeRuntime {
             instruments.commands().onRefused();
             return earlierStop.outcome();
         }
-        if (callbacks.isOverloaded() || !limiter.tryReserve(payload.length)) {
+        if (callbacks.isOverloaded() || inbox.backlogShare().refusesCommands() || !limiter.tryReserve(payload.length)) {
             instruments.commands().onRefused();
             return NodeOutcomes.OVERLOADED;
         }
@@ -365,7 +393,9 @@ public final class NodeRuntime {
     }
 
     public OptionalLong diskFreeBytes() {
-        return freeSpace.bytes();
+        return components.host() == null
+                ? freeSpace.bytes()
+                : components.diskFreeBytes().get();
     }
 
     public NodeInstruments instruments() {
@@ -456,5 +486,16 @@ public final class NodeRuntime {
         }
         stop.close();
         shutdown.awaitCompletion();
+    }
+
+    /** Returns whether the node has stopped because its directory is a copy. */
+    public boolean isMarkedAsCopy() {
+        return journalTasks.isMarkedAsCopy();
+    }
+
+    /** Marks the directory as a copy, and stops the node. A host does this if one of its replicas proves to be one. */
+    public void stopAsCopy(String reason) {
+        components.journal().markAsCopy();
+        stop.failAsUnsafe(reason);
     }
 }

@@ -8,7 +8,6 @@ import io.paxos.session.client.CommandOutcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Shuts a node down after it was closed or has failed.
  *
- * <p>A dedicated <em>stop thread</em> does this work. The thread starts with the node, so the shutdown works even if no
- * further thread can be created. Until the shutdown, it checks that the {@linkplain CoreLoop core} makes progress.
+ * <p>The {@link CoreWatchdog} does this work at its end. A lone node starts that <em>stop thread</em> first, so the
+ * shutdown works even if no further thread can be created.
  */
 final class NodeShutdown {
 
@@ -25,8 +24,6 @@ final class NodeShutdown {
 
     /** Maximum wait for all threads. The shutdown abandons a thread that is stuck in application code or on disk. */
     private static final long JOIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    private static final long CHECK_INTERVAL_MILLIS = 500;
 
     /** The components that hold waiting callers. */
     record OpenRequests(
@@ -72,46 +69,6 @@ final class NodeShutdown {
         this.threads = threads;
         this.queueClosers = queueClosers;
         this.store = store;
-    }
-
-    /** The body of the stop thread. The supplier returns the number of iterations that the core has completed. */
-    void run(LongSupplier iterations, NodeThreads.Body periodicWork) {
-        try {
-            watchCore(iterations, periodicWork);
-        } catch (Throwable thrown) { // Even a wait allocates, so it fails if the heap is exhausted.
-            stop.fail("watching the core", thrown);
-        }
-        shutDown();
-    }
-
-    /**
-     * Returns when a stop is requested. Requests the stop itself if the core hangs, for example in a transport that
-     * blocks. Counts checks instead of time, so that a pause of the whole process does not stop the node.
-     */
-    private void watchCore(LongSupplier iterations, NodeThreads.Body periodicWork) {
-        long checksMax = Math.max(2, components.settings().options().disk().stopAfterMillis() / CHECK_INTERVAL_MILLIS);
-        long previous = -1;
-        long stalledChecks = 0;
-        while (!awaitStopRequest()) {
-            attempt(periodicWork);
-            long current = iterations.getAsLong();
-            stalledChecks = current == previous ? stalledChecks + 1 : 0;
-            previous = current;
-            if (stalledChecks >= checksMax) {
-                stop.fail("the core thread hangs: it completed no iteration for " + checksMax * CHECK_INTERVAL_MILLIS
-                        + " ms");
-            }
-        }
-    }
-
-    private boolean awaitStopRequest() {
-        while (true) {
-            try {
-                return stop.requestedLatch().await(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (InterruptedException ignored) {
-                // Keep waiting. If this thread ended, no thread would close the journal and unlock the directory.
-            }
-        }
     }
 
     /** Completes all open requests, ends the threads, and closes the transport and the journal. */
@@ -197,7 +154,7 @@ final class NodeShutdown {
     }
 
     /** Runs one step of the shutdown. If it fails, the following steps still run. */
-    private void attempt(NodeThreads.Body step) {
+    void attempt(NodeThreads.Body step) {
         try {
             NodeThreads.clearInterrupt();
             step.run();

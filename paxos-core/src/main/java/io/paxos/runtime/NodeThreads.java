@@ -5,20 +5,17 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The threads of a node. If one of them throws, the node stops. The library never interrupts them, because an interrupt
- * closes the file that a thread is using.
- */
+/** Runs the tasks of one node, each on its own thread or on the threads of a host. */
 final class NodeThreads {
 
-    /** The body of a thread. It returns when the node stops. */
     @FunctionalInterface
     interface Body {
         void run() throws Exception;
     }
 
+    /** The tasks of a node. The package documentation describes them. */
     enum ThreadRole {
         CORE,
         JOURNAL,
@@ -29,73 +26,58 @@ final class NodeThreads {
         STOP
     }
 
-    private static final class NodeThread extends Thread {
-        NodeThread(Runnable body, String name) {
-            super(body, name);
-        }
-    }
-
     private final String node;
     private final StopSignal stop;
-    private final Map<ThreadRole, Thread> threads = new EnumMap<>(ThreadRole.class);
+    private final @Nullable SharedThreads shared;
+    private final Map<ThreadRole, TaskRunner> runners = new EnumMap<>(ThreadRole.class);
 
-    NodeThreads(String node, StopSignal stop) {
+    /** @param shared the threads of the host; null for a lone node */
+    NodeThreads(String node, StopSignal stop, @Nullable SharedThreads shared) {
         this.node = node;
         this.stop = stop;
+        this.shared = shared;
     }
 
-    /** Creates the thread {@code paxos-<node>-<role>} without starting it. */
-    void add(ThreadRole role, Body body) {
+    /** Adds a task without starting it. */
+    void add(ThreadRole role, SerialTask task) {
         String name = role.name().toLowerCase(Locale.ROOT);
-        Thread thread = new NodeThread(
-                () -> {
-                    try {
-                        body.run();
-                    } catch (Throwable thrown) {
-                        stop.fail(name + " of " + node, thrown);
-                    }
-                },
-                "paxos-" + node + "-" + name);
-        thread.setDaemon(true);
-        threads.put(role, thread);
+        String activity = name + " of " + node;
+        runners.put(
+                role,
+                shared == null
+                        ? new DedicatedThread("paxos-" + node + "-" + name, activity, task, stop)
+                        : shared.runnerFor(activity, task, stop, role != ThreadRole.CORE));
     }
 
-    Thread get(ThreadRole role) {
-        return Objects.requireNonNull(threads.get(role));
+    TaskRunner get(ThreadRole role) {
+        return Objects.requireNonNull(runners.get(role));
     }
 
     /**
-     * Clears an interrupt status that application code has left on a thread of a node. Does nothing on other threads,
-     * because the application or the transport that owns them may rely on the status.
+     * Clears an interrupt that application code has left on one of the library's threads. It would close the next file
+     * that the thread uses.
      */
     static void clearInterrupt() {
-        if (Thread.currentThread() instanceof NodeThread) {
+        if (Thread.currentThread() instanceof LibraryThread) {
             Thread.interrupted();
         }
     }
 
-    /** Returns whether the caller is one of these threads. */
     boolean containsCurrentThread() {
-        return threads.containsValue(Thread.currentThread());
+        return runners.values().stream().anyMatch(TaskRunner::isRunningOnCurrentThread);
     }
 
-    /** Waits for the end of a thread until the deadline. Returns whether the thread has ended. */
+    /** Returns whether the task has ended by the deadline. An interrupt does not end the wait, and stays set. */
     boolean awaitEnd(ThreadRole role, long deadlineNanos) {
-        Thread thread = get(role);
         boolean interrupted = false;
         try {
-            while (thread.isAlive()) {
-                long remainingNanos = deadlineNanos - System.nanoTime();
-                if (remainingNanos <= 0) {
-                    return false;
-                }
+            while (true) {
                 try {
-                    TimeUnit.NANOSECONDS.timedJoin(thread, Math.max(remainingNanos, 1_000_000));
+                    return get(role).awaitEnd(Math.max(0, deadlineNanos - System.nanoTime()));
                 } catch (InterruptedException remembered) {
                     interrupted = true;
                 }
             }
-            return true;
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

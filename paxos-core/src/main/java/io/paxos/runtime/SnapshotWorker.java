@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.apply.ApplyTask;
 import io.paxos.apply.SnapshotContent;
 import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.model.SnapshotId;
@@ -11,19 +10,17 @@ import io.paxos.snapshot.WriteThrottle;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link SnapshotTasks} on the snapshot thread, so that neither the core nor the state machine waits for them.
- * Reports their results to the log and to the callers that wait for a snapshot.
+ * Queues the {@link SnapshotTasks} for the {@link SnapshotRunner}, so that neither the core nor the state machine
+ * waits for them. Reports their results to the log and to the callers that wait for a snapshot.
  */
 final class SnapshotWorker implements SnapshotTasks.Host {
 
@@ -63,25 +60,19 @@ final class SnapshotWorker implements SnapshotTasks.Host {
         this.throttle = throttle;
     }
 
-    /** The body of the snapshot thread. */
-    void run(SnapshotTasks tasks, Consumer<ApplyTask> applyQueue) {
-        try {
-            List<SnapshotTask> batch = queue.takeAll();
-            while (!batch.isEmpty() && !stop.isRequested()) {
-                for (int i = 0; i < batch.size() && !stop.isRequested(); i++) {
-                    NodeThreads.clearInterrupt();
-                    if (batch.get(i) instanceof SnapshotTask.Write) {
-                        unwritten.remove(); // the task releases its capture
-                    }
-                    tasks.run(batch.get(i), applyQueue);
-                }
-                batch = queue.takeAll();
-            }
-        } finally {
-            ended = true;
-            releaseUnwritten();
-            tasks.close();
+    BatchQueue<SnapshotTask> waitingTasks() {
+        return queue;
+    }
+
+    void beforeTask(SnapshotTask task) {
+        if (task instanceof SnapshotTask.Write) {
+            unwritten.remove(); // the task releases its capture
         }
+    }
+
+    void afterLastTask() {
+        ended = true;
+        releaseUnwritten();
     }
 
     private void releaseUnwritten() {

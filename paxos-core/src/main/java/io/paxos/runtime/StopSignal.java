@@ -66,6 +66,7 @@ final class StopSignal {
     private final AtomicReference<@Nullable Stop> stop = new AtomicReference<>();
     private final CountDownLatch requestedLatch = new CountDownLatch(1);
     private final CountDownLatch endedLatch = new CountDownLatch(1);
+    private volatile Runnable listener = () -> {};
 
     void close() {
         request(CLOSED);
@@ -98,6 +99,16 @@ final class StopSignal {
     private void request(Stop reason) {
         stop.compareAndSet(null, reason);
         requestedLatch.countDown();
+        try {
+            listener.run();
+        } catch (OutOfMemoryError noMemory) {
+            // The watchdog sees the stop at its next check.
+        }
+    }
+
+    /** Sets what runs after each request. It must not block. */
+    void setListener(Runnable action) {
+        listener = action;
     }
 
     boolean isRequested() {

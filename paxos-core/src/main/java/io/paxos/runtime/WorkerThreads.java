@@ -9,6 +9,7 @@ import io.paxos.node.NodeWorkers;
 import io.paxos.runtime.NodeThreads.ThreadRole;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 
 /** Gives each of a node's {@link NodeWorkers} a queue and a thread. */
 record WorkerThreads(
@@ -27,7 +28,10 @@ record WorkerThreads(
             NodeInstruments instruments)
             throws IOException {
         DurableState recovered = components.journal().recovered();
-        String node = recovered.self().node().toString();
+        String node = components.name();
+        // On a host, a borrowed thread serves other groups too, so a hanging state machine must not hold it.
+        boolean appliesInline =
+                components.host() == null && components.application().appliesQuickly();
         var throttle = new DutyCycleThrottle(components.settings().snapshotWritePercentMax(), stop);
         var snapshots = new SnapshotWorker(node, callbacks, stop, throttle, instruments);
         var startup = new StartupReporter(node, recovered.floor());
@@ -48,18 +52,20 @@ record WorkerThreads(
         return new WorkerThreads(
                 tasks,
                 new JournalWriter(tasks.journal(), inbox, stop, instruments),
-                new ApplyWorker(node, tasks.applier(), components.application().appliesQuickly(), stop, instruments),
+                new ApplyWorker(node, tasks.applier(), appliesInline, stop, instruments),
                 new DiskReader(tasks.journal(), tasks.snapshots(), stop),
                 snapshots);
     }
 
-    /** Creates the threads without starting them. */
-    void addTo(NodeThreads threads, StopSignal stop) {
-        threads.add(ThreadRole.JOURNAL, journal::run);
-        threads.add(ThreadRole.APPLY, apply::run);
-        threads.add(ThreadRole.READ, reader::run);
-        threads.add(ThreadRole.VERIFY, () -> SegmentVerifier.run(tasks.journal(), stop));
-        threads.add(ThreadRole.SNAPSHOT, () -> snapshots.run(tasks.snapshots(), apply::put));
+    /** Adds the tasks without starting them. */
+    void addTo(NodeThreads threads, StopSignal stop, Semaphore snapshotWriters) {
+        threads.add(ThreadRole.JOURNAL, journal);
+        threads.add(ThreadRole.APPLY, apply);
+        threads.add(ThreadRole.READ, reader);
+        threads.add(ThreadRole.VERIFY, new SegmentVerifier(tasks.journal(), stop));
+        threads.add(
+                ThreadRole.SNAPSHOT,
+                new SnapshotRunner(snapshots, tasks.snapshots(), apply::put, snapshotWriters, stop));
     }
 
     /**

@@ -13,6 +13,15 @@
  *   paxos-n1-events     notifies the listener; started on demand
  * </pre>
  *
+ * <p>The replicas of a host run the same tasks on {@link io.paxos.runtime.SharedThreads}:
+ *
+ * <pre>
+ *   paxos-n1-cores-*    run the drivers, one thread per processor
+ *   paxos-n1-workers-*  run all other tasks; the pool grows while tasks block
+ *   paxos-n1-timer      gives each task its ticks
+ *   paxos-n1-agent      follows the placement; starts and deletes replicas through paxos-n1-agent-disk
+ * </pre>
+ *
  * <p>In: frames, commands and reads. Out: frames, file writes, calls of the state machine, and results.
  *
  * <p>What must never happen: one thread dies while the node still appears healthy, or an interrupt closes a file.

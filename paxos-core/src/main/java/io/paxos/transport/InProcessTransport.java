@@ -50,6 +50,7 @@ public final class InProcessTransport implements Transport {
     /** Frames queued since the last flush. Only the thread that calls {@link #send} and {@link #flush} uses them. */
     private final Map<NodeId, UnflushedFrames> queues = new TreeMap<>();
 
+    private volatile boolean carriesGroups;
     private volatile boolean closed;
 
     private record Member(BootRegistry.TransportStart start, Receiver receiver) {
@@ -105,6 +106,7 @@ public final class InProcessTransport implements Transport {
         Member remote = peer.member.get();
         if (local == null
                 || remote == null
+                || carriesGroups != peer.carriesGroups
                 || !local.identity().cluster().equals(remote.identity().cluster())) {
             return false;
         }
@@ -162,10 +164,10 @@ public final class InProcessTransport implements Transport {
     /** Delivers the frame, unless this transport is closed or the frame names another sender. */
     private boolean deliver(Introduction from, Frame frame) {
         Member self = member.get();
-        if (self == null
-                || !frame.sender().equals(from.self())
-                || frame.boot() != from.boot()
-                || !deliveryLock.readLock().tryLock()) {
+        boolean isOfSender = carriesGroups && frame.group() > 0
+                ? frame.sender().node().equals(from.self().node())
+                : frame.sender().equals(from.self()) && frame.boot() == from.boot();
+        if (self == null || !isOfSender || !deliveryLock.readLock().tryLock()) {
             return false;
         }
         try {
@@ -206,6 +208,11 @@ public final class InProcessTransport implements Transport {
             return null;
         }
         return remote.identity().cluster().equals(self.identity().cluster()) ? remote.identity() : null;
+    }
+
+    @Override
+    public void carryGroups() {
+        carriesGroups = true;
     }
 
     @Override

@@ -180,6 +180,17 @@ public interface Transport extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Declares that a {@code PaxosHost} uses this transport for many groups. Called before {@link #start}. The
+     * transport then exchanges frames only with other hosts. A frame of a group above 0 comes from one of the peer's
+     * replicas, so only its node id matches the peer's {@link Introduction}.
+     *
+     * @throws UnsupportedOperationException if the transport cannot carry groups, which is the default
+     */
+    default void carryGroups() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot carry groups; implement carryGroups()");
+    }
+
     /** Stops delivery and releases sockets and threads within a few seconds. Idempotent. */
     @Override
     void close();

@@ -50,7 +50,7 @@ final class LayerRules {
 
     ArchRule driverUsesNoThreadClockOrIo() {
         return classes()
-                .that(areIn("node, driver or apply", Set.of("node", "driver", "apply")))
+                .that(areIn("node, driver, apply or host", Set.of("node", "driver", "apply", "host")))
                 .should(BannedApis.useNone(
                         BannedApis.THREADS_BUT_FUTURES,
                         BannedApis.CLOCKS,

@@ -21,7 +21,8 @@ final class LayerTable {
     static final String HOST = "(root)";
 
     /** The packages that use no clock, thread, file, socket, logger, global randomness or hash order. */
-    static final Set<String> PURE = Set.of("model", "message", "protocol", "synod", "session.client", "figures");
+    static final Set<String> PURE =
+            Set.of("model", "message", "protocol", "synod", "session.client", "figures", "placement");
 
     private static final Map<String, Set<String>> MAY_USE = new LinkedHashMap<>();
 
@@ -43,6 +44,9 @@ final class LayerTable {
                 "node",
                 Set.of("model", "message", "protocol", "session", "storage", "journal", "snapshot", "apply", "driver"));
         // The simulator and the runtime both run the node, and do not know each other.
+        MAY_USE.put("placement", Set.of("model"));
+        MAY_USE.put(
+                "host", Set.of("model", "message", "protocol", "storage", "journal", "apply", "driver", "placement"));
         Set<String> simulated = new HashSet<>(MAY_USE.keySet());
         simulated.add(HOST);
         MAY_USE.put("callback", Set.of());

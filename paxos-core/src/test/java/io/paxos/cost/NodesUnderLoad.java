@@ -75,7 +75,9 @@ final class NodesUnderLoad implements Closeable {
                     entry -> new byte[Long.BYTES],
                     CallbackDispatcher.INLINE,
                     new Silent(),
-                    OptionalLong::empty));
+                    OptionalLong::empty,
+                    voter.toString(),
+                    null));
             node.instruments().observers().add((measurement, nanos, amount) -> {}); // The bounds include monitoring.
             node.start();
             nodes.add(node);

@@ -94,13 +94,7 @@ class ApplyWorkerTest {
         var applier = new TaskApplier(new LogApplier(machine, OWN, BOOT), snapshots, inbox, clock::nowMillis);
         applyWorker =
                 new ApplyWorker("n1", applier, machine.appliesQuickly(), stop, new NodeInstruments("n1", clock, 20));
-        applyThread = new Thread(() -> {
-            try {
-                applyWorker.run();
-            } catch (Throwable thrown) {
-                assertTrue(stop.isRequested(), "the stop is requested first");
-            }
-        });
+        applyThread = new Thread(() -> DedicatedThread.run("apply", applyWorker, stop));
         applyThread.start();
         // If the apply thread started late, it would take tasks that the calling thread should run.
         eventually("the apply thread waits", () -> applyThread.getState() == Thread.State.TIMED_WAITING);

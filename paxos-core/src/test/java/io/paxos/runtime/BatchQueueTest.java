@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,7 +25,7 @@ class BatchQueueTest {
         queue.putAll(List.of(2, 3));
         queue.putAll(List.of());
         queue.put(4);
-        assertEquals(List.of(1, 2, 3, 4), queue.takeAll());
+        assertEquals(List.of(1, 2, 3, 4), queue.poll());
         assertEquals(List.of(), queue.poll());
     }
 
@@ -42,7 +43,8 @@ class BatchQueueTest {
         threads.forEach(Thread::start);
         List<Integer> taken = new ArrayList<>();
         while (taken.size() < putters * each) {
-            taken.addAll(queue.takeAll());
+            queue.await(Long.MAX_VALUE);
+            taken.addAll(queue.poll());
         }
         for (Thread thread : threads) {
             thread.join();
@@ -56,17 +58,34 @@ class BatchQueueTest {
     }
 
     @Test
-    void closeWakesTheConsumerAndEndsDelivery() throws Exception {
+    void closeEndsTheCurrentWaitAndAllLaterOnes() throws Exception {
         CountDownLatch ended = new CountDownLatch(1);
         new Thread(() -> {
-                    assertTrue(queue.takeAll().isEmpty());
+                    queue.await(Long.MAX_VALUE);
                     ended.countDown();
                 })
                 .start();
         queue.close();
         assertTrue(ended.await(10, TimeUnit.SECONDS));
+        queue.await(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aParkedConsumerIsSubmittedExactlyOnce() {
+        AtomicInteger submissions = new AtomicInteger();
+        queue.wakeWith(submissions::incrementAndGet);
         queue.put(1);
-        assertEquals(List.of(), queue.takeAll());
+        assertFalse(queue.park(), "an item waits");
+        queue.poll();
+        queue.wakeConsumer();
+        assertFalse(queue.park(), "a wake-up came while it ran");
+        assertEquals(0, submissions.get());
+
+        assertTrue(queue.park());
+        queue.put(2);
+        queue.wakeConsumer();
+        assertFalse(queue.unpark(), "it is already submitted");
+        assertEquals(1, submissions.get());
     }
 
     /** The wait must clear the interrupt status, which would close the next file channel that the thread uses. */

@@ -20,7 +20,12 @@ class CallbackExecutorTest {
 
     private static CallbackExecutor callbacks(int backlogMax) {
         return new CallbackExecutor(
-                "n1", CallbackDispatcher.INLINE, backlogMax, new FaultyParts(1, new RecordLog(), 1), new StopSignal());
+                "n1",
+                CallbackDispatcher.INLINE,
+                backlogMax,
+                new FaultyParts(1, new RecordLog(), 1),
+                new StopSignal(),
+                null);
     }
 
     @Test

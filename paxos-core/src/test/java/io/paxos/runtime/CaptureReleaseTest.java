@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +51,7 @@ class CaptureReleaseTest {
     void createWorker() throws IOException {
         worker = new SnapshotWorker(
                 "n1",
-                new CallbackExecutor("n1", null, 100, new SnapshotWorkerTest.NodeListenerOfNothing(), stop),
+                new CallbackExecutor("n1", null, 100, new SnapshotWorkerTest.NodeListenerOfNothing(), stop, null),
                 stop,
                 new DutyCycleThrottle(100, stop),
                 new NodeInstruments("n1", new NodeClock(), 20));
@@ -76,9 +77,9 @@ class CaptureReleaseTest {
 
     private void runUntil(String lastCall) throws Exception {
         FutureTask<Boolean> running = new FutureTask<>(() -> {
-            worker.run(
-                    new SnapshotTasks(store, new MemoryStorage(), LogRetention.DEFAULT, report -> {}, worker),
-                    install -> {});
+            var tasks = new SnapshotTasks(store, new MemoryStorage(), LogRetention.DEFAULT, report -> {}, worker);
+            DedicatedThread.run(
+                    "snapshot", new SnapshotRunner(worker, tasks, install -> {}, new Semaphore(1), stop), stop);
             return true;
         });
         new Thread(running).start();

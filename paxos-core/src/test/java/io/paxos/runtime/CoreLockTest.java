@@ -59,7 +59,7 @@ class CoreLockTest {
         AtomicBoolean over = new AtomicBoolean();
         Thread core = new Thread(() -> {
             while (!over.get()) {
-                inbox.await(TimeUnit.SECONDS.toNanos(30)); // no ticks, so this thread depends on wakeups
+                inbox.queue().await(TimeUnit.SECONDS.toNanos(30)); // no ticks, so this thread depends on wakeups
                 coreLock.runWhenFree();
             }
         });

@@ -116,7 +116,9 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
                 this,
                 completionExecutor,
                 this,
-                OptionalLong::empty));
+                OptionalLong::empty,
+                recovered().self().node().toString(),
+                null));
     }
 
     // ---- journal --------------------------------------------------------------------------------------------

@@ -86,7 +86,9 @@ final class HangingDisks {
                     },
                     null,
                     this,
-                    OptionalLong::empty));
+                    OptionalLong::empty,
+                    recovered().self().node().toString(),
+                    null));
         }
 
         NodeRuntime runtime() {

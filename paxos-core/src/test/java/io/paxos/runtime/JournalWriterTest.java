@@ -27,7 +27,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,14 +48,7 @@ class JournalWriterTest {
     private final NodeClock clock = new NodeClock();
     private final JournalWriter writer = new JournalWriter(
             new JournalTasks(journal, inbox, clock::nowMillis), inbox, stop, new NodeInstruments("n1", clock, 20));
-    private final AtomicReference<Throwable> endedBy = new AtomicReference<>();
-    private final Thread thread = new Thread(() -> {
-        try {
-            writer.run();
-        } catch (Throwable thrown) {
-            endedBy.set(thrown);
-        }
-    });
+    private final Thread thread = new Thread(() -> DedicatedThread.run("journal", writer, stop));
     private long sequence;
 
     @AfterEach
@@ -256,7 +248,7 @@ class JournalWriterTest {
         turnUntilOneAppendsItself();
         Thread core = new Thread(() -> {
             do { // completed forces also wake this thread
-                inbox.await(Long.MAX_VALUE);
+                inbox.queue().await(Long.MAX_VALUE);
             } while (!inbox.poll().contains(SOMETHING));
         });
         core.start();
@@ -294,7 +286,7 @@ class JournalWriterTest {
         journal.throwFor(thread, planted);
         writer.append(write(last + 1, 1), false);
         thread.join();
-        assertSame(planted, endedBy.get());
+        assertSame(planted, stop.reason().cause());
         assertSame(planted, stop.reason().cause());
         writer.append(write(last + 2, 1), true);
         writer.appendReserved();
@@ -347,7 +339,7 @@ class JournalWriterTest {
         inbox.setCoreLock(coreLock);
         Thread core = new Thread(() -> {
             while (!stop.isRequested()) {
-                inbox.await(TimeUnit.MILLISECONDS.toNanos(2));
+                inbox.queue().await(TimeUnit.MILLISECONDS.toNanos(2));
                 coreLock.runWhenFree();
             }
         });

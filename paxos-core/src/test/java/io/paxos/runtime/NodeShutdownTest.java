@@ -3,12 +3,12 @@ package io.paxos.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.driver.DriverOptions;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,17 +21,15 @@ class NodeShutdownTest {
         StopSignal stop = new StopSignal();
         DriverOptions options = DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000);
         var settings = new NodeSettings(null, null, false, options, 1, 1, 1, 1, 1);
-        var components = new NodeComponents(settings, null, null, null, null, null, null, null);
+        var components = new NodeComponents(settings, null, null, null, null, null, null, null, "n1", null);
         var shutdown = new NodeShutdown("n1", components, stop, null, null, null, null, List.of(), null);
         OutOfMemoryError planted = new OutOfMemoryError("planted");
 
-        assertThrows(
-                NullPointerException.class,
-                () -> shutdown.run(
-                        () -> {
-                            throw planted;
-                        },
-                        () -> {}));
+        LongSupplier iterations = () -> {
+            throw planted;
+        };
+
+        DedicatedThread.run("stop", new CoreWatchdog(stop, 30_000, iterations, () -> {}, shutdown::shutDown), stop);
 
         assertSame(planted, stop.reason().cause());
         assertEquals(0, stop.endedLatch().getCount());

@@ -17,7 +17,7 @@ import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +31,7 @@ class SnapshotWorkerTest {
     void abandonedTransferDoesNotBlockTheNext() throws IOException, InterruptedException {
         StopSignal stop = new StopSignal();
         CoreInbox inbox = new CoreInbox(1_000, false, stop, message -> {});
-        CallbackExecutor callbacks = new CallbackExecutor("n1", null, 100, new NodeListenerOfNothing(), stop);
+        CallbackExecutor callbacks = new CallbackExecutor("n1", null, 100, new NodeListenerOfNothing(), stop, null);
         SnapshotStore store = SnapshotStore.open(new FileStorage(directory));
         SnapshotWorker snapshotWorker = new SnapshotWorker(
                 "n1",
@@ -51,26 +51,21 @@ class SnapshotWorkerTest {
         snapshotWorker.put(
                 new SnapshotTask.Store(first, 20, Value.of(new byte[10]))); // not answered: its file is closed
         snapshotWorker.put(new SnapshotTask.Receive(first));
-        AtomicReference<Throwable> thrown = new AtomicReference<>();
         Thread thread = new Thread(() -> {
-            try {
-                snapshotWorker.run(
-                        new SnapshotTasks(store, new MemoryStorage(), LogRetention.DEFAULT, inbox, snapshotWorker),
-                        install -> {});
-            } catch (Throwable died) {
-                thrown.set(died);
-            }
+            var tasks = new SnapshotTasks(store, new MemoryStorage(), LogRetention.DEFAULT, inbox, snapshotWorker);
+            DedicatedThread.run(
+                    "snapshot", new SnapshotRunner(snapshotWorker, tasks, install -> {}, new Semaphore(1), stop), stop);
         });
         thread.start();
         int answers = 0;
         while (answers < 5 && thread.isAlive()) {
-            inbox.await(10_000_000);
+            inbox.queue().await(10_000_000);
             answers += inbox.poll().size();
         }
         stop.close();
         snapshotWorker.close();
         thread.join();
-        assertNull(thrown.get());
+        assertNull(stop.reason());
         assertEquals(5, answers);
         assertEquals(first, store.partial());
     }

@@ -2,7 +2,6 @@
 package io.paxos.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.apply.ApplyTask;
 import io.paxos.model.DurableRecord;
@@ -42,7 +41,7 @@ class ThreadBodiesTest {
         };
         var writer = new JournalWriter(tasks, inbox, stop, instruments);
         writer.append(write(2), false);
-        assertThrows(IOException.class, writer::run);
+        DedicatedThread.run("journal", writer, stop);
         assertEquals(List.of("append"), node.journal.calls);
     }
 
@@ -60,7 +59,7 @@ class ThreadBodiesTest {
         });
         var separator = new ApplyTask.StatusLookup(1, new SessionId(0, 77), 1, 2);
         worker.enqueue(List.of(SoleVoter.slot(1), separator, SoleVoter.slot(2)));
-        worker.run();
+        DedicatedThread.run("apply", worker, stop);
         assertEquals(1, delivered.size());
     }
 }

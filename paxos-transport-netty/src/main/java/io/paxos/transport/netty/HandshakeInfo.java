@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
+import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.ClusterId;
 import io.paxos.model.MemberId;
@@ -16,7 +17,7 @@ import io.paxos.transport.Introduction;
  * @param run a random number that each transport draws at startup. It distinguishes a process that reconnects from a
  *     second process on a copy of the directory
  * @param other the node expected at the other end
- * @param group the number of the consensus group; always 0
+ * @param group 0 for a node with one log, and {@link #ALL_GROUPS} for a host
  * @param wireVersionMin lowest frame version that this end reads
  * @param wireVersionMax highest frame version that this end reads
  * @param frameBytesMax maximum frame size that this end accepts
@@ -33,6 +34,9 @@ record HandshakeInfo(
         int wireVersionMax,
         int frameBytesMax,
         Announcement announcement) {
+
+    /** The group of a host. Nodes of every release refuse it. */
+    static final int ALL_GROUPS = Integer.MAX_VALUE;
 
     HandshakeInfo {
         if (self.isNone() || boot < 1 || group < 0 || wireVersionMin > wireVersionMax || frameBytesMax < 1) {
@@ -83,5 +87,28 @@ record HandshakeInfo(
     @Override
     public String toString() {
         return self + " boot " + boot + " of cluster " + cluster;
+    }
+
+    /** Returns a copy that introduces a host with many groups. */
+    HandshakeInfo asHost() {
+        return new HandshakeInfo(
+                cluster,
+                self,
+                boot,
+                run,
+                other,
+                ALL_GROUPS,
+                wireVersionMin,
+                wireVersionMax,
+                frameBytesMax,
+                announcement);
+    }
+
+    /** Returns whether this process may have sent the frame. Each replica of a host has its own directory and boot. */
+    boolean isSenderOf(Frame frame) {
+        if (frame.group() > 0 && group == ALL_GROUPS) {
+            return frame.sender().node().equals(self.node());
+        }
+        return frame.group() == 0 && frame.sender().equals(self) && frame.boot() == boot;
     }
 }

@@ -286,10 +286,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             return;
         }
         HandshakeInfo identity = peer;
-        if (identity == null
-                || !frame.sender().equals(identity.self())
-                || frame.boot() != identity.boot()
-                || frame.group() != identity.group()) {
+        if (identity == null || !identity.isSenderOf(frame)) {
             closeMisbehaving(ctx, "a frame of " + frame.sender() + " boot " + frame.boot() + " group " + frame.group());
             return;
         }

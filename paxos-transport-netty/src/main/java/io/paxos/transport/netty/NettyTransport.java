@@ -73,6 +73,7 @@ public final class NettyTransport implements Transport {
     private final RateLimitedLog warnings = new RateLimitedLog(LOG, System::nanoTime);
     private final AtomicBoolean started = new AtomicBoolean();
     private volatile boolean joining;
+    private volatile boolean carriesGroups;
     private volatile List<Peer> members = List.of();
     private volatile boolean closed;
     private volatile @Nullable Running running;
@@ -151,8 +152,9 @@ public final class NettyTransport implements Transport {
         NodeId node = self.self().node();
         PeerDirectory directory = new PeerDirectory(node, settings.peers(), joining);
         TransportLimits limits = settings.limits();
-        HandshakeInfo greeting =
+        HandshakeInfo ofNode =
                 HandshakeInfo.of(self, new SecureRandom().nextLong(), NodeId.NONE, limits.frameBytesMax());
+        HandshakeInfo greeting = carriesGroups ? ofNode.asHost() : ofNode;
         TlsSettings tls = settings.tls();
         return new TransportContext(
                 greeting,
@@ -179,6 +181,11 @@ public final class NettyTransport implements Transport {
 
     void warnIfUnprotected(InetSocketAddress address) {
         MemberPort.warnIfUnprotected(address, settings.plainByDefault(), tlsMode());
+    }
+
+    @Override
+    public void carryGroups() {
+        carriesGroups = true;
     }
 
     @Override

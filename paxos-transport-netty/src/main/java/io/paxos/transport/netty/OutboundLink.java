@@ -124,7 +124,9 @@ final class OutboundLink implements PeerConnector.Listener {
             return false;
         }
         // The reserve lets heartbeats and acknowledgements pass when values have used up the budget.
-        int reserve = priority == FramePriority.URGENT ? 0 : TransportLimits.URGENT_RESERVE_BYTES;
+        boolean isHost = local.greeting().group() == HandshakeInfo.ALL_GROUPS;
+        int urgentReserve = isHost ? -TransportLimits.HOST_URGENT_EXTRA_BYTES : 0;
+        int reserve = priority == FramePriority.URGENT ? urgentReserve : TransportLimits.URGENT_RESERVE_BYTES;
         return bytesInFlight.get() + bytes <= local.limits().peerBudgetBytesMax() - reserve;
     }
 

@@ -215,6 +215,14 @@ final class PeerRegistry {
                     theirs.self() + " is not among the peers of " + ownGreeting.self() + ", which are "
                             + directory.activePeers());
         }
+        if ((theirs.group() == HandshakeInfo.ALL_GROUPS) != (ownGreeting.group() == HandshakeInfo.ALL_GROUPS)) {
+            boolean isHost = ownGreeting.group() == HandshakeInfo.ALL_GROUPS;
+            return new Refusal(
+                    Reason.OTHER_GROUP,
+                    (isHost ? ownGreeting : theirs).self() + " runs groups, but "
+                            + (isHost ? theirs : ownGreeting).self()
+                            + " runs one log; start all of them with --groups, or none");
+        }
         if (theirs.group() != ownGreeting.group()) {
             return new Refusal(
                     Reason.OTHER_GROUP,

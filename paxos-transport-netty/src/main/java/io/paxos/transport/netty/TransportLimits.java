@@ -27,6 +27,9 @@ record TransportLimits(
     /** The part of {@code peerBudgetBytesMax} that only urgent frames (heartbeats, acknowledgements) may use. */
     static final int URGENT_RESERVE_BYTES = 64 << 10;
 
+    /** How far a host's urgent frames may exceed the budget, so that the heartbeats of all groups fit. */
+    static final int HOST_URGENT_EXTRA_BYTES = 1 << 20;
+
     /**
      * How long a node waits before it confirms received bytes to their sender. It must be well below the minimum of
      * {@link #deadPeerMillis}, or the sender would consider a healthy node dead.

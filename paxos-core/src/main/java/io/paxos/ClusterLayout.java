@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.apply.MemberTable;
+import io.paxos.host.PlacementMembers;
+import io.paxos.model.FoundingId;
+import io.paxos.model.HashSlots;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.model.range.AllowedRange;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.HostRecord;
+import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementSettings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The hosts of a cluster, and where each group lives, as one host knows it. Immutable. It can be out of date, and is
+ * empty until the cluster has planned its groups.
+ */
+public final class ClusterLayout {
+    private final long revision;
+    private final int hashSlotGroups;
+    private final SortedMap<NodeId, HostLayout> hosts = new TreeMap<>();
+    private final SortedMap<Integer, GroupLayout> groups = new TreeMap<>();
+    private final TreeMap<Integer, GroupLayout> byFirstHashSlot = new TreeMap<>();
+    private final List<String> pendingWork = new ArrayList<>();
+
+    /** @param members the members of group 0; null if this host has not joined it */
+    ClusterLayout(Placement placement, @Nullable MembershipHistory members) {
+        this.revision = placement.revision();
+        PlacementSettings settings = placement.settings();
+        this.hashSlotGroups = settings == null ? 0 : settings.groups();
+        if (settings == null || members == null) {
+            pendingWork.add("this host waits for the first plan, which needs all of the cluster's first hosts");
+            return;
+        }
+        placement.groups().values().forEach(this::add);
+        for (NodeId member : MemberTable.nodesOf(members.current())) {
+            boolean votes = members.voterNodes().contains(member);
+            hosts.put(member, new HostLayout(member, "", HostLayout.State.DRAINING, votes, Map.of()));
+        }
+        placement.hosts().values().forEach(host -> add(host, members));
+        if (!PlacementMembers.isSettled(placement, members)) {
+            pendingWork.add("the members of the placement are changing");
+        }
+    }
+
+    private void add(HostRecord host, MembershipHistory members) {
+        HostLayout.State state = !host.plan().isServing()
+                ? HostLayout.State.DRAINING
+                : host.isBeingReplaced() ? HostLayout.State.REPLACING : HostLayout.State.SERVING;
+        boolean votes = members.voterNodes().contains(host.node());
+        hosts.put(host.node(), new HostLayout(host.node(), host.plan().zone(), state, votes, host.services()));
+        if (state == HostLayout.State.REPLACING) {
+            pendingWork.add(host.node() + " is getting its votes back");
+        }
+    }
+
+    private void add(GroupRecord group) {
+        GroupRecord.Log log = group.log();
+        List<NodeId> voters = group.voters();
+        List<NodeId> replicas = List.copyOf(group.replicas().keySet());
+        GroupLayout layout = new GroupLayout(
+                group.number(),
+                group.hashSlots().first(),
+                group.hashSlots().count(),
+                stateOf(group),
+                log == null ? FoundingId.NONE : log.founding().id(),
+                voters,
+                replicas,
+                replicas.stream().filter(group::hasLostVote).toList(),
+                group.target(),
+                Optional.ofNullable(log)
+                        .map(known -> known.leader().owner().node())
+                        .filter(voters::contains),
+                group.isPinned());
+        groups.put(group.number(), layout);
+        if (layout.hashSlotCount() > 0) {
+            byFirstHashSlot.put(layout.firstHashSlot(), layout);
+        }
+        if (layout.state() == GroupLayout.State.MOVING) {
+            pendingWork.add("group " + group.number() + " moves from " + voters + " to " + group.target());
+        } else if (layout.state() == GroupLayout.State.FOUNDING) {
+            pendingWork.add("group " + group.number() + " waits for its first start on " + group.unreportedHosts());
+        }
+    }
+
+    private static GroupLayout.State stateOf(GroupRecord group) {
+        return switch (group.phase()) {
+            case FOUNDING -> GroupLayout.State.FOUNDING;
+            case RUNNING -> group.isAtTarget() ? GroupLayout.State.RUNNING : GroupLayout.State.MOVING;
+            case STOPPED, RESTORING -> GroupLayout.State.STOPPED;
+        };
+    }
+
+    /** Returns a number that rises with each change. Of two hosts, the one with the higher number knows more. */
+    public long revision() {
+        return revision;
+    }
+
+    /** Returns the hosts in ascending order. */
+    public List<HostLayout> hosts() {
+        return List.copyOf(hosts.values());
+    }
+
+    public Optional<HostLayout> host(NodeId node) {
+        return Optional.ofNullable(hosts.get(node));
+    }
+
+    /** Returns the groups in ascending order. */
+    public List<GroupLayout> groups() {
+        return List.copyOf(groups.values());
+    }
+
+    public Optional<GroupLayout> group(int number) {
+        return Optional.ofNullable(groups.get(number));
+    }
+
+    /** Returns the owner of one of the {@link HashSlots}. Empty if no group owns any. */
+    public Optional<GroupLayout> groupOfHashSlot(int hashSlot) {
+        AllowedRange.require("hash slot", hashSlot, 0, HashSlots.COUNT - 1);
+        return Optional.ofNullable(byFirstHashSlot.floorEntry(hashSlot)).map(Map.Entry::getValue);
+    }
+
+    /** Returns how many groups share the hash slots. They are numbered from 1. */
+    public int hashSlotGroups() {
+        return hashSlotGroups;
+    }
+
+    /** Returns a sentence for each move, founding or replacement in progress. Leaders spread afterwards. */
+    public List<String> pendingWork() {
+        return Collections.unmodifiableList(pendingWork);
+    }
+
+    @Override
+    public String toString() {
+        return "revision " + revision + ": " + hosts.values() + ", " + groups.values();
+    }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.host.ReplicaDirectories;
+import io.paxos.host.ReplicaDirectory;
+import io.paxos.journal.SurvivingLog;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Founding;
+import io.paxos.model.GroupName;
+import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.PlacementPlanner;
+import io.paxos.placement.Plan;
+import io.paxos.placement.ReplicaRecord;
+import io.paxos.storage.FileStorage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Replaces the log of one group. This is the only way in which a group gets a second founding, so all old replicas
+ * stop first.
+ */
+record GroupRestore(HostRuntime<?> host, PlanSubmitter plans, int group, Duration timeout, BackupListener listener) {
+
+    RestoreReport run(Path source) throws IOException, InterruptedException {
+        await(planner -> planner.checkRestore(group, self()));
+        Path staged = host.directory.replicas().pathOf(ReplicaDirectories.restoreName(group));
+        try {
+            RestoreReport report;
+            if (isOwnReplica(source)) {
+                stopReplicas();
+                report = stage(keptPathOf(source), staged);
+            } else {
+                report = stage(source, staged); // A bad source must not stop the group.
+                stopReplicas();
+            }
+            publish(Objects.requireNonNull(
+                    SurvivingLog.ownerOf(new FileStorage(staged)).founding()));
+            return report;
+        } finally {
+            host.directory.replicas().delete(ReplicaDirectories.restoreName(group));
+        }
+    }
+
+    private NodeId self() {
+        return host.configuration.node;
+    }
+
+    private boolean isOwnReplica(Path source) throws IOException {
+        Path absolute = source.toAbsolutePath().normalize();
+        String name = String.valueOf(absolute.getFileName());
+        Path parent = absolute.getParent();
+        Path replicas = host.directory.replicas().pathOf("");
+        return ReplicaDirectory.named(name)
+                        .filter(found -> found.group() == group)
+                        .isPresent()
+                && (Files.isDirectory(absolute) || Files.isDirectory(keptPathOf(absolute)))
+                && parent != null
+                && Files.isDirectory(replicas)
+                && Files.isSameFile(parent, replicas);
+    }
+
+    private static Path keptPathOf(Path replica) {
+        Path absolute = replica.toAbsolutePath().normalize();
+        return absolute.resolveSibling(absolute.getFileName() + ReplicaDirectories.KEPT_SUFFIX);
+    }
+
+    private RestoreReport stage(Path source, Path staged) throws IOException {
+        host.directory.replicas().delete(ReplicaDirectories.restoreName(group));
+        int hashSlotGroups = Objects.requireNonNull(host.placement().settings()).groups();
+        GroupName name = new GroupName(host.configuration.cluster, group, hashSlotGroups);
+        return Backup.restore(source, staged, name.toClusterId(), self(), listener, old -> requireSameKeys(old, name));
+    }
+
+    private static void requireSameKeys(ClusterId source, GroupName target) {
+        GroupName old = GroupName.parse(source)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the source holds the cluster " + source + ", which has one log and no groups"));
+        if (old.group() != target.group() || old.hashSlotGroups() != target.hashSlotGroups()) {
+            throw new IllegalArgumentException("the source holds group " + old.group() + " of " + old.hashSlotGroups()
+                    + ", not group " + target.group() + " of " + target.hashSlotGroups());
+        }
+    }
+
+    private void stopReplicas() throws IOException, InterruptedException {
+        await(planner -> planner.stopGroup(group));
+        if (!awaitGroup(known ->
+                known.phase() != GroupRecord.Phase.STOPPED || known.replicas().isEmpty())) {
+            GroupRecord known = host.placement().groups().get(group);
+            throw new IOException("group " + group + " is stopped, but "
+                    + (known == null ? Set.of() : known.replicas().keySet())
+                    + " did not confirm it within " + timeout.toMillis() + " ms. Start them, or run host drain --force"
+                    + " for each that never starts again. Then repeat the restore");
+        }
+    }
+
+    private void publish(Founding founding) throws IOException, InterruptedException {
+        await(planner -> planner.restoreGroup(group, self()));
+        ReplicaRecord replica = host.placement().replicaOf(group, self());
+        if (replica != null) {
+            host.thread.execute(agent -> agent.offerRestored(group, replica.assignment()));
+        }
+        var unused = awaitGroup(known -> known.phase() != GroupRecord.Phase.RESTORING);
+        GroupRecord known = host.placement().groups().get(group);
+        GroupRecord.Log log = known == null ? null : known.log();
+        if (log == null || !log.founding().equals(founding)) {
+            throw new IOException("the restore of group " + group + " is not confirmed; check the status, and repeat it"
+                    + " if the group is still stopped");
+        }
+    }
+
+    private boolean awaitGroup(Predicate<GroupRecord> condition) throws InterruptedException {
+        return host.thread.await(
+                () -> {
+                    GroupRecord known = host.placement().groups().get(group);
+                    return known == null || condition.test(known);
+                },
+                timeout.toMillis());
+    }
+
+    private void await(Function<PlacementPlanner, Plan> command) throws InterruptedException {
+        host.placementNode.prepareToBlock();
+        PaxosNode.await(plans.submit(command, timeout));
+    }
+}

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Transport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Configures and starts a {@link PaxosHost}. Not thread-safe. {@link #start} checks all settings.
+ *
+ * <p>The <em>founding</em> settings count only at the cluster's first start, and must then be equal on all hosts.
+ */
+public final class HostBuilder<M extends StateMachine> {
+    final IntFunction<M> stateMachines;
+
+    @Nullable
+    ClusterId cluster;
+
+    @Nullable
+    NodeId node;
+
+    @Nullable
+    List<NodeId> hosts;
+
+    @Nullable
+    Integer groups;
+
+    @Nullable
+    Path directory;
+
+    @Nullable
+    Transport transport;
+
+    final Map<NodeId, String> zones = new TreeMap<>();
+    int replicas = 3;
+    boolean formatIfEmpty;
+    boolean join;
+    boolean restoring;
+    ObjIntConsumer<NodeBuilder> eachReplica = (replica, group) -> {};
+    int incomingReplicasMax = 2;
+    int snapshotWritersMax = 2;
+    long backlogBytesMax = 256L << 20;
+    Duration leaderWait = Duration.ofSeconds(30);
+
+    HostBuilder(IntFunction<M> stateMachines) {
+        this.stateMachines = Objects.requireNonNull(stateMachines, "stateMachines");
+    }
+
+    /** Sets the cluster's name, with at most 48 characters. Required. */
+    public HostBuilder<M> cluster(ClusterId cluster) {
+        this.cluster = cluster;
+        return this;
+    }
+
+    /** Like {@link #cluster(ClusterId)}. */
+    public HostBuilder<M> cluster(String name) {
+        return cluster(new ClusterId(name));
+    }
+
+    /** Sets this host's id. Required. */
+    public HostBuilder<M> node(NodeId node) {
+        this.node = node;
+        return this;
+    }
+
+    /** Like {@link #node(NodeId)}, with an id such as {@code n1}. */
+    public HostBuilder<M> node(String node) {
+        return node(NodeId.parse(node));
+    }
+
+    /** Sets the first hosts, at most 100. Required; founding. With {@link #join}, it names the hosts to ask. */
+    public HostBuilder<M> hosts(List<NodeId> hosts) {
+        this.hosts = List.copyOf(hosts);
+        return this;
+    }
+
+    /** Like {@link #hosts(List)}. */
+    public HostBuilder<M> hosts(String... hosts) {
+        return hosts(Arrays.stream(hosts).map(NodeId::parse).toList());
+    }
+
+    /** Sets the failure domain of one of the first hosts. A group uses as many zones as possible. Founding. */
+    public HostBuilder<M> zone(NodeId host, String zone) {
+        zones.put(host, Objects.requireNonNull(zone, "zone"));
+        return this;
+    }
+
+    /**
+     * Sets how many groups share the keys, 0 to 4,096. Required; founding. Choose twice the number of hosts that you
+     * expect to reach, because the number never changes.
+     */
+    public HostBuilder<M> groups(int groups) {
+        this.groups = groups;
+        return this;
+    }
+
+    /** Sets the voters per group: 1, 3 or 5. The default is 3. Founding. */
+    public HostBuilder<M> replicas(int replicas) {
+        this.replicas = replicas;
+        return this;
+    }
+
+    /** Sets the directory for the placement and all replicas. Required. */
+    public HostBuilder<M> directory(Path directory) {
+        this.directory = directory;
+        return this;
+    }
+
+    /** Allows a first start on an empty directory, as {@link NodeBuilder#formatIfEmpty} does. */
+    public HostBuilder<M> formatIfEmpty(boolean formatIfEmpty) {
+        this.formatIfEmpty = formatIfEmpty;
+        return this;
+    }
+
+    /**
+     * Lets an empty directory join a running cluster. A new host then needs {@link PaxosHost#addHost}. A host that has
+     * lost its directory needs {@link PaxosHost#replaceHost(NodeId, Duration)}. No effect on a directory with data.
+     */
+    public HostBuilder<M> join(boolean join) {
+        this.join = join;
+        return this;
+    }
+
+    /** Founds the cluster with stopped groups, which wait for {@link PaxosHost#restoreGroup}. Founding. */
+    public HostBuilder<M> restoring(boolean restoring) {
+        this.restoring = restoring;
+        return this;
+    }
+
+    /** Sets the transport, which the host starts and closes. Required. It must {@link Transport#carryGroups}. */
+    public HostBuilder<M> transport(Transport transport) {
+        this.transport = transport;
+        return this;
+    }
+
+    /**
+     * Adjusts the settings of each replica before its start. The host sets its identity, members, directory, transport
+     * and state machine. Replicas default to α 128 and a snapshot every 16 MiB.
+     */
+    public HostBuilder<M> eachReplica(Consumer<NodeBuilder> settings) {
+        return eachReplica((replica, group) -> settings.accept(replica));
+    }
+
+    /**
+     * Like {@link #eachReplica(Consumer)}, with the group's number. One call has the number 0. The host checks those
+     * settings, and uses their timing for the placement. The α of all groups also comes from that call.
+     */
+    public HostBuilder<M> eachReplica(ObjIntConsumer<NodeBuilder> settings) {
+        this.eachReplica = Objects.requireNonNull(settings, "eachReplica");
+        return this;
+    }
+
+    /** Sets how many new replicas catch up at once, 1 to 64. The default is 2. */
+    public HostBuilder<M> incomingReplicasMax(int replicas) {
+        this.incomingReplicasMax = replicas;
+        return this;
+    }
+
+    /** Sets how many replicas write a snapshot at once, 1 to 64. The default is 2. */
+    public HostBuilder<M> snapshotWritersMax(int writers) {
+        this.snapshotWritersMax = writers;
+        return this;
+    }
+
+    /**
+     * Limits the queued bytes of all replicas together, from 16 MiB. The default is 256 MiB. Above it, a replica with
+     * more than an equal share refuses commands and values.
+     */
+    public HostBuilder<M> backlogBytesMax(long bytes) {
+        this.backlogBytesMax = bytes;
+        return this;
+    }
+
+    /** Sets how long a host that was down must be reachable before it leads again, up to 1 day. The default is 30 s. */
+    public HostBuilder<M> leaderWait(Duration wait) {
+        this.leaderWait = wait;
+        return this;
+    }
+
+    /**
+     * Starts the host. Its replicas start in the background; see {@link PaxosHost#awaitReady}.
+     *
+     * @throws IllegalArgumentException if a setting is missing or invalid
+     * @throws NodeStartException if the directory or the transport cannot be opened
+     */
+    public PaxosHost<M> start() {
+        return new PaxosHost<>(HostRuntime.start(new HostConfiguration<>(this)));
+    }
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.host.HostIdentity;
+import io.paxos.journal.JournalException;
+import io.paxos.model.FoundingId;
+import io.paxos.runtime.FileHostStorage;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.Storage;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** The locked directory of a host. */
+record HostDirectory(Storage root, Closeable lock, HostIdentity identity, FileHostStorage replicas) {
+    private static final String PLACEMENT = "placement";
+
+    static Path placementIn(Path directory) {
+        return directory.resolve(PLACEMENT);
+    }
+
+    /** Locks the directory, and formats it if it is empty and the settings allow that. */
+    static HostDirectory open(HostConfiguration<?> configuration) throws IOException {
+        FileStorage root = new FileStorage(configuration.directory);
+        boolean mayFormat = configuration.formatIfEmpty || configuration.join;
+        if (HostIdentity.read(root) == null && !mayFormat) {
+            throw new NodeStartException(
+                    "directory " + root + " holds no host. If the cluster is new, call"
+                            + " formatIfEmpty(true). If the host ran before, mount its disk, or call join(true) and replace it");
+        }
+        Closeable lock = root.lock("lock");
+        boolean isOpen = false;
+        try {
+            FileHostStorage replicas = new FileHostStorage(configuration.directory);
+            HostIdentity identity = readOrFormat(configuration, root);
+            boolean hasPlacement = DirectoryProbes.isFormatted(placementIn(configuration.directory));
+            if (!identity.founding().isNone() && !hasPlacement && !configuration.join) {
+                throw new JournalException(
+                        JournalException.Kind.NOT_FORMATTED,
+                        "its subdirectory " + PLACEMENT + " holds no log. Mount it, or start with --rejoin or"
+                                + " join(true), and run host replace");
+            }
+            isOpen = true;
+            return new HostDirectory(root, lock, identity, replicas);
+        } finally {
+            if (!isOpen) {
+                lock.close();
+            }
+        }
+    }
+
+    private static HostIdentity readOrFormat(HostConfiguration<?> configuration, Storage root) throws IOException {
+        HostIdentity stored = HostIdentity.read(root);
+        if (stored == null) {
+            requireNoData(configuration.directory);
+            HostIdentity fresh = new HostIdentity(configuration.cluster, configuration.node, FoundingId.NONE);
+            fresh.write(root);
+            return fresh;
+        }
+        if (!stored.cluster().equals(configuration.cluster) || !stored.node().equals(configuration.node)) {
+            throw new JournalException(
+                    JournalException.Kind.FOREIGN,
+                    "it belongs to host " + stored.node() + " of cluster " + stored.cluster() + ", not to "
+                            + configuration.node + " of " + configuration.cluster
+                            + "; correct the directory, the node id or the cluster name");
+        }
+        root.force(); // The last process may have died before it forced the identity.
+        return stored;
+    }
+
+    private static void requireNoData(Path directory) throws IOException {
+        for (String name : new FileStorage(directory).list()) {
+            boolean isMountPoint = (name.equals(PLACEMENT) || name.equals(FileHostStorage.NAME))
+                    && isEmpty(new FileStorage(directory.resolve(name)));
+            boolean isData = Stream.of(PLACEMENT, FileHostStorage.NAME, "segment-", "snapshot-", "restore-")
+                    .anyMatch(name::startsWith);
+            if (isData && !isMountPoint) {
+                throw new JournalException(
+                        JournalException.Kind.DAMAGED, "it holds " + name + ", but no identity; move it away");
+            }
+        }
+    }
+
+    private static boolean isEmpty(Storage directory) throws IOException {
+        return directory.list().stream().allMatch("lost+found"::equals);
+    }
+}

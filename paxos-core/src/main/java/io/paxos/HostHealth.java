@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.driver.DriverStatus;
+import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Placement;
+import io.paxos.protocol.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Judges the health of a host. A failed group adds a reason, but leaves the host ready for its other groups. */
+final class HostHealth {
+    /** The most groups that one reason names, and the most reasons about groups. */
+    private static final int NAMED_MAX = 20;
+
+    private final HostRuntime<?> host;
+    private final NodeId self;
+    private volatile boolean hasLoaded;
+
+    HostHealth(HostRuntime<?> host) {
+        this.host = host;
+        this.self = host.configuration.node;
+    }
+
+    NodeHealth judge() {
+        NodeEnd end = host.end();
+        if (end != null) {
+            return new NodeHealth(false, false, List.of(end.reason()));
+        }
+        Placement placement = host.placement();
+        List<String> reasons = new ArrayList<>();
+        boolean isDrained = isDrained(placement);
+        if (isDrained) {
+            reasons.add(self + " is drained. Stop it, and delete its directory");
+        } else {
+            host.placementNode.health().reasons().forEach(reason -> reasons.add("placement: " + forHosts(reason)));
+            addHosts(placement, reasons);
+        }
+        List<String> ofGroups = new ArrayList<>(host.problems().values());
+        reasonsOfGroups(placement).forEach((reason, groups) -> ofGroups.add(name(groups) + ": " + reason));
+        reasons.addAll(ofGroups.subList(0, Math.min(NAMED_MAX, ofGroups.size())));
+        if (ofGroups.size() > NAMED_MAX) {
+            reasons.add((ofGroups.size() - NAMED_MAX) + " further reasons concern groups");
+        }
+        hasLoaded = hasLoaded || allReplicas(placement, status -> !status.loading());
+        return new NodeHealth(true, hasLoaded && !isDrained, reasons);
+    }
+
+    private boolean isDrained(Placement placement) {
+        return !placement.hosts().containsKey(self)
+                && placementStatus().replica().role() == ReplicaStatus.Role.REMOVED;
+    }
+
+    private DriverStatus placementStatus() {
+        return host.placementNode.runtime().status();
+    }
+
+    private static String forHosts(String reasonOfNode) {
+        return reasonOfNode.replace("member replace", "host replace").replace("member add", "host add");
+    }
+
+    private void addHosts(Placement placement, List<String> reasons) {
+        if (placement.settings() == null && placementStatus().ready()) {
+            reasons.add("the groups are planned once all of the cluster's first hosts run");
+        }
+        List<NodeId> silent = placement.hosts().keySet().stream()
+                .filter(node -> !host.isReachable(node))
+                .toList();
+        if (!silent.isEmpty()) {
+            reasons.add("hosts " + silent + " cannot be reached: start them, or run host drain");
+        }
+    }
+
+    /** Groups often share a reason, so each reason appears once. */
+    private Map<String, List<Integer>> reasonsOfGroups(Placement placement) {
+        Map<String, List<Integer>> groupsByReason = new LinkedHashMap<>();
+        for (GroupRecord group : placement.groups().values()) {
+            List<String> reasons = new ArrayList<>(reasonsInPlacement(placement, group));
+            if (group.voters().contains(self) && !group.hasLostVote(self)) {
+                host.group(group.number())
+                        .ifPresent(local -> reasons.addAll(NodeHealth.of(
+                                        local.node().status())
+                                .withReasons(
+                                        local.node().runtime().leaderTasks().problems())
+                                .reasons()));
+            }
+            for (String reason : reasons) {
+                groupsByReason
+                        .computeIfAbsent(forHosts(reason), key -> new ArrayList<>())
+                        .add(group.number());
+            }
+        }
+        return groupsByReason;
+    }
+
+    private static List<String> reasonsInPlacement(Placement placement, GroupRecord group) {
+        return switch (group.phase()) {
+            case FOUNDING ->
+                List.of("waiting for the first start on " + group.unreportedHosts()
+                        + "; start them, or run host drain");
+            case STOPPED, RESTORING -> List.of("stopped for a restore; run group restore");
+            case RUNNING ->
+                group.replicas().keySet().stream()
+                        .filter(node -> group.hasLostVote(node) && !placement.isBeingReplaced(node))
+                        .map(node -> node + " has lost its vote with its directory; run host replace " + node)
+                        .toList();
+        };
+    }
+
+    private static String name(List<Integer> groups) {
+        String named = groups.stream().limit(NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "));
+        String more = groups.size() > NAMED_MAX ? " and " + (groups.size() - NAMED_MAX) + " more" : "";
+        return (groups.size() == 1 ? "group " : "groups ") + named + more;
+    }
+
+    /** Returns whether a command is likely to succeed in every group that has not failed. */
+    boolean servesCommands() {
+        Placement placement = host.placement();
+        return allReplicas(placement, DriverStatus::ready)
+                && placement.groups().values().stream().allMatch(HostHealth::hasHadLeader);
+    }
+
+    private static boolean hasHadLeader(GroupRecord group) {
+        GroupRecord.Log log = group.log();
+        return log == null ? !isAwaited(group) : !log.leader().isNone();
+    }
+
+    /** A group from {@code createGroup} is not awaited, because it may wait for a dead host indefinitely. */
+    private static boolean isAwaited(GroupRecord group) {
+        return group.phase() == GroupRecord.Phase.FOUNDING && group.hashSlots().count() > 0;
+    }
+
+    /** Returns whether each replica that should vote here has failed, or runs and meets the condition. */
+    private boolean allReplicas(Placement placement, Predicate<DriverStatus> condition) {
+        if (!placement.hosts().containsKey(self) || placementStatus().loading()) {
+            return false;
+        }
+        Set<Integer> failed = host.problems().keySet();
+        for (GroupRecord group : placement.groups().values()) {
+            boolean isNeeded = group.voters().contains(self)
+                    || (isAwaited(group) && group.target().contains(self));
+            if (isNeeded && !failed.contains(group.number())) {
+                Optional<DriverStatus> status = host.group(group.number())
+                        .map(local -> local.node().runtime().status());
+                if (status.filter(condition).isEmpty()) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,320 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.host.HostAgent;
+import io.paxos.host.HostPorts;
+import io.paxos.host.HostedNode;
+import io.paxos.host.PlacementMachine;
+import io.paxos.journal.JournalException;
+import io.paxos.model.NodeId;
+import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementCodec;
+import io.paxos.placement.PlacementCommand;
+import io.paxos.placement.PlacementSettings;
+import io.paxos.runtime.AgentThread;
+import io.paxos.runtime.GroupMultiplexer;
+import io.paxos.runtime.HostResources;
+import io.paxos.runtime.NodeRuntime;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.storage.IoFailures;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Assembles a host, connects its agent to real nodes, and shuts it down. */
+final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThread.Host {
+    private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
+
+    final HostConfiguration<M> configuration;
+    final HostDirectory directory;
+    final AgentThread thread;
+    final PlacementMachine machine;
+    final PaxosNode placementNode;
+
+    private final GroupMultiplexer multiplexer;
+    private final HostResources resources;
+    private final NodeHandle placementHandle;
+    private final Map<Integer, HostedGroup<M>> running = new ConcurrentHashMap<>();
+    private final Map<Integer, String> problems = new ConcurrentHashMap<>();
+    private final AtomicReference<@Nullable NodeEnd> failure = new AtomicReference<>();
+    private volatile boolean needsOperator;
+
+    // Only the agent's thread uses this field.
+    private boolean hasCheckedSettings;
+
+    private HostRuntime(HostConfiguration<M> configuration, HostDirectory directory, GroupMultiplexer multiplexer) {
+        this.configuration = configuration;
+        this.directory = directory;
+        this.multiplexer = multiplexer;
+        String name = configuration.node.toString();
+        this.thread = new AgentThread(name, 2 * configuration.heartbeatMillis());
+        this.machine = new PlacementMachine(thread::wake);
+        this.placementNode = PaxosNode.start(configuration.placementNode(
+                new PlacementStateMachine(machine),
+                multiplexer.placementTransport(),
+                directory.identity().founding().isNone()));
+        this.resources = new HostResources(
+                name,
+                configuration.heartbeatMillis(),
+                configuration.backlogBytesMax,
+                configuration.snapshotWritersMax,
+                multiplexer,
+                placementNode::diskFreeBytes,
+                this::onFailure);
+        this.placementHandle = new NodeHandle(placementNode, () -> {});
+    }
+
+    static <M extends StateMachine> HostRuntime<M> start(HostConfiguration<M> configuration) {
+        GroupMultiplexer multiplexer;
+        try {
+            multiplexer = new GroupMultiplexer(configuration.transport);
+        } catch (UnsupportedOperationException unsupported) {
+            throw new IllegalArgumentException("transport: " + unsupported.getMessage(), unsupported);
+        }
+        try {
+            return start(configuration, HostDirectory.open(configuration), multiplexer);
+        } catch (IOException failed) {
+            throw new NodeStartException(
+                    "directory " + configuration.directory + " cannot be opened: " + IoFailures.describe(failed),
+                    failed);
+        }
+    }
+
+    private static <M extends StateMachine> HostRuntime<M> start(
+            HostConfiguration<M> configuration, HostDirectory directory, GroupMultiplexer multiplexer)
+            throws IOException {
+        HostRuntime<M> host = null;
+        boolean isStarted = false;
+        try {
+            host = new HostRuntime<>(configuration, directory, multiplexer);
+            HostAgent agent = new HostAgent(
+                    configuration.agentSettings,
+                    directory.identity(),
+                    directory.root(),
+                    directory.replicas(),
+                    host,
+                    new SecureRandom());
+            host.resources.start();
+            host.placementNode.runtime().runAtEnd(host.thread::wake);
+            host.thread.start(agent, host);
+            isStarted = true;
+            return host;
+        } finally {
+            if (host == null) {
+                directory.lock().close();
+            } else if (!isStarted) {
+                host.shutDown();
+            }
+        }
+    }
+
+    Optional<HostedGroup<M>> group(int number) {
+        HostedGroup<M> group = running.get(number);
+        return group == null || hasStopped(group) ? Optional.empty() : Optional.of(group);
+    }
+
+    List<HostedGroup<M>> groups() {
+        return running.values().stream()
+                .filter(group -> !hasStopped(group))
+                .sorted(Comparator.comparingInt(HostedGroup::number))
+                .toList();
+    }
+
+    private static boolean hasStopped(HostedGroup<?> group) {
+        return group.node().runtime().stopOutcome() != null;
+    }
+
+    /** Returns why replicas do not run, by group. */
+    SortedMap<Integer, String> problems() {
+        return new TreeMap<>(problems);
+    }
+
+    /** Returns why the host has stopped or is stopping, or null while it runs. */
+    @Nullable
+    NodeEnd end() {
+        NodeEnd failed = failure.get();
+        return failed != null || !thread.isStopping()
+                ? failed
+                : new NodeEnd(false, "the host was closed", Optional.empty());
+    }
+
+    boolean needsOperator() {
+        return needsOperator;
+    }
+
+    // ---- the agent's ports ----
+
+    @Override
+    public Placement placement() {
+        return machine.placement();
+    }
+
+    @Override
+    public HostedNode placementNode() {
+        return placementHandle;
+    }
+
+    @Override
+    public CompletableFuture<?> submit(PlacementCommand command) {
+        return placementNode.execute(PlacementCodec.encode(command)).thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Done) {
+                thread.wake();
+            }
+        });
+    }
+
+    @Override
+    public boolean isReachable(NodeId host) {
+        return host.equals(configuration.node) || configuration.transport.isReachable(host);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> runInBackground(Supplier<T> work) {
+        return thread.runInBackground(work);
+    }
+
+    @Override
+    public HostedNode start(ReplicaStart start) {
+        M stateMachine = newStateMachine(start.group());
+        PaxosNode node = PaxosNode.start(configuration
+                .replica(start, resources)
+                .directory(directory.replicas().pathOf(start.directory()))
+                .transport(multiplexer.replicaTransport(start.group(), start.founding()))
+                .stateMachine(stateMachine)
+                .build());
+        HostedGroup<M> group = new HostedGroup<>(start.group(), node, stateMachine);
+        running.put(group.number(), group);
+        node.runtime().runAtEnd(() -> onReplicaEnded(group));
+        NodeHandle handle = new NodeHandle(node, () -> running.remove(group.number(), group));
+        if (thread.isStopping()) {
+            handle.close(); // The shutdown may have missed it.
+        }
+        return handle;
+    }
+
+    private M newStateMachine(int group) {
+        try {
+            return Objects.requireNonNull(configuration.stateMachines.apply(group), "the result is null");
+        } catch (RuntimeException | AssertionError | LinkageError thrown) {
+            throw new NodeStartException("its state machine cannot be created: " + thrown, thrown);
+        }
+    }
+
+    /** A copy or a lack of memory concerns the whole host. */
+    private void onReplicaEnded(HostedGroup<M> group) {
+        NodeRuntime runtime = group.node().runtime();
+        if (runtime.stopOutcome() instanceof CommandOutcome.Failed failed) {
+            if (runtime.isMarkedAsCopy()) {
+                placementNode.runtime().stopAsCopy("group " + group.number() + ": " + failed.reason());
+            } else if (failed.cause() instanceof OutOfMemoryError noMemory) {
+                onFailure(noMemory);
+            }
+        }
+        thread.wake();
+    }
+
+    @Override
+    public void onProblem(int group, String problem) {
+        if (problem.isEmpty()) {
+            problems.remove(group);
+        } else {
+            String text = "group " + group + " has stopped on " + configuration.node + ": " + problem;
+            problems.put(group, text);
+            LOG.error("{}", text);
+        }
+    }
+
+    // ---- the agent's thread ----
+
+    @Override
+    public boolean afterStep() {
+        PlacementSettings founded = placement().settings();
+        if (founded != null && !hasCheckedSettings) {
+            hasCheckedSettings = true;
+            warnIfIgnored("groups", configuration.settings.groups(), founded.groups());
+            warnIfIgnored("replicas", configuration.settings.replicas(), founded.replicas());
+        }
+        if (placementNode.runtime().stopOutcome() instanceof CommandOutcome.Failed failed) {
+            needsOperator = placementNode.needsOperator();
+            fail(failed.reason(), failed.cause());
+        }
+        return failure.get() == null;
+    }
+
+    private void warnIfIgnored(String setting, int configured, int founded) {
+        if (configured != founded) {
+            LOG.warn(
+                    "{}: {}: {} is ignored, because the cluster was founded with {}",
+                    configuration.node,
+                    setting,
+                    configured,
+                    founded);
+        }
+    }
+
+    @Override
+    public void onFailure(Throwable thrown) {
+        needsOperator = thrown instanceof JournalException;
+        fail(thrown instanceof IOException io ? IoFailures.describe(io) : thrown.toString(), thrown);
+    }
+
+    private void fail(String reason, @Nullable Throwable cause) {
+        NodeEnd end = new NodeEnd(true, "the host stopped permanently: " + reason, Optional.ofNullable(cause));
+        if (failure.compareAndSet(null, end)) {
+            thread.requestStop();
+            LOG.error("{}: {}", configuration.node, end.reason(), cause);
+        }
+    }
+
+    @Override
+    public void shutDown() {
+        List<HostedGroup<M>> groups = List.copyOf(running.values());
+        try {
+            transferLeaderships(groups);
+            running.clear();
+            thread.runAll(groups.stream()
+                    .<Runnable>map(group -> group.node().runtime()::close)
+                    .toList());
+        } finally {
+            placementHandle.close();
+            resources.close();
+            unlock();
+        }
+    }
+
+    /** Transfers all groups at once. A group with leader tasks transfers when it closes, after they have stopped. */
+    private void transferLeaderships(List<HostedGroup<M>> groups) {
+        CompletableFuture<?> transfers = CompletableFuture.allOf(groups.stream()
+                .map(group -> group.node().runtime())
+                .filter(node ->
+                        node.status().fencingToken() != 0 && node.leaderTasks().isEmpty())
+                .map(node -> node.transferLeadership(null))
+                .toArray(CompletableFuture<?>[]::new));
+        try {
+            var unused = thread.await(transfers::isDone, configuration.agentSettings.electionTimeoutMillis());
+        } catch (InterruptedException ignored) {
+            // The shutdown must continue, and an interrupt would close its files.
+        }
+    }
+
+    private void unlock() {
+        try {
+            directory.lock().close();
+        } catch (IOException failed) {
+            LOG.warn("{}: cannot unlock {}: {}", configuration.node, directory.root(), IoFailures.describe(failed));
+        }
+    }
+}

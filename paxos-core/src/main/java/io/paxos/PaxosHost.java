@@ -1,0 +1,332 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.driver.MembersView;
+import io.paxos.model.ClusterId;
+import io.paxos.model.HashSlots;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.placement.HostRecord;
+import io.paxos.placement.Placement;
+import io.paxos.runtime.AgentThread;
+import io.paxos.transport.Transport;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One host of a cluster with many logs, called <em>groups</em>. Each group lives on a few of the hosts, and each
+ * replica is an ordinary {@link PaxosNode}. Thread-safe. See {@code docs/groups.md}.
+ *
+ * <p>Order, exactly-once execution, read levels, positions and agreed time hold per group.
+ *
+ * <p>The methods that change the layout only store a goal. The cluster then works towards it, also after a crash;
+ * {@link #awaitSettled} waits for that. Repeating such a call is harmless. Its future fails with
+ * {@link IllegalArgumentException} if the goal is impossible, and with a {@link PaxosException} if group 0, which
+ * stores the layout, does not answer within the timeout.
+ *
+ * @param <M> the type of the state machines
+ */
+public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
+    private record CachedLayout(@Nullable MembershipHistory members, ClusterLayout layout) {}
+
+    private final HostRuntime<M> runtime;
+    private final PlanSubmitter plans;
+    private final HostHealth health;
+    private final AtomicBoolean isRestoring = new AtomicBoolean();
+    private volatile @Nullable CachedLayout cachedLayout;
+
+    /** Guarded by itself. */
+    private final SortedMap<String, String> services = new TreeMap<>();
+
+    PaxosHost(HostRuntime<M> runtime) {
+        this.runtime = runtime;
+        this.plans = new PlanSubmitter(runtime.placementNode, runtime.machine);
+        this.health = new HostHealth(runtime);
+    }
+
+    /**
+     * Returns a builder.
+     *
+     * @param stateMachines creates an empty state machine for the group with this number. It is called for each start
+     *     of a replica, on several threads at once
+     */
+    public static <M extends StateMachine> HostBuilder<M> builder(IntFunction<M> stateMachines) {
+        return new HostBuilder<>(stateMachines);
+    }
+
+    public ClusterId cluster() {
+        return runtime.configuration.cluster;
+    }
+
+    public NodeId node() {
+        return runtime.configuration.node;
+    }
+
+    // ---- groups ----
+
+    /** Returns the group's replica, or empty if none runs here. {@code PaxosClient} reaches the other groups. */
+    public Optional<HostedGroup<M>> group(int number) {
+        return runtime.group(number);
+    }
+
+    /** Returns the replicas that run here, in ascending order. */
+    public List<HostedGroup<M>> groups() {
+        return runtime.groups();
+    }
+
+    /**
+     * Returns the number of the group that owns the key; see {@link HashSlots}. The answer never changes.
+     *
+     * @throws IllegalStateException before the host is ready, or if the cluster was founded with 0 groups
+     */
+    public int groupOf(byte[] key) {
+        return layout().groupOfHashSlot(HashSlots.of(key))
+                .orElseThrow(
+                        () -> new IllegalStateException("no group owns keys yet; call awaitReady, and check groups(n)"))
+                .number();
+    }
+
+    /** Like {@link #groupOf(byte[])}, for the key's UTF-8 bytes. */
+    public int groupOf(String key) {
+        return groupOf(key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the hosts and groups as this host knows them. Cheap while they do not change. */
+    public ClusterLayout layout() {
+        MembersView view = runtime.placementNode.runtime().status().cluster().members();
+        MembershipHistory members = view == null ? null : view.history();
+        Placement placement = runtime.placement();
+        CachedLayout cached = cachedLayout;
+        if (cached == null
+                || cached.layout.revision() != placement.revision()
+                || !Objects.equals(cached.members, members)) {
+            cached = new CachedLayout(members, new ClusterLayout(placement, members));
+            cachedLayout = cached;
+        }
+        return cached.layout;
+    }
+
+    /** Returns whether this host is, or currently reaches, the other one. */
+    public boolean isReachable(NodeId host) {
+        return runtime.isReachable(host);
+    }
+
+    /** Returns what an endpoint for remote clients needs. */
+    public HostGateway clients() {
+        return new HostClientGateway(this);
+    }
+
+    /**
+     * Publishes an address of this host in {@link HostLayout#addresses}, so that other hosts can redirect clients.
+     *
+     * @throws IllegalArgumentException for a ninth service, or if a text is long or has spaces
+     */
+    public void advertise(String service, String address) {
+        advertise(service, address, true);
+    }
+
+    void advertise(String service, String address, boolean replaces) {
+        synchronized (services) {
+            SortedMap<String, String> next = new TreeMap<>(services);
+            next.merge(service, address, (known, added) -> replaces ? added : known);
+            SortedMap<String, String> checked = HostRecord.checkedCopy(next);
+            services.putAll(checked);
+            runtime.thread.execute(agent -> agent.advertise(checked));
+        }
+    }
+
+    // ---- changing the layout ----
+
+    /**
+     * Adds a host, and moves its share of the replicas to it. Start it with {@link HostBuilder#join}. For a known host,
+     * this changes the zone or cancels its drain.
+     *
+     * @param address where the other hosts reach it; empty if their transports know that
+     * @param zone its failure domain, or the empty string
+     */
+    public CompletableFuture<Void> addHost(NodeId host, String address, String zone, Duration timeout) {
+        return plans.submit(planner -> planner.addHost(host, zone, checked(host, address)), timeout);
+    }
+
+    private String checked(NodeId host, String address) {
+        Transport transport = runtime.configuration.transport;
+        if (!address.isEmpty()) {
+            transport.checkAddress(address);
+        } else if (!runtime.placement().hosts().containsKey(host)
+                && transport
+                        .addressedNodes()
+                        .filter(known -> !known.contains(host))
+                        .isPresent()) {
+            throw new IllegalArgumentException("the new host " + host + " needs an address");
+        }
+        return address;
+    }
+
+    /**
+     * Moves all replicas off a host, which may be dead, and then removes it. It may stop once it has left the layout.
+     */
+    public CompletableFuture<Void> drainHost(NodeId host, Duration timeout) {
+        return plans.submit(planner -> planner.drainHost(host, false), timeout);
+    }
+
+    /**
+     * Like {@link #drainHost}, but {@link #restoreGroup} no longer waits for the host. <b>It must never start
+     * again</b>, because its old replicas could still accept commands.
+     */
+    public CompletableFuture<Void> abandonHost(NodeId host, Duration timeout) {
+        return plans.submit(planner -> planner.drainHost(host, true), timeout);
+    }
+
+    /** Gives a host its votes back, after it has lost its directory or that of a replica. */
+    public CompletableFuture<Void> replaceHost(NodeId host, Duration timeout) {
+        return plans.submit(planner -> planner.replaceHost(host), timeout);
+    }
+
+    /** Gives all replicas of a host to a new one, and drains the old host. An empty zone keeps the old host's. */
+    public CompletableFuture<Void> replaceHost(
+            NodeId host, NodeId successor, String address, String zone, Duration timeout) {
+        return plans.submit(
+                planner -> planner.replaceHost(host, successor, zone, checked(successor, address)), timeout);
+    }
+
+    /** Moves a group to these hosts, and pins it there. The first one leads it. */
+    public CompletableFuture<Void> moveGroup(int group, List<NodeId> hosts, Duration timeout) {
+        List<NodeId> copy = List.copyOf(hosts);
+        return plans.submit(planner -> planner.pinGroup(group, copy), timeout);
+    }
+
+    /** Lets the cluster place a pinned group again. */
+    public CompletableFuture<Void> unpinGroup(int group, Duration timeout) {
+        return plans.submit(planner -> planner.unpinGroup(group), timeout);
+    }
+
+    /** Adds a group that owns no keys, for example for a tenant. The number is at most 1,000,000. */
+    public CompletableFuture<Void> createGroup(int group, Duration timeout) {
+        return plans.submit(planner -> planner.createGroup(group, silentHosts()), timeout);
+    }
+
+    private Set<NodeId> silentHosts() {
+        Set<NodeId> silent = new TreeSet<>(runtime.placement().hosts().keySet());
+        silent.removeIf(this::isReachable);
+        return silent;
+    }
+
+    /** Deletes a group from {@link #createGroup}, with all its data. Its number is never used again. */
+    public CompletableFuture<Void> deleteGroup(int group, Duration timeout) {
+        return plans.submit(planner -> planner.deleteGroup(group), timeout);
+    }
+
+    /**
+     * Replaces a group's data, for example after the loss of its majority. All hosts first stop their replicas, and
+     * keep them as {@code groups/*.kept}. The group restarts on this host, and then gets its other voters. Blocks.
+     *
+     * @param source a {@link Backup} of the group, or the directory of a replica. That may be this host's running one
+     * @param timeout bounds each wait for the other hosts
+     * @throws IllegalArgumentException if the source holds another group. Nothing has changed then
+     * @throws IOException if the source is unusable, or a host did not answer. The message states what to do
+     */
+    public RestoreReport restoreGroup(int group, Path source, BackupListener listener, Duration timeout)
+            throws IOException, InterruptedException {
+        if (!isRestoring.compareAndSet(false, true)) {
+            throw new IOException(node() + " is already restoring a group; wait for it, or use another host");
+        }
+        try {
+            return new GroupRestore(runtime, plans, group, timeout, listener).run(source);
+        } finally {
+            isRestoring.set(false);
+        }
+    }
+
+    /** Waits until the layout has no {@linkplain ClusterLayout#pendingWork pending work}. Returns false on timeout. */
+    public boolean awaitSettled(Duration timeout) throws InterruptedException {
+        return await(() -> layout().pendingWork().isEmpty(), timeout);
+    }
+
+    private boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
+        runtime.placementNode.prepareToBlock();
+        return runtime.thread.await(
+                condition, NodeConfiguration.requireTimeout("timeout", timeout).toMillis());
+    }
+
+    // ---- monitoring and the end ----
+
+    /**
+     * Waits until a command is likely to succeed in each group that has not failed.
+     *
+     * @throws NoLeaderException after the timeout or an interrupt. The message states what is missing
+     */
+    public void awaitReady(Duration timeout) {
+        try {
+            if (await(() -> runtime.end() == null && health.servesCommands(), timeout)) {
+                return;
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        NodeEnd end = runtime.end();
+        if (end != null) {
+            throw end.failed()
+                    ? new NodeFailedException(end.reason(), end.cause().orElse(null), false)
+                    : new NodeClosedException(end.reason());
+        }
+        throw new NoLeaderException("not ready within " + timeout + ": " + health());
+    }
+
+    /** Returns the health. A host is ready once its replicas have replayed their logs. A failed group adds a reason. */
+    public NodeHealth health() {
+        return health.judge();
+    }
+
+    /** Returns why each failed replica of this host does not run, by group. */
+    public Map<Integer, String> failedGroups() {
+        return Collections.unmodifiableSortedMap(runtime.problems());
+    }
+
+    /** Returns the node of group 0, for its status and the transport's counters. It accepts no commands of yours. */
+    public PaxosNode placementNode() {
+        return runtime.placementNode;
+    }
+
+    /** Waits until the host was closed or has failed, and returns the reason. */
+    public NodeEnd awaitEnd() throws InterruptedException {
+        runtime.thread.awaitEnd();
+        return Objects.requireNonNull(runtime.end());
+    }
+
+    /** Returns whether the host has failed in a way that a restart would repeat, or make worse. */
+    public boolean needsOperator() {
+        return runtime.needsOperator();
+    }
+
+    /**
+     * Transfers the leadership of all groups, and ends the host. Idempotent. Waits for the end, unless the caller is
+     * interrupted or is one of the library's own threads.
+     */
+    @Override
+    public void close() {
+        runtime.thread.requestStop();
+        try {
+            if (!AgentThread.isLibraryThread()) {
+                runtime.thread.awaitEnd();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.placement.Plan;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a {@link HostAgent}.
+ *
+ * @param firstPlan what this host submits if it leads group 0 of a new cluster; null if the host only joins
+ * @param electionTimeoutMillis the longest election timeout. All waits of the agent are multiples of it
+ * @param incomingReplicasMax the most new replicas that catch up at once
+ * @param leaderWaitMillis how long a host that was down must be reachable before it gets leaderships back
+ */
+public record AgentSettings(
+        @Nullable Supplier<Plan> firstPlan,
+        long electionTimeoutMillis,
+        int incomingReplicasMax,
+        long leaderWaitMillis) {}

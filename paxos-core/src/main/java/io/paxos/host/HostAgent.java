@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.driver.DriverStatus;
+import io.paxos.driver.MembershipEdits;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementCommand;
+import io.paxos.placement.Plan;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the placement with the local replicas, and acts on the difference. The host calls {@link #step}
+ * periodically and after each event, from one thread at a time.
+ *
+ * <p>A replica that has joined its group starts without the placement. So groups restart while group 0 has no quorum.
+ */
+public final class HostAgent {
+    private static final int PLACEMENT_GROUP = 0;
+
+    /** The timeout of a membership change, in election timeouts. The agent then decides again. */
+    private static final int CHANGE_TIMEOUTS = 2;
+
+    private final AgentSettings settings;
+    private final Storage root;
+    private final HostPorts ports;
+    private final RandomGenerator random;
+    private final NodeId self;
+    private final ReplicaWork work;
+    private final LeaderSpreading spreading;
+    private final SortedMap<Integer, LocalReplica> replicas = new TreeMap<>();
+    private final Map<Integer, OpenChange> changes = new TreeMap<>();
+
+    private HostIdentity identity;
+    private boolean isBound;
+    private long knownRevision;
+    private CompletableFuture<?> command = CompletableFuture.completedFuture(true);
+    private SortedMap<String, String> services = new TreeMap<>();
+
+    private record OpenChange(HostedNode node, CompletableFuture<?> outcome) {}
+
+    /**
+     * Reads the directories of the replicas. Starts none.
+     *
+     * @param root the host's locked directory, with this identity
+     * @param random the source of incarnations and founding ids; must differ at each start
+     */
+    public HostAgent(
+            AgentSettings settings,
+            HostIdentity identity,
+            Storage root,
+            HostStorage storage,
+            HostPorts ports,
+            RandomGenerator random)
+            throws IOException {
+        this.settings = settings;
+        this.identity = identity;
+        this.root = root;
+        this.ports = ports;
+        this.random = random;
+        this.self = identity.node();
+        this.work = new ReplicaWork(new ReplicaDirectories(storage, identity.cluster(), self), ports);
+        this.spreading = new LeaderSpreading(settings);
+        work.directories().open().forEach((group, found) -> replicas.put(group, newReplica(group, found)));
+    }
+
+    private LocalReplica newReplica(int group, @Nullable ReplicaDirectory found) {
+        return new LocalReplica(group, self, found, work, settings.electionTimeoutMillis());
+    }
+
+    /** Sets the addresses at which clients reach this host. */
+    public void advertise(SortedMap<String, String> addresses) {
+        services = addresses;
+    }
+
+    /** States that a restore has written its directory for this assignment. */
+    public void offerRestored(int group, long assignment) {
+        replicas.computeIfAbsent(group, number -> newReplica(number, null)).offerRestored(assignment);
+    }
+
+    /** @throws IOException if the placement belongs to another cluster than the replicas. The host must stop */
+    public void step(long nowMillis) throws IOException {
+        DriverStatus placementNode = ports.placementNode().status(); // The placement must be at least as new.
+        Placement placement = bind(placementNode.replica().founding()) ? ports.placement() : Placement.EMPTY;
+        advanceReplicas(placement, placementNode.ready(), nowMillis);
+        changes.values().removeIf(change -> change.outcome.isDone());
+        spreading.observe(placement, ports::isReachable, nowMillis);
+        HostReports reports = new HostReports(placement, self, random);
+        for (LocalReplica replica : replicas.values()) {
+            reports.addReplica(replica);
+            leadGroup(replica, placement, reports, nowMillis);
+        }
+        reports.addHost(placementNode, services);
+        PlacementCommand next =
+                isBound && placement.settings() == null ? firstPlan(placementNode) : reports.toCommand();
+        if (next != null && command.isDone() && placementNode.ready()) {
+            command = ports.submit(next);
+        }
+        leadPlacement(placement, placementNode);
+    }
+
+    private boolean bind(FoundingId founding) throws IOException {
+        if (!isBound && !founding.isNone()) {
+            identity = identity.bind(founding, root);
+            isBound = true;
+        }
+        return isBound;
+    }
+
+    private void advanceReplicas(Placement placement, boolean isPlacementRecent, long nowMillis) {
+        if (placement.revision() != knownRevision) {
+            knownRevision = placement.revision();
+            for (GroupRecord group : placement.groups().values()) {
+                if (group.replicas().containsKey(self)) {
+                    replicas.computeIfAbsent(group.number(), number -> newReplica(number, null));
+                }
+            }
+        }
+        int incoming = 0;
+        for (LocalReplica replica : replicas.values()) {
+            replica.collect(nowMillis);
+            incoming += replica.isIncoming() ? 1 : 0;
+        }
+        for (LocalReplica replica : replicas.values()) {
+            boolean wasIncoming = replica.isIncoming();
+            replica.advance(placement, nowMillis, isPlacementRecent, incoming < settings.incomingReplicasMax(), random);
+            incoming += replica.isIncoming() && !wasIncoming ? 1 : 0;
+        }
+        replicas.values().removeIf(replica -> forgetIfUnused(replica, placement));
+    }
+
+    private boolean forgetIfUnused(LocalReplica replica, Placement placement) {
+        boolean isUnused = replica.isAbsent() && placement.replicaOf(replica.group(), self) == null;
+        if (isUnused) {
+            ports.onProblem(replica.group(), "");
+        }
+        return isUnused;
+    }
+
+    private void leadGroup(LocalReplica replica, Placement placement, HostReports reports, long nowMillis) {
+        HostedNode node = replica.node();
+        LeaderView leader = node == null ? null : viewOf(node.status());
+        GroupRecord group = leader == null ? null : placement.groups().get(replica.group());
+        if (node == null || leader == null || group == null || !isSameLog(group.log(), leader)) {
+            return;
+        }
+        reports.addLeader(group, leader);
+        if (isChanging(group.number(), node)) {
+            return;
+        }
+        boolean isQuiet = group.isAtTarget() && group.target().stream().noneMatch(placement::isBeingReplaced);
+        MembershipEdits change = isQuiet ? null : MoveSteps.next(placement, group, leader);
+        if (change != null) {
+            request(group.number(), node, change);
+            return;
+        }
+        NodeId successor = spreading.next(group, leader, nowMillis);
+        if (successor != null) {
+            node.transferLeadership(successor);
+        }
+    }
+
+    private static boolean isSameLog(GroupRecord.@Nullable Log log, LeaderView leader) {
+        return log != null
+                && log.founding().id().equals(leader.status().replica().founding());
+    }
+
+    /**
+     * Returns the first plan once all configured hosts follow this leader. Otherwise wiped voters could found empty
+     * groups while other hosts still hold the old cluster.
+     */
+    private @Nullable Plan firstPlan(DriverStatus placementNode) {
+        LeaderView leader = viewOf(placementNode);
+        Supplier<Plan> plan = settings.firstPlan();
+        boolean isDue = leader != null
+                && command.isDone()
+                && leader.history().current().learners().stream().allMatch(leader::answers);
+        return plan != null && isDue ? plan.get() : null;
+    }
+
+    private void leadPlacement(Placement placement, DriverStatus status) {
+        LeaderView leader = viewOf(status);
+        HostedNode node = ports.placementNode();
+        if (leader != null && placement.settings() != null && !isChanging(PLACEMENT_GROUP, node)) {
+            MembershipEdits change = PlacementMembers.next(placement, leader);
+            if (change != null) {
+                request(PLACEMENT_GROUP, node, change);
+            }
+        }
+    }
+
+    private @Nullable LeaderView viewOf(DriverStatus status) {
+        return LeaderView.of(status, ports::isReachable, settings.electionTimeoutMillis());
+    }
+
+    private boolean isChanging(int group, HostedNode node) {
+        OpenChange change = changes.get(group);
+        return change != null && change.node.equals(node);
+    }
+
+    private void request(int group, HostedNode node, MembershipEdits change) {
+        long timeoutMillis = CHANGE_TIMEOUTS * settings.electionTimeoutMillis();
+        changes.put(group, new OpenChange(node, node.changeMembership(change, timeoutMillis)));
+    }
+}

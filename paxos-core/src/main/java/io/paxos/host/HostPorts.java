@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.model.ClusterId;
+import io.paxos.model.FoundingId;
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.NodeId;
+import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementCommand;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** What the {@link HostAgent} needs from its host. Only {@link #start} may block. */
+public interface HostPorts {
+
+    /**
+     * How to start a replica. It always starts as a joining node, so it never negotiates a founding.
+     *
+     * @param cluster the group's own cluster name
+     * @param founding the only founding whose frames the replica may receive
+     * @param contacts the nodes to ask while the replica has no vote
+     */
+    record ReplicaStart(int group, String directory, ClusterId cluster, FoundingId founding, FoundingPlan contacts) {}
+
+    /** Returns the placement as far as this host has applied it. It never goes back within one process. */
+    Placement placement();
+
+    HostedNode placementNode();
+
+    /** Submits a command to group 0. The future completes with any outcome. */
+    CompletableFuture<?> submit(PlacementCommand command);
+
+    boolean isReachable(NodeId host);
+
+    /** Runs work that uses the disk on another thread. Runs the agent again afterwards. */
+    <T> CompletableFuture<T> runInBackground(Supplier<T> work);
+
+    /** Starts a replica with a new state machine. Called in the background. */
+    HostedNode start(ReplicaStart start) throws IOException;
+
+    /** Reports why the group's replica does not run. The empty string withdraws the report. */
+    void onProblem(int group, String problem);
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.driver.DriverStatus;
+import io.paxos.driver.MembersView;
+import io.paxos.journal.JournalInspection;
+import io.paxos.model.Ballot;
+import io.paxos.model.FoundingId;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.GroupRecord.Phase;
+import io.paxos.placement.HostRecord;
+import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementCommand;
+import io.paxos.placement.ReplicaRecord;
+import io.paxos.placement.Report;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the facts that one placement lacks about this host. A lost report is simply collected again. */
+final class HostReports {
+    /** Maximum number of reports in one command. */
+    private static final int REPORTS_MAX = 512;
+
+    private final Placement placement;
+    private final NodeId self;
+    private final RandomGenerator random;
+    private final List<Report> reports = new ArrayList<>();
+    private boolean holdsAllVotes = true;
+
+    HostReports(Placement placement, NodeId self, RandomGenerator random) {
+        this.placement = placement;
+        this.self = self;
+        this.random = random;
+    }
+
+    void addReplica(LocalReplica local) {
+        GroupRecord group = placement.groups().get(local.group());
+        ReplicaRecord replica = placement.replicaOf(local.group(), self);
+        if (group == null || replica == null) {
+            return;
+        }
+        var assignment = new Report.Assignment(group.number(), self, replica.assignment());
+        ReplicaDirectory directory = local.directory();
+        boolean isCurrent = directory != null && directory.assignment() == replica.assignment();
+        JournalInspection.Owner owner = directory != null && isCurrent ? directory.owner() : null;
+        if (group.phase() == Phase.STOPPED) {
+            if (local.isAbsent()) {
+                reports.add(new Report.Kept(assignment));
+            }
+        } else if (group.phase() == Phase.RESTORING) {
+            if (owner != null && owner.founding() != null) {
+                reports.add(new Report.Restored(assignment, owner.founding()));
+            }
+        } else if (owner != null && !owner.member().incarnation().equals(replica.incarnation())) {
+            holdsAllVotes = false;
+            var foundingId = new FoundingId(random.nextLong(1, Long.MAX_VALUE), random.nextLong());
+            reports.add(new Report.Formatted(assignment, owner.member().incarnation(), foundingId));
+        } else {
+            holdsAllVotes &= isCurrent && !group.hasLostVote(self);
+        }
+    }
+
+    /** Adds what the leader of a running group knows. */
+    void addLeader(GroupRecord group, LeaderView leader) {
+        GroupRecord.Log log = Objects.requireNonNull(group.log());
+        MembershipHistory history = leader.history();
+        if (history.isComplete() && history.current().version() > log.settled().version()) {
+            reports.add(new Report.Settled(group.number(), log.founding().id(), history.current()));
+        }
+        Ballot ballot = leader.status().replica().leader();
+        if (ballot.isAbove(log.leader())) {
+            reports.add(new Report.Leads(group.number(), log.founding().id(), ballot));
+        }
+    }
+
+    /** Adds the facts about the host itself. Call it after {@link #addReplica} for all replicas. */
+    void addHost(DriverStatus placementNode, SortedMap<String, String> services) {
+        HostRecord host = placement.hosts().get(self);
+        MembersView members = placementNode.cluster().members();
+        if (host == null || members == null) {
+            return;
+        }
+        boolean lacksVote = members.history().voterNodes().contains(self)
+                && !members.history().current().isVoter(placementNode.self());
+        if (host.isBeingReplaced() && holdsAllVotes && !lacksVote) {
+            reports.add(new Report.Replaced(self, host.replaceOrder()));
+        }
+        if (!services.isEmpty() && !host.services().equals(services)) {
+            reports.add(new Report.Advertised(self, services));
+        }
+    }
+
+    /** Returns the command, or null if the placement lacks nothing. */
+    @Nullable
+    PlacementCommand toCommand() {
+        return reports.isEmpty()
+                ? null
+                : new PlacementCommand.Reports(reports.subList(0, Math.min(reports.size(), REPORTS_MAX)));
+    }
+}

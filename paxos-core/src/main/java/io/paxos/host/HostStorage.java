@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.util.List;
+
+/** The directories of a host's replicas, on a disk or simulated. Threads may work on different ones at once. */
+public interface HostStorage {
+    /** Returns the names of all directories. */
+    List<String> list() throws IOException;
+
+    /** Returns one directory. Its {@link Storage#lock} creates it. */
+    Storage directory(String name);
+
+    /** Renames a directory atomically. The new name must be free. */
+    void rename(String from, String to) throws IOException;
+
+    /** Deletes a directory with its content, if it exists. */
+    void delete(String name) throws IOException;
+
+    /** Makes all earlier creates, renames and deletes of directories durable. */
+    void force() throws IOException;
+}

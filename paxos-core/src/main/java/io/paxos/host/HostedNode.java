@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.driver.DriverStatus;
+import io.paxos.driver.MembershipEdits;
+import io.paxos.model.NodeId;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A started replica, or the node of group 0, as the {@link HostAgent} sees it. Only {@link #close} may block. */
+public interface HostedNode {
+
+    /** @param needsOperator whether a restart would fail in the same way, or would be unsafe */
+    record Failure(String reason, boolean needsOperator) {}
+
+    /** Returns a recent status. */
+    DriverStatus status();
+
+    /** Returns why the node has stopped, or null while it runs. */
+    @Nullable
+    Failure failure();
+
+    /** Requests a change. The future completes with any outcome, at the latest after the timeout. */
+    CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis);
+
+    void transferLeadership(NodeId target);
+
+    /** Ends the node, and waits until it has released its directory. */
+    void close();
+}

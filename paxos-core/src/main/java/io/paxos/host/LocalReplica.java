@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.driver.DriverStatus;
+import io.paxos.driver.MembersView;
+import io.paxos.model.Founding;
+import io.paxos.model.Incarnation;
+import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Placement;
+import io.paxos.placement.ReplicaRecord;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings a host's replica of one group to the state that the placement asks for.
+ * <pre>
+ *   no directory ── format ──▶ empty ── adopt, if the founding names it ──▶ stopped ── start ──▶ running
+ *        ▲                                                                     ▲                    │
+ *        └──────────────── delete or keep ◀────────────────────────────────────┴──── failure ───────┘
+ * </pre>
+ *
+ * <p>A failed step or node is tried again after a growing pause, unless the node needs an operator.
+ */
+final class LocalReplica {
+    private static final long RETRY_MILLIS_MAX = 30_000;
+
+    /** How many election timeouts a new replica may wait for a leader before it stops blocking others. */
+    private static final int JOIN_TIMEOUTS_MAX = 10;
+
+    private final int group;
+    private final NodeId self;
+    private final ReplicaWork work;
+    private final long timeoutMillis;
+
+    private @Nullable ReplicaDirectory directory;
+    private @Nullable HostedNode node;
+    private @Nullable CompletableFuture<ReplicaWork.Result> pending;
+    private String problem = "";
+    private boolean needsOperator;
+    private long retryAtMillis = Long.MIN_VALUE;
+    private long retryPauseMillis;
+    private long startedMillis;
+
+    /** The settled version from which the running node has its contacts, or 0. */
+    private long contactsVersion;
+
+    private boolean isIncoming;
+
+    /** The assignment for which a restore has written a directory, or 0. */
+    private long restoredAssignment;
+
+    LocalReplica(int group, NodeId self, @Nullable ReplicaDirectory found, ReplicaWork work, long timeoutMillis) {
+        this.group = group;
+        this.self = self;
+        this.directory = found;
+        this.work = work;
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    int group() {
+        return group;
+    }
+
+    @Nullable
+    ReplicaDirectory directory() {
+        return directory;
+    }
+
+    /** Returns the node, unless it is stopped or about to stop. */
+    @Nullable
+    HostedNode node() {
+        return node;
+    }
+
+    /** Returns whether the host has no directory for the group, and is not creating one. */
+    boolean isAbsent() {
+        return directory == null && pending == null;
+    }
+
+    /** Returns whether this is a new replica of a running group that is still catching up. */
+    boolean isIncoming() {
+        return isIncoming;
+    }
+
+    void offerRestored(long assignment) {
+        restoredAssignment = assignment;
+    }
+
+    /** Takes the result of the last step, if that has ended. */
+    void collect(long nowMillis) {
+        CompletableFuture<ReplicaWork.Result> finished = pending;
+        if (finished != null && finished.isDone()) {
+            pending = null;
+            onResult(finished.join(), nowMillis);
+        }
+        if (isIncoming && pending == null) {
+            isIncoming = directory != null && problem.isEmpty() && isCatchingUp(nowMillis);
+        }
+    }
+
+    private void onResult(ReplicaWork.Result result, long nowMillis) {
+        directory = result.directory();
+        node = result.node();
+        startedMillis = nowMillis;
+        needsOperator &= directory != null;
+        if (!result.problem().isEmpty()) {
+            retryPauseMillis = needsOperator
+                    ? timeoutMillis
+                    : Math.min(RETRY_MILLIS_MAX, Math.max(timeoutMillis, 2 * retryPauseMillis));
+            retryAtMillis = nowMillis + retryPauseMillis;
+        }
+        if (!result.problem().equals(problem)) {
+            problem = result.problem();
+            work.ports().onProblem(group, problem.isEmpty() ? "" : problem + remedy());
+        }
+    }
+
+    private String remedy() {
+        return directory == null
+                ? ". The host tries again"
+                : (needsOperator ? ". Fix the cause and restart " + self : ". The host tries again. Fix the cause")
+                        + ", or move " + work.directories().describe(directory) + " away and run host replace " + self;
+    }
+
+    private boolean isCatchingUp(long nowMillis) {
+        DriverStatus status = node == null ? null : node.status();
+        if (status == null || status.replica().leader().isNone()) {
+            return nowMillis - startedMillis < JOIN_TIMEOUTS_MAX * timeoutMillis;
+        }
+        return !status.ready();
+    }
+
+    /**
+     * Begins the next step, unless one is in progress.
+     *
+     * @param mayCreate whether the placement is recent enough to create a directory
+     * @param mayCatchUp whether the host has capacity for another incoming replica
+     */
+    void advance(Placement placement, long nowMillis, boolean mayCreate, boolean mayCatchUp, RandomGenerator random) {
+        if (pending != null || nowMillis < retryAtMillis) {
+            return;
+        }
+        ReplicaStep step = ReplicaStep.next(placement, self, group, directory);
+        if (directory != null) {
+            advanceDirectory(step, directory, logOf(placement), nowMillis);
+            return;
+        }
+        ReplicaRecord replica = placement.replicaOf(group, self);
+        if (replica == null) {
+            return;
+        }
+        ReplicaDirectory wanted = ReplicaDirectory.of(group, replica.assignment());
+        boolean joins = logOf(placement) != null;
+        if (step == ReplicaStep.FORMAT && mayCreate && (mayCatchUp || !joins)) {
+            int hashSlotGroups = Objects.requireNonNull(placement.settings()).groups();
+            Incarnation incarnation = new Incarnation(random.nextLong(1, Long.MAX_VALUE));
+            isIncoming = joins;
+            begin(() -> work.format(wanted, hashSlotGroups, incarnation));
+        } else if (step == ReplicaStep.PUBLISH_RESTORED && restoredAssignment == replica.assignment()) {
+            begin(() -> work.publishRestored(wanted));
+        }
+    }
+
+    /** Returns the group's log, unless the placement is older than the directory. */
+    private GroupRecord.@Nullable Log logOf(Placement placement) {
+        GroupRecord known = placement.groups().get(group);
+        boolean isOld = directory != null && directory.assignment() > placement.revision();
+        return known == null || isOld ? null : known.log();
+    }
+
+    private void advanceDirectory(
+            ReplicaStep step, ReplicaDirectory current, GroupRecord.@Nullable Log log, long nowMillis) {
+        HostedNode running = node;
+        if (step == ReplicaStep.DELETE || step == ReplicaStep.KEEP) {
+            begin(() -> work.remove(current, running, step == ReplicaStep.KEEP));
+        } else if (running != null) {
+            supervise(running, current, log, nowMillis);
+        } else if (needsOperator) {
+            String reason = problem;
+            begin(() -> work.close(current, null, reason));
+        } else if (step == ReplicaStep.ADOPT) {
+            Founding founding = Objects.requireNonNull(log).founding();
+            begin(() -> work.adopt(current, founding));
+        } else if (step == ReplicaStep.RUN) {
+            contactsVersion = log == null ? 0 : log.settled().version();
+            begin(() -> work.start(current, log));
+        }
+    }
+
+    private void supervise(
+            HostedNode running, ReplicaDirectory current, GroupRecord.@Nullable Log log, long nowMillis) {
+        HostedNode.Failure failure = running.failure();
+        long ageMillis = nowMillis - startedMillis;
+        if (failure != null) {
+            needsOperator = failure.needsOperator();
+            retryPauseMillis = ageMillis > retryPauseMillis + JOIN_TIMEOUTS_MAX * timeoutMillis ? 0 : retryPauseMillis;
+            begin(() -> work.close(current, running, failure.reason()));
+        } else if (log != null
+                && log.settled().version() > contactsVersion
+                && ageMillis > JOIN_TIMEOUTS_MAX * timeoutMillis
+                && hasLostContact(running.status())) {
+            begin(() -> work.close(current, running, ""));
+        }
+    }
+
+    /** A replica without a vote asks only the voters that it knows. They may all have moved away. */
+    private static boolean hasLostContact(DriverStatus status) {
+        MembersView members = status.cluster().members();
+        return status.replica().leader().isNone()
+                && (members == null || !members.history().hasVoter(status.self()));
+    }
+
+    private void begin(Supplier<ReplicaWork.Result> step) {
+        node = null;
+        pending = work.ports().runInBackground(step);
+    }
+}

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.journal.Journal;
+import io.paxos.journal.JournalInspection;
+import io.paxos.journal.JournalOptions;
+import io.paxos.journal.SegmentedJournal;
+import io.paxos.journal.SurvivingLog;
+import io.paxos.model.ClusterId;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.Founding;
+import io.paxos.model.GroupName;
+import io.paxos.model.Incarnation;
+import io.paxos.model.NodeId;
+import io.paxos.storage.IoFailures;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates and deletes the directories of replicas. A directory gets and loses its name by a rename, so a crash never
+ * leaves half of one. Every operation can be repeated after a failure.
+ */
+public final class ReplicaDirectories {
+    /** Ends the name of a replica that was stopped for a restore. Only an operator deletes it. */
+    public static final String KEPT_SUFFIX = ".kept";
+
+    private static final String NEW_SUFFIX = ".new";
+    private static final String DELETED_SUFFIX = ".deleted";
+    private static final JournalOptions SMALL = new JournalOptions(64 << 10);
+
+    private final HostStorage storage;
+    private final ClusterId cluster;
+    private final NodeId self;
+
+    public ReplicaDirectories(HostStorage storage, ClusterId cluster, NodeId self) {
+        this.storage = storage;
+        this.cluster = cluster;
+        this.self = self;
+    }
+
+    /** Returns the name of the directory into which a restore writes. A restart deletes it. */
+    public static String restoreName(int group) {
+        return group + "-restore" + NEW_SUFFIX;
+    }
+
+    /** Deletes the leftovers of a crash, and returns the replicas by group. */
+    SortedMap<Integer, ReplicaDirectory> open() throws IOException {
+        storage.force(); // The last process may have died between a rename and its force.
+        SortedMap<Integer, ReplicaDirectory> found = new TreeMap<>();
+        for (String name : storage.list()) {
+            if (name.endsWith(NEW_SUFFIX) || name.endsWith(DELETED_SUFFIX)) {
+                storage.delete(name);
+            }
+            ReplicaDirectory directory =
+                    ReplicaDirectory.named(name).map(this::read).orElse(null);
+            ReplicaDirectory other = directory == null ? null : found.put(directory.group(), directory);
+            if (other != null) {
+                throw new IOException(storage.directory(name) + " and " + other.name()
+                        + " are replicas of the same group; move away the one that was copied here");
+            }
+        }
+        return found;
+    }
+
+    /** Reads the identity again. Returns null if the directory is missing or empty. */
+    @Nullable
+    ReplicaDirectory read(ReplicaDirectory directory) {
+        Storage files = storage.directory(directory.name());
+        try {
+            if (files.list().isEmpty()) {
+                return null;
+            }
+            JournalInspection.Owner owner = SurvivingLog.ownerOf(files);
+            boolean isOwn = owner.member().node().equals(self)
+                    && GroupName.parse(owner.cluster())
+                            .filter(name -> name.cluster().equals(cluster) && name.group() == directory.group())
+                            .isPresent();
+            if (!isOwn) {
+                throw new IOException(files + " belongs to " + owner.member().node() + " of " + owner.cluster());
+            }
+            return new ReplicaDirectory(directory.group(), directory.assignment(), owner, "");
+        } catch (IOException unreadable) {
+            return new ReplicaDirectory(
+                    directory.group(), directory.assignment(), null, IoFailures.describe(unreadable));
+        }
+    }
+
+    /**
+     * Creates an empty replica.
+     *
+     * @param incarnation new random bits. A directory with the identity of a deleted one would vote without its
+     *     promises
+     */
+    void format(ReplicaDirectory directory, int hashSlotGroups, Incarnation incarnation) throws IOException {
+        String temporary = directory.name() + NEW_SUFFIX;
+        if (read(directory) == null) {
+            storage.delete(temporary);
+            ClusterId name = new GroupName(cluster, directory.group(), hashSlotGroups).toClusterId();
+            SegmentedJournal.format(storage.directory(temporary), name, self, incarnation);
+        }
+        publish(temporary, directory);
+    }
+
+    /** Makes the result of a restore the group's replica. */
+    void publishRestored(ReplicaDirectory directory) throws IOException {
+        publish(restoreName(directory.group()), directory);
+    }
+
+    private void publish(String temporary, ReplicaDirectory directory) throws IOException {
+        if (read(directory) == null) {
+            storage.delete(directory.name());
+            storage.rename(temporary, directory.name());
+        }
+        storage.force();
+    }
+
+    /** Stores the founding in a directory that it names. */
+    void adopt(ReplicaDirectory directory, Founding founding) throws IOException {
+        Storage files = storage.directory(directory.name());
+        try (Journal journal =
+                SegmentedJournal.open(files, directory.requireOwner().cluster(), self, SMALL)) {
+            journal.append(List.of(
+                    new DurableRecord.FoundingAdopted(founding), new DurableRecord.FoundingActivated(founding.id())));
+        }
+    }
+
+    /** Marks a directory that the founding does not name. It gets a vote only by a membership change. */
+    void renounceVote(ReplicaDirectory directory) throws IOException {
+        SegmentedJournal.renounceVote(
+                storage.directory(directory.name()), directory.requireOwner().cluster(), self);
+    }
+
+    void delete(ReplicaDirectory directory) throws IOException {
+        String deleted = directory.name() + DELETED_SUFFIX;
+        if (exists(directory.name())) {
+            storage.delete(deleted);
+            renameUnused(directory, deleted);
+        }
+        storage.force();
+        storage.delete(deleted);
+    }
+
+    /** Ends a replica, and keeps its files. */
+    void keep(ReplicaDirectory directory) throws IOException {
+        String kept = directory.name() + KEPT_SUFFIX;
+        if (exists(kept)) {
+            delete(directory); // The host created it again, after a restart with an old placement.
+            return;
+        }
+        if (exists(directory.name())) {
+            renameUnused(directory, kept);
+        }
+        storage.force();
+    }
+
+    private void renameUnused(ReplicaDirectory directory, String name) throws IOException {
+        Storage files = storage.directory(directory.name());
+        if (SurvivingLog.isInUse(files)) {
+            throw new IOException(files + " is still in use");
+        }
+        storage.rename(directory.name(), name);
+    }
+
+    private boolean exists(String name) throws IOException {
+        return storage.list().contains(name);
+    }
+
+    String describe(ReplicaDirectory directory) {
+        return storage.directory(directory.name()).toString();
+    }
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.journal.JournalInspection;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.storage.IoFailures;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Carries out the steps that use the disk. They run in the background, one at a time for each group. */
+record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
+
+    /**
+     * The state after a step.
+     *
+     * @param problem why the step failed, or the empty string
+     */
+    record Result(
+            @Nullable ReplicaDirectory directory, @Nullable HostedNode node, String problem) {}
+
+    private interface DiskOperation {
+        void run() throws IOException;
+    }
+
+    Result format(ReplicaDirectory wanted, int hashSlotGroups, Incarnation incarnation) {
+        return attempt(null, wanted, () -> directories.format(wanted, hashSlotGroups, incarnation));
+    }
+
+    Result publishRestored(ReplicaDirectory wanted) {
+        return attempt(null, wanted, () -> directories.publishRestored(wanted));
+    }
+
+    Result adopt(ReplicaDirectory directory, Founding founding) {
+        Result result = attempt(directory, directory, () -> directories.adopt(directory, founding));
+        return result.problem.isEmpty() ? result : new Result(directories.read(directory), null, result.problem);
+    }
+
+    Result remove(ReplicaDirectory directory, @Nullable HostedNode node, boolean keepsFiles) {
+        if (node != null) {
+            node.close();
+        }
+        return attempt(directory, directory, () -> {
+            if (keepsFiles) {
+                directories.keep(directory);
+            } else {
+                directories.delete(directory);
+            }
+        });
+    }
+
+    /** Closes the node, if there is one, and reads its directory again. An operator may have moved it away. */
+    Result close(ReplicaDirectory directory, @Nullable HostedNode node, String problem) {
+        if (node != null) {
+            node.close();
+        }
+        ReplicaDirectory found = directories.read(directory);
+        return new Result(found, null, found == null ? "" : problem);
+    }
+
+    /** @param log the group's log in the placement; null if the placement does not know it yet */
+    Result start(ReplicaDirectory directory, GroupRecord.@Nullable Log log) {
+        try {
+            JournalInspection.Owner owner = directory.requireOwner();
+            Founding founding = owner.founding();
+            if (founding == null) {
+                founding = Objects.requireNonNull(log).founding();
+                directories.renounceVote(directory);
+            }
+            Membership known = owner.history() == null
+                    ? founding.membership()
+                    : owner.history().current();
+            FoundingPlan contacts = contactsIn(log == null ? known : log.settled());
+            var start = new HostPorts.ReplicaStart(
+                    directory.group(), directory.name(), owner.cluster(), founding.id(), contacts);
+            return new Result(directory, ports.start(start), "");
+        } catch (IOException | RuntimeException failed) {
+            return close(directory, null, describe(failed));
+        }
+    }
+
+    private static FoundingPlan contactsIn(Membership membership) {
+        List<NodeId> voters = membership.voters().stream().map(MemberId::node).toList();
+        return new FoundingPlan(voters, membership.quorums(), membership.alpha());
+    }
+
+    /** After a failure, the host keeps its earlier view, because the operation may not be durable. */
+    private Result attempt(@Nullable ReplicaDirectory before, ReplicaDirectory directory, DiskOperation operation) {
+        try {
+            operation.run();
+            return new Result(directories.read(directory), null, "");
+        } catch (IOException | RuntimeException failed) {
+            return new Result(before, null, describe(failed));
+        }
+    }
+
+    private static String describe(Exception failure) {
+        return failure instanceof IOException io
+                ? IoFailures.describe(io)
+                : Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.Founding;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.model.range.AllowedRange;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group in the placement.
+ *
+ * @param target the hosts that should vote. The first one should lead
+ * @param isPinned whether an operator chose the target, so that the planner leaves it alone
+ * @param log what is known about the group's log; null unless the phase is {@code RUNNING}
+ * @param replicas the hosts that hold a replica, or should create one
+ */
+public record GroupRecord(
+        int number,
+        HashSlotRange hashSlots,
+        Phase phase,
+        List<NodeId> target,
+        boolean isPinned,
+        @Nullable Log log,
+        SortedMap<NodeId, ReplicaRecord> replicas) {
+
+    /**
+     * The phases of a group. The order is part of the format.
+     * <pre>
+     *   FOUNDING ── every target has reported a directory ──▶ RUNNING ◀── Restored ── RESTORING
+     *                                                            │                       ▲
+     *                                                            └─ stop ─▶ STOPPED ─────┘ no old replica is left
+     * </pre>
+     */
+    public enum Phase {
+        FOUNDING,
+        RUNNING,
+        STOPPED,
+        RESTORING
+    }
+
+    /**
+     * The log of a running group.
+     *
+     * @param settled the newest reported membership that is complete
+     * @param leader the highest reported ballot, as a hint for clients
+     */
+    public record Log(Founding founding, Membership settled, Ballot leader) {
+        static Log founded(Founding founding) {
+            return new Log(founding, founding.membership(), Ballot.NONE);
+        }
+    }
+
+    public GroupRecord {
+        AllowedRange.require("group", number, 1, PlacementSettings.GROUP_NUMBER_MAX);
+        if ((phase == Phase.RUNNING) != (log != null) || target.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "group " + number + ": the target or the phase " + phase + " is invalid");
+        }
+        target = List.copyOf(target);
+        replicas = Collections.unmodifiableSortedMap(new TreeMap<>(replicas));
+    }
+
+    /** Returns the nodes of the settled voters, or none if the group does not run. */
+    public List<NodeId> voters() {
+        return log == null
+                ? List.of()
+                : log.settled().voters().stream().map(MemberId::node).toList();
+    }
+
+    /** Returns whether the host is a voter, but has reported another directory than the one with the vote. */
+    public boolean hasLostVote(NodeId host) {
+        ReplicaRecord replica = replicas.get(host);
+        return log != null
+                && replica != null
+                && replica.isReported()
+                && !log.settled().isVoter(new MemberId(host, replica.incarnation()))
+                && voters().contains(host);
+    }
+
+    /** Returns the hosts that have not reported a directory yet. */
+    public List<NodeId> unreportedHosts() {
+        return replicas.entrySet().stream()
+                .filter(replica -> !replica.getValue().isReported())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns whether exactly the target hosts vote, and no other replica exists. */
+    public boolean isAtTarget() {
+        if (log == null
+                || replicas.size() != target.size()
+                || log.settled().voters().size() != target.size()) {
+            return false;
+        }
+        for (MemberId voter : log.settled().voters()) {
+            if (!target.contains(voter.node())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    GroupRecord withTarget(List<NodeId> hosts, boolean pinned) {
+        return new GroupRecord(number, hashSlots, phase, hosts, pinned, log, replicas);
+    }
+
+    GroupRecord withReplicas(SortedMap<NodeId, ReplicaRecord> next) {
+        return new GroupRecord(number, hashSlots, phase, target, isPinned, log, next);
+    }
+
+    GroupRecord running(Log next) {
+        return new GroupRecord(number, hashSlots, Phase.RUNNING, target, isPinned, next, replicas);
+    }
+
+    GroupRecord withoutLog(Phase next) {
+        return new GroupRecord(number, hashSlots, next, target, isPinned, null, replicas);
+    }
+}

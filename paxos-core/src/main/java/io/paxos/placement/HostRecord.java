@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import io.paxos.model.NodeId;
+import io.paxos.model.range.AllowedRange;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * A host in the placement.
+ *
+ * @param replaceOrder the revision in which an operator allowed the host's new directories to vote, or 0
+ * @param services the addresses at which clients reach the host, by the name of the service
+ */
+public record HostRecord(PlannedHost plan, long replaceOrder, SortedMap<String, String> services) {
+    /** Maximum number of services of one host. */
+    static final int SERVICES_MAX = 8;
+
+    public HostRecord {
+        services = checkedCopy(services);
+    }
+
+    /** Returns an unmodifiable copy, or throws if a name or an address cannot be stored. */
+    public static SortedMap<String, String> checkedCopy(Map<String, String> services) {
+        AllowedRange.require("services", services.size(), 0, SERVICES_MAX);
+        services.forEach((name, address) -> {
+            PlannedHost.requireWord("service", name, PlannedHost.NAME_LENGTH_MAX);
+            PlannedHost.requireWord("address", address, PlannedHost.ADDRESS_LENGTH_MAX);
+        });
+        return Collections.unmodifiableSortedMap(new TreeMap<>(services));
+    }
+
+    public NodeId node() {
+        return plan.node();
+    }
+
+    public boolean isBeingReplaced() {
+        return replaceOrder != 0;
+    }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import io.paxos.model.NodeId;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The hosts, and where each group lives. Immutable.
+ *
+ * @param revision the number of commands that have changed the placement
+ * @param planVersion the number of accepted plans
+ * @param settings null until the first plan
+ * @param deletedGroups numbers that are never used again
+ */
+public record Placement(
+        long revision,
+        long planVersion,
+        @Nullable PlacementSettings settings,
+        SortedMap<NodeId, HostRecord> hosts,
+        SortedMap<Integer, GroupRecord> groups,
+        SortedSet<Integer> deletedGroups) {
+
+    /** The placement before the first plan. */
+    public static final Placement EMPTY = new Placement(0, 0, null, new TreeMap<>(), new TreeMap<>(), new TreeSet<>());
+
+    /** Takes ownership of the collections. */
+    public Placement {
+        hosts = Collections.unmodifiableSortedMap(hosts);
+        groups = Collections.unmodifiableSortedMap(groups);
+        deletedGroups = Collections.unmodifiableSortedSet(deletedGroups);
+    }
+
+    /** Returns the placement after the command. Returns this same object if the command is outdated or invalid. */
+    public Placement after(PlacementCommand command) {
+        PlacementUpdate update = new PlacementUpdate(this);
+        boolean isAccepted = command instanceof Plan plan
+                ? update.applyPlan(plan)
+                : update.applyReports(((PlacementCommand.Reports) command).reports());
+        return isAccepted ? update.result() : this;
+    }
+
+    /** Returns the host's replica of the group, or null. */
+    public @Nullable ReplicaRecord replicaOf(int group, NodeId host) {
+        GroupRecord found = groups.get(group);
+        return found == null ? null : found.replicas().get(host);
+    }
+
+    /** Returns whether the host is in the placement, and is not being drained. */
+    public boolean isServing(NodeId host) {
+        HostRecord found = hosts.get(host);
+        return found != null && found.plan().isServing();
+    }
+
+    /** Returns whether an operator has allowed the host's new directories to vote. */
+    public boolean isBeingReplaced(NodeId host) {
+        HostRecord found = hosts.get(host);
+        return found != null && found.isBeingReplaced();
+    }
+}

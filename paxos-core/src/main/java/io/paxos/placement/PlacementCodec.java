@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import io.paxos.model.CorruptValueException;
+import io.paxos.model.Incarnation;
+import java.nio.BufferUnderflowException;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * Encodes the commands and the snapshot of the placement ({@code docs/placement-format.md}). Both begin with a format
+ * level. Decoding throws {@link CorruptValueException} for malformed bytes and for an unknown level.
+ */
+public final class PlacementCodec {
+    private static final int LEVEL = 1;
+
+    private static final int PLAN = 1;
+    private static final int REPORTS = 2;
+
+    private static final int FORMATTED = 1;
+    private static final int SETTLED = 2;
+    private static final int LEADS = 3;
+    private static final int KEPT = 4;
+    private static final int RESTORED = 5;
+    private static final int REPLACED = 6;
+    private static final int ADVERTISED = 7;
+
+    private PlacementCodec() {}
+
+    public static byte[] encode(PlacementCommand command) {
+        PlacementWriter out = new PlacementWriter().u8(LEVEL);
+        if (command instanceof Plan plan) {
+            out.u8(PLAN).u64(plan.baseVersion()).optional(plan.settings(), out::settings);
+            out.list(plan.hosts(), out::host).list(plan.replacedHosts(), out::node);
+            out.list(
+                    plan.edits(),
+                    edit -> out.u32(edit.group()).constant(edit.kind()).list(edit.hosts(), out::node));
+        } else {
+            out.u8(REPORTS).list(((PlacementCommand.Reports) command).reports(), report -> write(report, out));
+        }
+        return out.toBytes();
+    }
+
+    private static void write(Report report, PlacementWriter out) {
+        if (report instanceof Report.Formatted formatted) {
+            out.u8(FORMATTED).assignment(formatted.assignment());
+            out.u64(formatted.incarnation().bits()).foundingId(formatted.foundingId());
+        } else if (report instanceof Report.Settled settled) {
+            out.u8(SETTLED).u32(settled.group()).foundingId(settled.founding()).membership(settled.membership());
+        } else if (report instanceof Report.Leads leads) {
+            out.u8(LEADS).u32(leads.group()).foundingId(leads.founding()).ballot(leads.ballot());
+        } else if (report instanceof Report.Kept kept) {
+            out.u8(KEPT).assignment(kept.assignment());
+        } else if (report instanceof Report.Restored restored) {
+            out.u8(RESTORED).assignment(restored.assignment()).founding(restored.founding());
+        } else if (report instanceof Report.Replaced replaced) {
+            out.u8(REPLACED).node(replaced.host()).u64(replaced.order());
+        } else {
+            Report.Advertised advertised = (Report.Advertised) report;
+            out.u8(ADVERTISED).node(advertised.host()).services(advertised.services());
+        }
+    }
+
+    public static PlacementCommand decodeCommand(byte[] bytes) {
+        return decode(bytes, in -> switch (in.u8()) {
+            case PLAN ->
+                new Plan(
+                        in.u64(),
+                        in.optional(in::settings),
+                        in.list(in::host),
+                        in.list(in::node),
+                        in.list(() ->
+                                new Plan.GroupEdit(in.u32(), in.constant(Plan.Kind.values()), in.list(in::node))));
+            case REPORTS -> new PlacementCommand.Reports(in.list(() -> readReport(in)));
+            default -> throw new IllegalArgumentException("unknown kind of command");
+        });
+    }
+
+    private static Report readReport(PlacementReader in) {
+        return switch (in.u8()) {
+            case FORMATTED -> new Report.Formatted(in.assignment(), new Incarnation(in.u64()), in.foundingId());
+            case SETTLED -> new Report.Settled(in.u32(), in.foundingId(), in.membership());
+            case LEADS -> new Report.Leads(in.u32(), in.foundingId(), in.ballot());
+            case KEPT -> new Report.Kept(in.assignment());
+            case RESTORED -> new Report.Restored(in.assignment(), in.founding());
+            case REPLACED -> new Report.Replaced(in.node(), in.u64());
+            case ADVERTISED -> new Report.Advertised(in.node(), in.services());
+            default -> throw new IllegalArgumentException("unknown kind of report");
+        };
+    }
+
+    public static byte[] encode(Placement placement) {
+        PlacementWriter out = new PlacementWriter().u8(LEVEL);
+        out.u64(placement.revision()).u64(placement.planVersion()).optional(placement.settings(), out::settings);
+        out.list(
+                placement.hosts().values(),
+                host -> out.host(host.plan()).u64(host.replaceOrder()).services(host.services()));
+        out.list(placement.groups().values(), group -> write(group, out));
+        return out.list(placement.deletedGroups(), out::u32).toBytes();
+    }
+
+    private static void write(GroupRecord group, PlacementWriter out) {
+        out.u32(group.number())
+                .u32(group.hashSlots().first())
+                .u32(group.hashSlots().count());
+        out.constant(group.phase()).list(group.target(), out::node).flag(group.isPinned());
+        out.optional(
+                group.log(),
+                log -> out.founding(log.founding()).membership(log.settled()).ballot(log.leader()));
+        out.list(group.replicas().entrySet(), replica -> out.node(replica.getKey())
+                .u64(replica.getValue().assignment())
+                .u64(replica.getValue().incarnation().bits()));
+    }
+
+    public static Placement decodePlacement(byte[] bytes) {
+        return decode(
+                bytes,
+                in -> new Placement(
+                        in.u64(),
+                        in.u64(),
+                        in.optional(in::settings),
+                        in.map(() -> {
+                            HostRecord host = new HostRecord(in.host(), in.u64(), in.services());
+                            return Map.entry(host.node(), host);
+                        }),
+                        in.map(() -> {
+                            GroupRecord group = readGroup(in);
+                            return Map.entry(group.number(), group);
+                        }),
+                        new TreeSet<>(in.list(in::u32))));
+    }
+
+    private static GroupRecord readGroup(PlacementReader in) {
+        return new GroupRecord(
+                in.u32(),
+                new HashSlotRange(in.u32(), in.u32()),
+                in.constant(GroupRecord.Phase.values()),
+                in.list(in::node),
+                in.flag(),
+                in.optional(() -> new GroupRecord.Log(in.founding(), in.membership(), in.ballot())),
+                in.map(() -> Map.entry(in.node(), new ReplicaRecord(in.u64(), new Incarnation(in.u64())))));
+    }
+
+    private static <T> T decode(byte[] bytes, Function<PlacementReader, T> body) {
+        try {
+            PlacementReader in = new PlacementReader(bytes);
+            int level = in.u8();
+            if (level != LEVEL) {
+                throw new IllegalArgumentException("format level " + level + " is unknown to this release");
+            }
+            T result = body.apply(in);
+            in.requireEnd();
+            return result;
+        } catch (BufferUnderflowException cutShort) {
+            throw new CorruptValueException("placement: the bytes end too early");
+        } catch (IllegalArgumentException malformed) {
+            throw new CorruptValueException("placement: " + malformed.getMessage());
+        }
+    }
+}

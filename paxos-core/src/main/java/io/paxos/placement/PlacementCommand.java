@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import java.util.List;
+
+/** A command in the log of group 0. */
+public sealed interface PlacementCommand permits Plan, PlacementCommand.Reports {
+
+    /** Reports of one host. Each is checked separately. */
+    record Reports(List<Report> reports) implements PlacementCommand {
+        public Reports {
+            reports = List.copyOf(reports);
+        }
+    }
+}

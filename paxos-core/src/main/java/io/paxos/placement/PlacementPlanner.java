@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.model.range.AllowedRange;
+import io.paxos.placement.Plan.GroupEdit;
+import io.paxos.placement.Plan.Kind;
+import io.paxos.placement.PlannedHost.Goal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Turns an operator's command into a {@link Plan}. It runs outside the state machine, so a later release may plan
+ * differently. A command that was already carried out results in an empty plan.
+ *
+ * <p>Each method throws {@link IllegalArgumentException} if the command is impossible. The message is for the operator.
+ */
+public final class PlacementPlanner {
+    private final Placement placement;
+    private final PlacementSettings settings;
+
+    /** @param placement a placement after the first plan */
+    public PlacementPlanner(Placement placement) {
+        PlacementSettings fixed = placement.settings();
+        if (fixed == null) {
+            throw new IllegalArgumentException("the cluster has no groups yet; start all of its first hosts");
+        }
+        this.placement = placement;
+        this.settings = fixed;
+    }
+
+    /** @param isRestoring whether the groups wait for a restore instead of starting empty */
+    public static Plan firstPlan(PlacementSettings settings, List<PlannedHost> hosts, boolean isRestoring) {
+        TargetBalancer balancer = new TargetBalancer(hosts, settings.replicas());
+        for (int group = 1; group <= settings.groups(); group++) {
+            balancer.create(group, Set.of());
+        }
+        balancer.balance();
+        List<GroupEdit> edits = new ArrayList<>();
+        balancer.targets().forEach((group, target) -> {
+            edits.add(new GroupEdit(group, Kind.TARGET, target));
+            if (isRestoring) {
+                edits.add(new GroupEdit(group, Kind.STOP, List.of()));
+            }
+        });
+        return new Plan(0, settings, hosts, List.of(), edits);
+    }
+
+    /** Adds a host, changes its zone or address, or cancels its drain. An empty zone or address keeps the known one. */
+    public Plan addHost(NodeId node, String zone, String address) {
+        return rebalance(List.of(servingHost(node, zone, address)), balancer -> {});
+    }
+
+    private PlannedHost servingHost(NodeId node, String zone, String address) {
+        HostRecord known = placement.hosts().get(node);
+        if (known == null) {
+            require(
+                    placement.hosts().size() < Membership.MEMBERS_MAX,
+                    "cannot add " + node + ": the cluster has " + Membership.MEMBERS_MAX
+                            + " hosts, which is the limit");
+            return new PlannedHost(node, zone, address, Goal.SERVE);
+        }
+        return new PlannedHost(
+                node,
+                zone.isEmpty() ? known.plan().zone() : zone,
+                address.isEmpty() ? known.plan().address() : address,
+                Goal.SERVE);
+    }
+
+    /** @param isAbandoned whether the host never starts again; see {@link Goal#ABANDON} */
+    public Plan drainHost(NodeId node, boolean isAbandoned) {
+        HostRecord host = placement.hosts().get(node);
+        if (host == null || host.plan().goal() == Goal.ABANDON) {
+            return plan(List.of(), List.of());
+        }
+        long remaining = placement.hosts().keySet().stream()
+                .filter(other -> !other.equals(node) && placement.isServing(other))
+                .count();
+        require(
+                remaining >= settings.replicas(),
+                "cannot drain " + node + ": " + remaining + " hosts would remain for " + settings.replicas()
+                        + " replicas; add a host first");
+        return rebalance(List.of(host.plan().with(isAbandoned ? Goal.ABANDON : Goal.DRAIN)), balancer -> {});
+    }
+
+    /** Lets the new directories of a host vote. */
+    public Plan replaceHost(NodeId node) {
+        requireServing(node);
+        return new Plan(placement.planVersion(), null, List.of(), List.of(node), List.of());
+    }
+
+    /** Gives all replicas of a host to a new one, and drains the old host. The zone defaults to the old host's. */
+    public Plan replaceHost(NodeId node, NodeId successor, String zone, String address) {
+        if (node.equals(successor)) {
+            return replaceHost(node);
+        }
+        if (!placement.isServing(node) && placement.isServing(successor)) {
+            return plan(List.of(), List.of());
+        }
+        PlannedHost old = requireServing(node);
+        require(
+                !placement.isServing(successor),
+                "cannot replace " + node + ": " + successor + " is already a host; run host drain " + node);
+        PlannedHost added = servingHost(successor, zone.isEmpty() ? old.zone() : zone, address);
+        return rebalance(List.of(old.with(Goal.DRAIN), added), balancer -> balancer.substitute(node, successor));
+    }
+
+    /** Pins a group to hosts, of which the first leads. No other group moves. */
+    public Plan pinGroup(int group, List<NodeId> hosts) {
+        GroupRecord known = requireGroup(group);
+        require(
+                hosts.size() == settings.replicas() && new TreeSet<>(hosts).size() == hosts.size(),
+                "group " + group + " needs " + settings.replicas() + " different hosts, not " + hosts);
+        hosts.forEach(this::requireServing);
+        boolean isDone = known.isPinned() && known.target().equals(hosts);
+        return plan(List.of(), isDone ? List.of() : List.of(new GroupEdit(group, Kind.PIN, hosts)));
+    }
+
+    /** Lets the planner place a pinned group again. */
+    public Plan unpinGroup(int group) {
+        return requireGroup(group).isPinned()
+                ? rebalance(List.of(), balancer -> balancer.unpin(group))
+                : plan(List.of(), List.of());
+    }
+
+    /** @param silentHosts hosts to avoid, because a new group waits for all of its hosts */
+    public Plan createGroup(int group, Set<NodeId> silentHosts) {
+        AllowedRange.require("group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
+        if (placement.groups().containsKey(group)) {
+            return plan(List.of(), List.of());
+        }
+        require(!placement.deletedGroups().contains(group), "group " + group + " was deleted; use another number");
+        require(
+                placement.groups().size() < PlacementSettings.GROUPS_MAX,
+                "the cluster has " + PlacementSettings.GROUPS_MAX + " groups, which is the limit");
+        TargetBalancer balancer = balancerWith(List.of());
+        balancer.create(group, silentHosts);
+        return plan(List.of(), editsOf(balancer));
+    }
+
+    public Plan deleteGroup(int group) {
+        if (placement.deletedGroups().contains(group)) {
+            return plan(List.of(), List.of());
+        }
+        require(requireGroup(group).hashSlots().count() == 0, "cannot delete group " + group + ": it owns hash slots");
+        return plan(List.of(), List.of(new GroupEdit(group, Kind.DELETE, List.of())));
+    }
+
+    /** Returns an empty plan if the host can restore the group. */
+    public Plan checkRestore(int group, NodeId host) {
+        requireGroup(group);
+        requireServing(host);
+        return plan(List.of(), List.of());
+    }
+
+    /** The first step of a restore. */
+    public Plan stopGroup(int group) {
+        boolean isStopped = requireGroup(group).phase() == GroupRecord.Phase.STOPPED;
+        return plan(List.of(), isStopped ? List.of() : List.of(new GroupEdit(group, Kind.STOP, List.of())));
+    }
+
+    /** The second step of a restore, once all hosts have stopped their replicas. */
+    public Plan restoreGroup(int group, NodeId host) {
+        GroupRecord known = requireGroup(group);
+        requireServing(host);
+        require(
+                known.phase() == GroupRecord.Phase.STOPPED && known.replicas().isEmpty(),
+                "another restore of group " + group + " came first");
+        return plan(List.of(), List.of(new GroupEdit(group, Kind.RESTORE, List.of(host))));
+    }
+
+    private Plan rebalance(List<PlannedHost> hosts, Consumer<TargetBalancer> preparation) {
+        List<PlannedHost> changed = hosts.stream()
+                .filter(host -> !placement.hosts().containsKey(host.node())
+                        || !placement.hosts().get(host.node()).plan().equals(host))
+                .toList();
+        TargetBalancer balancer = balancerWith(changed);
+        preparation.accept(balancer);
+        balancer.balance();
+        return plan(changed, editsOf(balancer));
+    }
+
+    private TargetBalancer balancerWith(List<PlannedHost> changed) {
+        Map<NodeId, PlannedHost> hosts = new TreeMap<>();
+        placement.hosts().forEach((node, host) -> hosts.put(node, host.plan()));
+        changed.forEach(host -> hosts.put(host.node(), host));
+        TargetBalancer balancer = new TargetBalancer(hosts.values(), settings.replicas());
+        placement.groups().values().forEach(balancer::add);
+        return balancer;
+    }
+
+    private List<GroupEdit> editsOf(TargetBalancer balancer) {
+        List<GroupEdit> edits = new ArrayList<>();
+        balancer.targets().forEach((group, target) -> {
+            GroupRecord known = placement.groups().get(group);
+            boolean isPinned = balancer.isPinned(group);
+            if (known == null || !known.target().equals(target) || known.isPinned() != isPinned) {
+                edits.add(new GroupEdit(group, isPinned ? Kind.PIN : Kind.TARGET, target));
+            }
+        });
+        return edits;
+    }
+
+    private Plan plan(List<PlannedHost> hosts, List<GroupEdit> edits) {
+        return new Plan(placement.planVersion(), null, hosts, List.of(), edits);
+    }
+
+    private PlannedHost requireServing(NodeId node) {
+        HostRecord host = placement.hosts().get(node);
+        if (host == null) {
+            throw new IllegalArgumentException(
+                    node + " is not one of the hosts " + placement.hosts().keySet());
+        }
+        require(host.plan().isServing(), node + " is being drained");
+        return host.plan();
+    }
+
+    private GroupRecord requireGroup(int group) {
+        GroupRecord known = placement.groups().get(group);
+        if (known == null) {
+            throw new IllegalArgumentException("group " + group + " does not exist");
+        }
+        return known;
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+}

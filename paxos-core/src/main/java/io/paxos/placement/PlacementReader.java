@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipCodec;
+import io.paxos.model.NodeId;
+import io.paxos.model.range.AllowedRange;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the fields of {@link PlacementWriter}. Throws {@link IllegalArgumentException} for a value out of range, and
+ * {@link java.nio.BufferUnderflowException} at the end of the bytes.
+ */
+final class PlacementReader {
+    private final ByteBuffer in;
+
+    PlacementReader(byte[] bytes) {
+        this.in = ByteBuffer.wrap(bytes);
+    }
+
+    void requireEnd() {
+        if (in.hasRemaining()) {
+            throw new IllegalArgumentException(in.remaining() + " bytes are left over");
+        }
+    }
+
+    int u8() {
+        return Byte.toUnsignedInt(in.get());
+    }
+
+    int u32() {
+        return in.getInt();
+    }
+
+    long u64() {
+        return in.getLong();
+    }
+
+    boolean flag() {
+        return AllowedRange.require("flag", u8(), 0, 1) == 1;
+    }
+
+    <T extends Enum<T>> T constant(T[] constants) {
+        return constants[(int) AllowedRange.require("constant", u8(), 0, constants.length - 1)];
+    }
+
+    /** Reads a count of items. Each item needs at least one byte. */
+    private int count() {
+        return (int) AllowedRange.require("count", u32(), 0, in.remaining());
+    }
+
+    String text() {
+        byte[] bytes = new byte[count()];
+        in.get(bytes);
+        return new String(bytes, StandardCharsets.US_ASCII);
+    }
+
+    <T> @Nullable T optional(Supplier<T> reader) {
+        return flag() ? reader.get() : null;
+    }
+
+    <T> List<T> list(Supplier<T> reader) {
+        List<T> values = new ArrayList<>();
+        for (int left = count(); left > 0; left--) {
+            values.add(reader.get());
+        }
+        return values;
+    }
+
+    <K extends Comparable<K>, V> SortedMap<K, V> map(Supplier<Map.Entry<K, V>> reader) {
+        SortedMap<K, V> map = new TreeMap<>();
+        for (Map.Entry<K, V> entry : list(reader)) {
+            if (!map.isEmpty() && map.lastKey().compareTo(entry.getKey()) >= 0) {
+                throw new IllegalArgumentException("the keys of a list do not ascend");
+            }
+            map.put(entry.getKey(), entry.getValue());
+        }
+        return map;
+    }
+
+    NodeId node() {
+        return new NodeId(u32());
+    }
+
+    PlacementSettings settings() {
+        return new PlacementSettings(u32(), u8(), u32());
+    }
+
+    PlannedHost host() {
+        return new PlannedHost(node(), text(), text(), constant(PlannedHost.Goal.values()));
+    }
+
+    SortedMap<String, String> services() {
+        return map(() -> Map.entry(text(), text()));
+    }
+
+    Report.Assignment assignment() {
+        return new Report.Assignment(u32(), node(), u64());
+    }
+
+    FoundingId foundingId() {
+        return new FoundingId(u64(), u64());
+    }
+
+    Founding founding() {
+        return new Founding(foundingId(), membership());
+    }
+
+    Membership membership() {
+        return MembershipCodec.decode(in);
+    }
+
+    Ballot ballot() {
+        return new Ballot(u64(), new MemberId(node(), new Incarnation(u64())));
+    }
+}

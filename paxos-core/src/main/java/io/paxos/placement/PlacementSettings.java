@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import io.paxos.model.HashSlots;
+import io.paxos.model.Membership;
+import io.paxos.model.range.AllowedRange;
+
+/**
+ * The settings that the first plan fixes.
+ *
+ * @param groups the number of groups that own hash slots. They are numbered from 1
+ * @param replicas the voters per group
+ * @param alpha the α of each group; see {@link Membership#alpha()}
+ */
+public record PlacementSettings(int groups, int replicas, int alpha) {
+    /** Maximum number of groups, with or without hash slots. */
+    public static final int GROUPS_MAX = 4_096;
+
+    /** The highest number of a group. */
+    public static final int GROUP_NUMBER_MAX = 1_000_000;
+
+    public PlacementSettings {
+        AllowedRange.require("groups", groups, 0, GROUPS_MAX);
+        if (replicas != 1 && replicas != 3 && replicas != 5) {
+            throw new IllegalArgumentException("replicas: " + replicas + " is not 1, 3 or 5");
+        }
+        AllowedRange.require("alpha", alpha, "slots", 1, Membership.ALPHA_MAX);
+    }
+
+    /** Returns the group's share of the hash slots, which is empty for a group that was created later. */
+    HashSlotRange hashSlotsOf(int group) {
+        if (group > groups) {
+            return HashSlotRange.EMPTY;
+        }
+        int first = (group - 1) * HashSlots.COUNT / groups;
+        return new HashSlotRange(first, group * HashSlots.COUNT / groups - first);
+    }
+}

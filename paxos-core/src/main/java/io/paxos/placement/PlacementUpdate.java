@@ -1,0 +1,279 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
+import io.paxos.placement.GroupRecord.Phase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Applies one command to a copy of a placement. */
+final class PlacementUpdate {
+    private final long revision;
+    private final SortedMap<NodeId, HostRecord> hosts;
+    private final SortedMap<Integer, GroupRecord> groups;
+    private final SortedSet<Integer> deletedGroups;
+    private long planVersion;
+    private @Nullable PlacementSettings settings;
+
+    PlacementUpdate(Placement base) {
+        this.revision = base.revision() + 1;
+        this.planVersion = base.planVersion();
+        this.settings = base.settings();
+        this.hosts = new TreeMap<>(base.hosts());
+        this.groups = new TreeMap<>(base.groups());
+        this.deletedGroups = new TreeSet<>(base.deletedGroups());
+    }
+
+    /** Returns the new placement, without the drained hosts that hold no replica. */
+    Placement result() {
+        hosts.values()
+                .removeIf(host -> !host.plan().isServing()
+                        && groups.values().stream()
+                                .noneMatch(group -> group.replicas().containsKey(host.node())));
+        return new Placement(revision, planVersion, settings, hosts, groups, deletedGroups);
+    }
+
+    // ---- plans ----
+
+    /** Returns false if the plan is outdated or invalid. The caller then drops this update. */
+    boolean applyPlan(Plan plan) {
+        if (plan.baseVersion() != planVersion || (settings == null) == (plan.settings() == null)) {
+            return false;
+        }
+        planVersion++;
+        PlacementSettings fixed = Objects.requireNonNullElse(settings, plan.settings());
+        settings = fixed;
+        for (PlannedHost host : plan.hosts()) {
+            hosts.merge(
+                    host.node(),
+                    new HostRecord(host, 0, new TreeMap<>()),
+                    (known, added) -> new HostRecord(host, known.replaceOrder(), known.services()));
+        }
+        for (NodeId node : plan.replacedHosts()) {
+            hosts.computeIfPresent(node, (key, known) -> new HostRecord(known.plan(), revision, known.services()));
+        }
+        for (Plan.GroupEdit edit : plan.edits()) {
+            if (!applyEdit(edit, fixed)) {
+                return false;
+            }
+        }
+        groups.replaceAll((number, group) -> followPlan(group));
+        return hosts.size() <= Membership.MEMBERS_MAX
+                && groups.size() <= PlacementSettings.GROUPS_MAX
+                && groups.headMap(fixed.groups() + 1).size() == fixed.groups()
+                && groups.values().stream().allMatch(group -> isValidTarget(group.target(), fixed));
+    }
+
+    private boolean isValidTarget(List<NodeId> target, PlacementSettings fixed) {
+        return target.size() == fixed.replicas()
+                && new TreeSet<>(target).size() == target.size()
+                && target.stream().allMatch(host -> hasGoal(host, PlannedHost.Goal.SERVE));
+    }
+
+    private boolean hasGoal(NodeId node, PlannedHost.Goal goal) {
+        HostRecord host = hosts.get(node);
+        return host != null && host.plan().goal() == goal;
+    }
+
+    private boolean applyEdit(Plan.GroupEdit edit, PlacementSettings fixed) {
+        int number = edit.group();
+        GroupRecord group = groups.get(number);
+        if (group == null) {
+            if (edit.kind() != Plan.Kind.TARGET
+                    || deletedGroups.contains(number)
+                    || edit.hosts().isEmpty()) {
+                return false;
+            }
+            HashSlotRange slots = fixed.hashSlotsOf(number);
+            groups.put(
+                    number, new GroupRecord(number, slots, Phase.FOUNDING, edit.hosts(), false, null, new TreeMap<>()));
+            return true;
+        }
+        return switch (edit.kind()) {
+            case TARGET, PIN ->
+                !edit.hosts().isEmpty() && put(group.withTarget(edit.hosts(), edit.kind() == Plan.Kind.PIN));
+            case DELETE -> groups.remove(number, group) && deletedGroups.add(number);
+            case STOP -> put(group.withoutLog(Phase.STOPPED));
+            case RESTORE ->
+                group.phase() == Phase.STOPPED
+                        && group.replicas().isEmpty()
+                        && edit.hosts().size() == 1
+                        && hasGoal(edit.hosts().get(0), PlannedHost.Goal.SERVE)
+                        && put(assign(group.withoutLog(Phase.RESTORING), edit.hosts()));
+        };
+    }
+
+    /** Adjusts the replicas to a plan. A running group loses none here; see {@link #onSettled}. */
+    private GroupRecord followPlan(GroupRecord group) {
+        return switch (group.phase()) {
+            case FOUNDING -> assign(retain(group, group.target()::contains), group.target());
+            case RUNNING -> assign(group, group.target());
+            case STOPPED, RESTORING -> {
+                GroupRecord left = retain(group, host -> !hasGoal(host, PlannedHost.Goal.ABANDON));
+                yield left.replicas().isEmpty() ? left.withoutLog(Phase.STOPPED) : left;
+            }
+        };
+    }
+
+    /** Gives a new assignment to each of the hosts that has no replica. */
+    private GroupRecord assign(GroupRecord group, List<NodeId> nodes) {
+        SortedMap<NodeId, ReplicaRecord> replicas = new TreeMap<>(group.replicas());
+        nodes.forEach(host -> replicas.putIfAbsent(host, new ReplicaRecord(revision, Incarnation.NONE)));
+        return group.withReplicas(replicas);
+    }
+
+    private static GroupRecord retain(GroupRecord group, Predicate<NodeId> keeps) {
+        SortedMap<NodeId, ReplicaRecord> replicas = new TreeMap<>(group.replicas());
+        replicas.keySet().removeIf(keeps.negate());
+        return group.withReplicas(replicas);
+    }
+
+    /** Stores the group. Returns true, so that it can end a chain of conditions. */
+    private boolean put(GroupRecord group) {
+        groups.put(group.number(), group);
+        return true;
+    }
+
+    // ---- reports ----
+
+    /** Returns whether any report was current. */
+    boolean applyReports(List<Report> reports) {
+        boolean isAnyCurrent = false;
+        for (Report report : reports) {
+            isAnyCurrent |= applyReport(report);
+        }
+        return isAnyCurrent;
+    }
+
+    private boolean applyReport(Report report) {
+        if (report instanceof Report.Formatted formatted) {
+            return onFormatted(formatted);
+        } else if (report instanceof Report.Settled settled) {
+            return onSettled(settled);
+        } else if (report instanceof Report.Leads leads) {
+            return onLeads(leads);
+        } else if (report instanceof Report.Kept kept) {
+            return onKept(kept.assignment());
+        } else if (report instanceof Report.Restored restored) {
+            return onRestored(restored);
+        } else if (report instanceof Report.Replaced replaced) {
+            return onReplaced(replaced);
+        }
+        Report.Advertised advertised = (Report.Advertised) report;
+        return hosts.computeIfPresent(
+                        advertised.host(),
+                        (node, host) -> new HostRecord(host.plan(), host.replaceOrder(), advertised.services()))
+                != null;
+    }
+
+    /** Returns the group if the assignment is current, and otherwise null. */
+    private @Nullable GroupRecord groupWith(Report.Assignment assignment) {
+        GroupRecord group = groups.get(assignment.group());
+        ReplicaRecord replica = group == null ? null : group.replicas().get(assignment.host());
+        return replica != null && replica.assignment() == assignment.revision() ? group : null;
+    }
+
+    private static GroupRecord withDirectory(GroupRecord group, Report.Assignment assignment, Incarnation directory) {
+        SortedMap<NodeId, ReplicaRecord> replicas = new TreeMap<>(group.replicas());
+        replicas.put(assignment.host(), new ReplicaRecord(assignment.revision(), directory));
+        return group.withReplicas(replicas);
+    }
+
+    /**
+     * Records a directory, and founds a new group at most once. Suppose a group has moved from A, B and C to D, E and
+     * F. If hosts could found it themselves, A, B and C would found an empty one after a restart.
+     */
+    private boolean onFormatted(Report.Formatted report) {
+        GroupRecord known = groupWith(report.assignment());
+        if (known == null || settings == null) {
+            return false;
+        }
+        GroupRecord group = withDirectory(known, report.assignment(), report.incarnation());
+        boolean isComplete = group.replicas().values().stream().allMatch(ReplicaRecord::isReported);
+        if (group.phase() == Phase.FOUNDING && isComplete) {
+            List<MemberId> voters = new ArrayList<>();
+            group.replicas().forEach((host, replica) -> voters.add(new MemberId(host, replica.incarnation())));
+            var first = new Membership(1, voters, List.of(), new QuorumSystem.Majority(), settings.alpha());
+            return put(group.running(GroupRecord.Log.founded(new Founding(report.foundingId(), first))));
+        }
+        return put(group);
+    }
+
+    /**
+     * Drops the replicas that are no members. Only a higher version may do this, because it ends all requests that
+     * were based on the previous one. Otherwise a cancelled move could delete D, and D's promotion be chosen later.
+     *
+     * <p>A removed host that is a target again gets a new assignment, because its old directory can never vote again.
+     */
+    private boolean onSettled(Report.Settled report) {
+        GroupRecord group = groups.get(report.group());
+        GroupRecord.Log log = logOf(group, report.founding());
+        if (group == null
+                || log == null
+                || report.membership().version() <= log.settled().version()) {
+            return false;
+        }
+        GroupRecord settled = group.running(new GroupRecord.Log(log.founding(), report.membership(), log.leader()));
+        List<NodeId> voters = settled.voters();
+        GroupRecord members = retain(
+                settled, host -> voters.contains(host) || report.membership().isLearner(host));
+        return put(assign(members, group.target()));
+    }
+
+    private boolean onLeads(Report.Leads report) {
+        GroupRecord group = groups.get(report.group());
+        GroupRecord.Log log = logOf(group, report.founding());
+        return group != null
+                && log != null
+                && report.ballot().isAbove(log.leader())
+                && put(group.running(new GroupRecord.Log(log.founding(), log.settled(), report.ballot())));
+    }
+
+    private static GroupRecord.@Nullable Log logOf(@Nullable GroupRecord group, FoundingId founding) {
+        GroupRecord.Log log = group == null ? null : group.log();
+        return log != null && log.founding().id().equals(founding) ? log : null;
+    }
+
+    private boolean onKept(Report.Assignment assignment) {
+        GroupRecord group = groupWith(assignment);
+        return group != null
+                && group.phase() == Phase.STOPPED
+                && put(retain(group, host -> !host.equals(assignment.host())));
+    }
+
+    private boolean onRestored(Report.Restored report) {
+        GroupRecord group = groupWith(report.assignment());
+        List<MemberId> voters = report.founding().membership().voters();
+        if (group == null
+                || group.phase() != Phase.RESTORING
+                || voters.size() != 1
+                || !voters.get(0).node().equals(report.assignment().host())) {
+            return false;
+        }
+        GroupRecord restored =
+                withDirectory(group, report.assignment(), voters.get(0).incarnation());
+        return put(assign(restored.running(GroupRecord.Log.founded(report.founding())), group.target()));
+    }
+
+    private boolean onReplaced(Report.Replaced report) {
+        HostRecord host = hosts.get(report.host());
+        if (host == null || host.replaceOrder() != report.order()) {
+            return false;
+        }
+        hosts.put(host.node(), new HostRecord(host.plan(), 0, host.services()));
+        return true;
+    }
+}

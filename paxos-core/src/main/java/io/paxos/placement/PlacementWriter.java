@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipCodec;
+import io.paxos.model.NodeId;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the fields of {@link PlacementCodec}, in big-endian order. */
+@SuppressWarnings("EnumOrdinal") // the enums state that their order is part of the format
+final class PlacementWriter {
+    private ByteBuffer out = ByteBuffer.allocate(256);
+
+    private ByteBuffer withCapacityFor(int bytes) {
+        if (out.remaining() < bytes) {
+            out = ByteBuffer.allocate(2 * out.capacity() + bytes).put(out.flip());
+        }
+        return out;
+    }
+
+    byte[] toBytes() {
+        return Arrays.copyOf(out.array(), out.position());
+    }
+
+    PlacementWriter u8(int value) {
+        withCapacityFor(Byte.BYTES).put((byte) value);
+        return this;
+    }
+
+    PlacementWriter u32(int value) {
+        withCapacityFor(Integer.BYTES).putInt(value);
+        return this;
+    }
+
+    PlacementWriter u64(long value) {
+        withCapacityFor(Long.BYTES).putLong(value);
+        return this;
+    }
+
+    PlacementWriter flag(boolean value) {
+        return u8(value ? 1 : 0);
+    }
+
+    PlacementWriter constant(Enum<?> value) {
+        return u8(value.ordinal());
+    }
+
+    PlacementWriter text(String ascii) {
+        u32(ascii.length()).withCapacityFor(ascii.length()).put(ascii.getBytes(StandardCharsets.US_ASCII));
+        return this;
+    }
+
+    <T> PlacementWriter optional(@Nullable T value, Consumer<T> writer) {
+        flag(value != null);
+        if (value != null) {
+            writer.accept(value);
+        }
+        return this;
+    }
+
+    <T> PlacementWriter list(Collection<T> values, Consumer<T> writer) {
+        u32(values.size());
+        values.forEach(writer);
+        return this;
+    }
+
+    PlacementWriter node(NodeId node) {
+        return u32(node.number());
+    }
+
+    PlacementWriter settings(PlacementSettings settings) {
+        return u32(settings.groups()).u8(settings.replicas()).u32(settings.alpha());
+    }
+
+    PlacementWriter host(PlannedHost host) {
+        return node(host.node()).text(host.zone()).text(host.address()).constant(host.goal());
+    }
+
+    PlacementWriter services(SortedMap<String, String> services) {
+        return list(services.entrySet(), service -> text(service.getKey()).text(service.getValue()));
+    }
+
+    PlacementWriter assignment(Report.Assignment assignment) {
+        return u32(assignment.group()).node(assignment.host()).u64(assignment.revision());
+    }
+
+    PlacementWriter foundingId(FoundingId id) {
+        return u64(id.high()).u64(id.low());
+    }
+
+    PlacementWriter founding(Founding founding) {
+        return foundingId(founding.id()).membership(founding.membership());
+    }
+
+    PlacementWriter membership(Membership membership) {
+        MembershipCodec.encode(membership, withCapacityFor(MembershipCodec.encodedLength(membership)));
+        return this;
+    }
+
+    PlacementWriter ballot(Ballot ballot) {
+        return u64(ballot.round())
+                .node(ballot.owner().node())
+                .u64(ballot.owner().incarnation().bits());
+    }
+}

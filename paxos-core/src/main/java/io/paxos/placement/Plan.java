@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import io.paxos.model.NodeId;
+import io.paxos.model.range.AllowedRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operator's decision about hosts and targets. It takes effect completely or not at all.
+ *
+ * @param baseVersion the {@link Placement#planVersion} that it was computed from. If another plan came first, it is
+ *     refused
+ * @param settings present only in the first plan
+ * @param hosts the hosts that are new or changed
+ * @param replacedHosts the hosts whose new directories may vote
+ */
+public record Plan(
+        long baseVersion,
+        @Nullable PlacementSettings settings,
+        List<PlannedHost> hosts,
+        List<NodeId> replacedHosts,
+        List<GroupEdit> edits)
+        implements PlacementCommand {
+
+    public Plan {
+        hosts = List.copyOf(hosts);
+        replacedHosts = List.copyOf(replacedHosts);
+        edits = List.copyOf(edits);
+    }
+
+    /** Returns whether the plan would change nothing. */
+    public boolean isEmpty() {
+        return settings == null && hosts.isEmpty() && replacedHosts.isEmpty() && edits.isEmpty();
+    }
+
+    /** One change of one group. The kind defines the meaning of the hosts. */
+    public record GroupEdit(int group, Kind kind, List<NodeId> hosts) {
+        public GroupEdit {
+            AllowedRange.require("group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
+            hosts = List.copyOf(hosts);
+        }
+    }
+
+    /** The kinds of edit. The order is part of the format. */
+    public enum Kind {
+        /** Sets the target. Creates the group if it does not exist. */
+        TARGET,
+        /** Sets the target, and pins it. */
+        PIN,
+        /** Ends a group without hash slots. */
+        DELETE,
+        /** Asks all hosts to stop their replicas, and to keep the files. */
+        STOP,
+        /** Lets the only named host provide a restored directory, once no old replica is left. */
+        RESTORE
+    }
+}

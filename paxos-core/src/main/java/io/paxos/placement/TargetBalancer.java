@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import io.paxos.model.NodeId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Computes the targets of all groups. Its goals, in this order: each group uses as many zones as possible, hosts hold
+ * equal numbers of replicas, and few replicas move. {@link LeaderBalancer} then spreads the leaders.
+ */
+final class TargetBalancer {
+    private static final class Host {
+        private final NodeId node;
+        private final String zone;
+        private int replicas;
+        private int leaders;
+
+        Host(PlannedHost plan) {
+            this.node = plan.node();
+            this.zone = plan.zone();
+        }
+    }
+
+    private static final class Group {
+        private final List<NodeId> target;
+
+        /** Hosts that already vote. A move to one of them copies no data. */
+        private final List<NodeId> voters;
+
+        private boolean isPinned;
+
+        Group(List<NodeId> target, List<NodeId> voters, boolean isPinned) {
+            this.target = new ArrayList<>(target);
+            this.voters = voters;
+            this.isPinned = isPinned;
+        }
+    }
+
+    private final Map<NodeId, Host> hosts = new TreeMap<>();
+    private final Map<Integer, Group> groups = new TreeMap<>();
+    private final int replicas;
+
+    TargetBalancer(Collection<PlannedHost> planned, int replicas) {
+        planned.stream().filter(PlannedHost::isServing).forEach(host -> hosts.put(host.node(), new Host(host)));
+        if (hosts.size() < replicas) {
+            throw new IllegalArgumentException(
+                    "hosts: " + hosts.keySet() + " are too few for " + replicas + " replicas of each group");
+        }
+        this.replicas = replicas;
+    }
+
+    void add(GroupRecord group) {
+        groups.put(group.number(), new Group(group.target(), group.voters(), group.isPinned()));
+        group.target().forEach(node -> count(node, 1));
+        Host leader = hosts.get(group.target().get(0));
+        if (leader != null) {
+            leader.leaders++;
+        }
+    }
+
+    /** Places a new group on the hosts with the fewest replicas. */
+    void create(int number, Set<NodeId> avoided) {
+        Group group = new Group(List.of(), List.of(), false);
+        while (group.target.size() < replicas) {
+            NodeId chosen = bestAddition(group, group.target, avoided).node;
+            group.target.add(chosen);
+            count(chosen, 1);
+        }
+        Host leader = Collections.min(
+                group.target.stream().map(this::host).toList(), Comparator.comparingInt(host -> host.leaders));
+        leader.leaders++;
+        Collections.swap(group.target, 0, group.target.indexOf(leader.node));
+        groups.put(number, group);
+    }
+
+    void substitute(NodeId old, NodeId successor) {
+        for (Group group : groups.values()) {
+            if (group.target.contains(old) && !group.target.contains(successor)) {
+                move(group, old, successor);
+            }
+        }
+    }
+
+    void unpin(int group) {
+        Objects.requireNonNull(groups.get(group)).isPinned = false;
+    }
+
+    boolean isPinned(int group) {
+        return Objects.requireNonNull(groups.get(group)).isPinned;
+    }
+
+    SortedMap<Integer, List<NodeId>> targets() {
+        SortedMap<Integer, List<NodeId>> targets = new TreeMap<>();
+        groups.forEach((number, group) -> targets.put(number, List.copyOf(group.target)));
+        return targets;
+    }
+
+    void balance() {
+        groups.values().forEach(this::leaveDrainedHosts);
+        List<Group> movable =
+                groups.values().stream().filter(group -> !group.isPinned).toList();
+        movable.forEach(this::useMoreZones);
+        boolean hasMoved = true;
+        while (hasMoved) {
+            hasMoved = relieveFullestHosts(movable);
+        }
+        LeaderBalancer leaders = new LeaderBalancer(hosts.keySet());
+        groups.values().forEach(group -> leaders.add(group.target, group.isPinned));
+        leaders.balance();
+    }
+
+    private void leaveDrainedHosts(Group group) {
+        for (NodeId node : List.copyOf(group.target)) {
+            if (!hosts.containsKey(node)) {
+                move(group, node, bestAddition(group, without(group, node), Set.of()).node);
+            }
+        }
+    }
+
+    private void useMoreZones(Group group) {
+        List<NodeId> fullestFirst = new ArrayList<>(group.target);
+        fullestFirst.sort(Comparator.comparingInt(node -> -host(node).replicas));
+        for (NodeId node : fullestFirst) {
+            List<NodeId> others = without(group, node);
+            if (sharesZone(host(node), others)) {
+                Host best = bestAddition(group, others, Set.of());
+                if (!sharesZone(best, others)) {
+                    move(group, node, best.node);
+                }
+            }
+        }
+    }
+
+    /** Moves replicas away from the fullest hosts first, so that no host gives one and later takes one. */
+    private boolean relieveFullestHosts(List<Group> movable) {
+        SortedSet<Integer> levels = new TreeSet<>(Comparator.reverseOrder());
+        hosts.values().forEach(host -> levels.add(host.replicas));
+        for (int level : levels) {
+            boolean hasMoved = false;
+            for (int i = 0; i < movable.size() && level - levels.last() >= 2; i++) {
+                hasMoved |= relieve(movable.get(i), level);
+            }
+            if (hasMoved) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Moves one replica of the group from a host that has this many, if that improves the balance. */
+    private boolean relieve(Group group, int level) {
+        for (NodeId node : group.target) {
+            Host from = host(node);
+            if (from.replicas != level) {
+                continue;
+            }
+            List<NodeId> others = without(group, node);
+            int neighboursMax = zoneNeighbours(from, others);
+            Optional<Host> to = hosts.values().stream()
+                    .filter(host -> host.replicas <= level - 2
+                            && !others.contains(host.node)
+                            && zoneNeighbours(host, others) <= neighboursMax)
+                    .min(Comparator.comparingInt(host -> host.replicas));
+            if (to.isPresent()) {
+                move(group, node, to.get().node);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Host bestAddition(Group group, List<NodeId> others, Set<NodeId> avoided) {
+        return hosts.values().stream()
+                .filter(host -> !others.contains(host.node))
+                .min(Comparator.<Host, Boolean>comparing(host -> avoided.contains(host.node))
+                        .thenComparingInt(host -> zoneNeighbours(host, others))
+                        .thenComparing(host -> !group.voters.contains(host.node))
+                        .thenComparingInt(host -> host.replicas))
+                .orElseThrow();
+    }
+
+    private boolean sharesZone(Host host, List<NodeId> others) {
+        return zoneNeighbours(host, others) > 0;
+    }
+
+    /** Counts the other hosts in the same zone. A host without a zone shares it with no other. */
+    private int zoneNeighbours(Host host, List<NodeId> others) {
+        int count = 0;
+        for (int i = 0; i < others.size() && !host.zone.isEmpty(); i++) {
+            Host other = hosts.get(others.get(i));
+            count += other != null && other.zone.equals(host.zone) ? 1 : 0;
+        }
+        return count;
+    }
+
+    private static List<NodeId> without(Group group, NodeId node) {
+        List<NodeId> others = new ArrayList<>(group.target);
+        others.remove(node);
+        return others;
+    }
+
+    private void move(Group group, NodeId from, NodeId to) {
+        group.target.set(group.target.indexOf(from), to);
+        count(from, -1);
+        count(to, 1);
+    }
+
+    private void count(NodeId node, int replicasAdded) {
+        Host host = hosts.get(node);
+        if (host != null) {
+            host.replicas += replicasAdded;
+        }
+    }
+
+    private Host host(NodeId node) {
+        return Objects.requireNonNull(hosts.get(node));
+    }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.host.HostAgent;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Runs the {@link HostAgent} on a thread, and its disk work on a few more. The same thread shuts the host down. */
+public final class AgentThread {
+    /** The most replicas that start, close or are deleted at once. */
+    private static final int BACKGROUND_THREADS = 4;
+
+    /** The pause after each step, so that the events of many replicas share the next one. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private static final long POLL_MILLIS = 10;
+    private static final long BACKGROUND_END_SECONDS_MAX = 30;
+
+    /** The parts of the host that the thread calls. */
+    public interface Host {
+        /** Runs after each step. Returns false if the host must stop. */
+        boolean afterStep();
+
+        void onFailure(Throwable thrown);
+
+        /** Runs once, after the last step and the last background work. */
+        void shutDown();
+    }
+
+    private final String name;
+    private final long intervalNanos;
+    private final BatchQueue<Consumer<HostAgent>> inputs = new BatchQueue<>();
+    private final ThreadPoolExecutor background;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private final NodeClock clock = new NodeClock();
+    private volatile boolean isStopping;
+
+    public AgentThread(String host, long intervalMillis) {
+        this.name = "paxos-" + host + "-agent";
+        this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
+        this.background = newPool(name + "-disk", BACKGROUND_THREADS);
+    }
+
+    private static ThreadPoolExecutor newPool(String threadName, int size) {
+        var pool = new ThreadPoolExecutor(
+                size,
+                size,
+                2,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                body -> new LibraryThread(body, threadName));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    public void start(HostAgent agent, Host host) {
+        new LibraryThread(() -> run(agent, host), name).start();
+    }
+
+    private void run(HostAgent agent, Host host) {
+        try {
+            while (!isStopping) {
+                inputs.poll().forEach(input -> input.accept(agent));
+                agent.step(clock.nowMillis());
+                if (!host.afterStep()) {
+                    break;
+                }
+                LockSupport.parkNanos(PAUSE_NANOS);
+                inputs.await(intervalNanos);
+            }
+        } catch (Throwable thrown) {
+            host.onFailure(thrown);
+        }
+        try {
+            isStopping = true;
+            background.getQueue().clear();
+            awaitEnd(background);
+            host.shutDown();
+        } finally {
+            ended.countDown();
+        }
+    }
+
+    private static void awaitEnd(ExecutorService pool) {
+        pool.shutdown();
+        try {
+            boolean unused = pool.awaitTermination(BACKGROUND_END_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException ignored) {
+            // The shutdown must continue, and an interrupt would close its files.
+        }
+    }
+
+    /** Runs the input before the next step. */
+    public void execute(Consumer<HostAgent> input) {
+        inputs.put(input);
+    }
+
+    public void wake() {
+        inputs.wakeConsumer();
+    }
+
+    public <T> CompletableFuture<T> runInBackground(Supplier<T> work) {
+        return CompletableFuture.supplyAsync(work, background).whenComplete((result, failure) -> wake());
+    }
+
+    /** Runs a few of the tasks at a time, and waits for them. */
+    public void runAll(List<Runnable> tasks) {
+        ThreadPoolExecutor pool = newPool(name + "-close", 2 * BACKGROUND_THREADS);
+        tasks.forEach(pool::execute);
+        awaitEnd(pool);
+    }
+
+    /** Returns whether the condition holds within the time. Returns earlier if the host has ended. */
+    public boolean await(BooleanSupplier condition, long millis) throws InterruptedException {
+        long deadlineMillis = clock.nowMillis() + millis;
+        while (!condition.getAsBoolean()) {
+            if (clock.nowMillis() >= deadlineMillis || ended.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    public void requestStop() {
+        isStopping = true;
+        inputs.close();
+    }
+
+    public boolean isStopping() {
+        return isStopping;
+    }
+
+    /** Returns whether the host's shutdown may wait for the calling thread. */
+    public static boolean isLibraryThread() {
+        return Thread.currentThread() instanceof LibraryThread;
+    }
+
+    public void awaitEnd() throws InterruptedException {
+        ended.await();
+    }
+}

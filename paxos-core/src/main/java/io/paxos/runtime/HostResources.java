@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.callback.CallbackDispatcher;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The threads and limits that the replicas of one host share. */
+public final class HostResources {
+    private final SharedThreads threads;
+    private final CallbackDispatcher callbacks;
+    private final BacklogBudget backlog;
+    private final Semaphore snapshotWriters;
+    private final Supplier<OptionalLong> diskFreeBytes;
+
+    /** @param onFailure stops the host, because a shared thread has failed */
+    public HostResources(
+            String host,
+            long heartbeatMillis,
+            long backlogBytesMax,
+            int snapshotWritersMax,
+            GroupMultiplexer multiplexer,
+            Supplier<OptionalLong> diskFreeBytes,
+            Consumer<Throwable> onFailure) {
+        this.diskFreeBytes = diskFreeBytes;
+        this.backlog = new BacklogBudget(backlogBytesMax);
+        this.threads = new SharedThreads(
+                host, NodeRuntime.tickMillisFor(heartbeatMillis), multiplexer, backlog::measure, onFailure);
+        this.callbacks = new CallbackDispatcher("paxos-" + host + "-groups", null, onFailure);
+        this.snapshotWriters = new Semaphore(snapshotWritersMax, true);
+    }
+
+    public void start() {
+        threads.start();
+    }
+
+    /** Returns the last measurement of the free space. All replicas share one disk. */
+    public OptionalLong diskFreeBytes() {
+        return diskFreeBytes.get();
+    }
+
+    SharedThreads threads() {
+        return threads;
+    }
+
+    CallbackDispatcher callbacks() {
+        return callbacks;
+    }
+
+    BacklogBudget backlog() {
+        return backlog;
+    }
+
+    Semaphore snapshotWriters() {
+        return snapshotWriters;
+    }
+
+    /** Call this method after all replicas have ended. */
+    public void close() {
+        threads.close();
+        callbacks.close();
+    }
+}

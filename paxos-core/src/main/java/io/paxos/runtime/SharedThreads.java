@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads that all replicas of a host share: one per processor for the cores, a {@link WorkerPool} for everything
+ * that may block, and one timer.
+ *
+ * <p>All cores get their tick together, and the frames of one pass leave with one flush. So the heartbeats of many idle
+ * groups share few system calls.
+ */
+final class SharedThreads {
+    /** The most cores that one thread runs between two flushes. */
+    private static final int PASS_CORES_MAX = 64;
+
+    private final long tickNanos;
+    private final GroupMultiplexer multiplexer;
+    private final Runnable onTick;
+    private final Consumer<Throwable> onFailure;
+    private final ThreadPoolExecutor cores;
+    private final WorkerPool workers;
+    private final Thread timer;
+    private final Queue<PooledTask> timedTasks = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger coresSinceFlush = new AtomicInteger();
+
+    private volatile long tick;
+    private volatile boolean isClosed;
+
+    /** @param onTick runs on the timer, and must not block */
+    SharedThreads(
+            String host,
+            long tickMillis,
+            GroupMultiplexer multiplexer,
+            Runnable onTick,
+            Consumer<Throwable> onFailure) {
+        this.tickNanos = TimeUnit.MILLISECONDS.toNanos(tickMillis);
+        this.multiplexer = multiplexer;
+        this.onTick = onTick;
+        this.onFailure = onFailure;
+        this.cores = newCorePool("paxos-" + host + "-cores-");
+        this.workers = new WorkerPool("paxos-" + host + "-workers");
+        this.timer = new LibraryThread(this::runTimer, "paxos-" + host + "-timer");
+    }
+
+    private ThreadPoolExecutor newCorePool(String name) {
+        int size = Runtime.getRuntime().availableProcessors();
+        AtomicInteger count = new AtomicInteger();
+        ThreadFactory factory = body -> new LibraryThread(
+                () -> {
+                    multiplexer.deferFlushesOfCurrentThread();
+                    body.run();
+                },
+                name + count.incrementAndGet());
+        var pool = new ThreadPoolExecutor(size, size, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory) {
+            @Override
+            protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
+                if (getQueue().isEmpty()
+                        || !(task instanceof PooledTask)
+                        || coresSinceFlush.incrementAndGet() % PASS_CORES_MAX == 0) {
+                    multiplexer.flush();
+                }
+            }
+        };
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    void start() {
+        timer.start();
+    }
+
+    TaskRunner runnerFor(String activity, SerialTask task, StopSignal stop, boolean mayBlock) {
+        return new PooledTask(activity, task, stop, this, mayBlock ? workers : cores);
+    }
+
+    Executor workers() {
+        return workers;
+    }
+
+    /** Returns the last tick within this time, and at least the next one. */
+    long tickAfter(long nanos) {
+        return tick + Math.max(1, nanos / tickNanos);
+    }
+
+    void addTimed(PooledTask task) {
+        timedTasks.add(task);
+    }
+
+    private void runTimer() {
+        try {
+            long dueNanos = System.nanoTime();
+            while (!isClosed) {
+                dueNanos = Math.max(dueNanos + tickNanos, System.nanoTime());
+                for (long left = dueNanos - System.nanoTime(); left > 0; left = dueNanos - System.nanoTime()) {
+                    Thread.interrupted();
+                    LockSupport.parkNanos(left);
+                }
+                runTick();
+            }
+        } catch (Throwable thrown) {
+            onFailure.accept(thrown);
+        }
+    }
+
+    private void runTick() {
+        long current = tick + 1;
+        tick = current;
+        List<PooledTask> pass = new ArrayList<>();
+        for (Iterator<PooledTask> tasks = timedTasks.iterator(); tasks.hasNext(); ) {
+            PooledTask task = tasks.next();
+            if (task.hasEnded()) {
+                tasks.remove();
+            } else if (task.claimIfDue(current)) {
+                if (task.runsOn(cores)) {
+                    pass.add(task);
+                } else {
+                    task.submit();
+                }
+            }
+        }
+        for (int from = 0; from < pass.size(); from += PASS_CORES_MAX) {
+            List<PooledTask> part = pass.subList(from, Math.min(pass.size(), from + PASS_CORES_MAX));
+            cores.execute(() -> part.forEach(PooledTask::run));
+        }
+        workers.onTick();
+        onTick.run();
+    }
+
+    /** Ends the timer. The pools stay usable for a replica that hangs, and their threads end when they are idle. */
+    void close() {
+        isClosed = true;
+        cores.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        workers.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+    }
+}

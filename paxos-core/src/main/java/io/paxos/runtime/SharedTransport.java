@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.model.NodeId;
+import io.paxos.transport.Transport;
+
+/** One group's view of the host's transport. */
+abstract sealed class SharedTransport implements Transport permits PlacementTransport, ReplicaTransport {
+    final Transport shared;
+    final GroupMultiplexer multiplexer;
+
+    SharedTransport(Transport shared, GroupMultiplexer multiplexer) {
+        this.shared = shared;
+        this.multiplexer = multiplexer;
+    }
+
+    @Override
+    public final void flush() {
+        multiplexer.flushUnlessDeferred();
+    }
+
+    @Override
+    public final boolean isReachable(NodeId node) {
+        return shared.isReachable(node);
+    }
+
+    @Override
+    public final int frameVersion(NodeId peer) {
+        return shared.frameVersion(peer);
+    }
+
+    @Override
+    public final int frameBytesMax() {
+        return shared.frameBytesMax();
+    }
+
+    @Override
+    public final boolean requiresTls() {
+        return shared.requiresTls();
+    }
+
+    @Override
+    public final boolean failsTlsWith(NodeId peer) {
+        return shared.failsTlsWith(peer);
+    }
+}

@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Eventually.eventually;
+import static io.paxos.TestHosts.TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.model.Entry;
+import io.paxos.model.NodeId;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs real hosts in one process, through the public API. */
+@Timeout(120)
+class PaxosHostTest {
+    private static final NodeId N1 = new NodeId(1);
+    private static final NodeId N2 = new NodeId(2);
+    private static final NodeId N3 = new NodeId(3);
+    private static final NodeId N4 = new NodeId(4);
+
+    @TempDir
+    Path root;
+
+    private static String refusalOf(CompletableFuture<Void> change) {
+        Throwable cause = assertThrows(CompletionException.class, change::join).getCause();
+        return assertInstanceOf(IllegalArgumentException.class, cause).getMessage();
+    }
+
+    private static List<Long> leaderCounts(TestHosts hosts) {
+        return hosts.all().stream()
+                .map(host -> host.groups().stream()
+                        .filter(group -> group.node().isLeader())
+                        .count())
+                .toList();
+    }
+
+    @Test
+    void groupsSpreadOverAnAddedHostAndLeaveADrainedOne() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 3, 4).startAll()) {
+            IntStream.rangeClosed(1, 4).forEach(group -> assertEquals(1, hosts.increment(group)));
+            assertEquals(3, hosts.host(1).groupOf("foo"));
+            assertEquals(
+                    "cannot drain n2: 2 hosts would remain for 3 replicas; add a host first",
+                    refusalOf(hosts.host(1).drainHost(N2, TIMEOUT)));
+
+            hosts.start(hosts.builder(4).join(true)).advertise("redis", "127.0.0.1:7204");
+            hosts.host(1).addHost(N4, "", "", TIMEOUT).join();
+            hosts.awaitSettled(1);
+            eventually("each host leads one group", () -> leaderCounts(hosts).equals(List.of(1L, 1L, 1L, 1L)));
+            eventually("three replicas on each host", () -> IntStream.rangeClosed(1, 4)
+                    .allMatch(host -> hosts.replicaDirectories(host).size() == 3));
+            assertEquals(
+                    Map.of("redis", "127.0.0.1:7204"),
+                    hosts.host(1).layout().host(N4).orElseThrow().addresses());
+
+            hosts.host(2).drainHost(N1, TIMEOUT).join();
+            hosts.awaitSettled(2);
+            assertEquals(Optional.empty(), hosts.host(2).layout().host(N1));
+            eventually("n1 has deleted its replicas", () -> hosts.replicaDirectories(1)
+                    .isEmpty());
+            eventually("n1 knows", () -> hosts.host(1)
+                    .health()
+                    .reasons()
+                    .contains("n1 is drained. Stop it, and delete its directory"));
+            hosts.stop(1);
+            IntStream.rangeClosed(1, 4).forEach(group -> assertEquals(2, hosts.increment(group)));
+        }
+    }
+
+    @Test
+    void aWipedHostVotesAgainOnlyAfterItIsReplaced() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 3, 2).startAll()) {
+            assertEquals(1, hosts.increment(1));
+            hosts.stop(3);
+            Files.move(hosts.directory(3), root.resolve("lost"));
+            hosts.start(hosts.builder(3).join(true));
+            eventually("the lost votes are known", () -> hosts.host(1)
+                    .health()
+                    .reasons()
+                    .contains("groups 1, 2: n3 has lost its vote with its directory; run host replace n3"));
+
+            hosts.host(1).replaceHost(N3, TIMEOUT).join();
+            hosts.awaitSettled(1);
+            hosts.stop(2);
+            assertEquals(2, hosts.increment(1));
+            assertEquals(1, hosts.increment(2));
+            hosts.host(3).createGroup(9, TIMEOUT).join();
+        }
+    }
+
+    @Test
+    void aStateMachineThatThrowsOrHangsStopsOnlyItsGroup() {
+        try (TestHosts hosts = new TestHosts(root, 3, 3).startAll()) {
+            var unusedThrow = hosts.replicaOf(1).node().execute(TestHosts.THROW);
+            var unusedHang = hosts.replicaOf(2).node().execute(TestHosts.HANG);
+            eventually("group 1 has stopped", () -> hosts.all().stream()
+                    .anyMatch(host -> host.failedGroups().containsKey(1)));
+            for (long expected = 1; expected <= 20; expected++) {
+                assertEquals(expected, hosts.increment(3));
+            }
+            PaxosHost<?> failed = hosts.all().stream()
+                    .filter(host -> host.failedGroups().containsKey(1))
+                    .findFirst()
+                    .orElseThrow();
+            String reason = failed.failedGroups().get(1);
+            assertTrue(reason.contains("planted") && reason.contains("Fix the cause and restart"), reason);
+            assertTrue(failed.health().isReady() && failed.health().reasons().contains(reason));
+            assertEquals(Optional.empty(), failed.group(1));
+        }
+    }
+
+    @Test
+    void groupsRestartWhileThePlacementHasNoQuorum() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 5, 1).startAll()) {
+            hosts.host(1).moveGroup(1, TestHosts.nodes(2, 1, 4), TIMEOUT).join();
+            hosts.awaitSettled(1);
+            hosts.awaitSettled(2);
+            eventually(
+                    "n2 leads",
+                    () -> hosts.host(2).group(1).orElseThrow().node().isLeader());
+            assertEquals(1, hosts.increment(1));
+            IntStream.rangeClosed(1, 5).forEach(hosts::stop);
+
+            hosts.start(hosts.builder(1));
+            hosts.start(hosts.builder(2));
+            assertEquals(2, hosts.increment(1));
+            eventually("n1 is ready", () -> hosts.host(1).health().isReady());
+        }
+    }
+
+    @Test
+    void aTenantsGroupIsCreatedAndDeletedOnce() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
+            PaxosHost<?> host = hosts.host(1);
+            host.createGroup(70, TIMEOUT).join();
+            assertEquals(1, hosts.increment(70));
+            host.createGroup(70, TIMEOUT).join();
+            assertEquals(2, hosts.increment(70));
+            PaxosNode node = hosts.replicaOf(70).node();
+            assertThrows(UnsupportedOperationException.class, node::close);
+
+            assertEquals("cannot delete group 1: it owns hash slots", refusalOf(host.deleteGroup(1, TIMEOUT)));
+            host.deleteGroup(70, TIMEOUT).join();
+            eventually("the directories are deleted", () -> IntStream.rangeClosed(1, 3)
+                    .allMatch(each -> hosts.replicaDirectories(each).size() == 1));
+            assertEquals("group 70 was deleted; use another number", refusalOf(host.createGroup(70, TIMEOUT)));
+        }
+    }
+
+    @Test
+    void aGroupIsRestoredFromABackupAndFromASurvivor() throws Exception {
+        BackupListener listener = new BackupListener() {};
+        try (TestHosts hosts = new TestHosts(root, 3, 2).startAll()) {
+            PaxosHost<TestHosts.Counter> host = hosts.host(1);
+            assertEquals(1, hosts.increment(1));
+            HostedGroup<TestHosts.Counter> replica = host.group(1).orElseThrow();
+            replica.node().read(ReadLevel.LINEARIZABLE, () -> 0).join();
+            replica.node().snapshot().join();
+            Path backup = root.resolve("backup");
+            Backup.copy(hosts.replicaDirectory(1, 1), backup);
+            assertEquals(2, hosts.increment(1));
+
+            assertEquals(
+                    "the source holds group 1 of 2, not group 2 of 2",
+                    assertThrows(IllegalArgumentException.class, () -> host.restoreGroup(2, backup, listener, TIMEOUT))
+                            .getMessage());
+            assertEquals(1, hosts.increment(2));
+
+            host.restoreGroup(1, backup, listener, TIMEOUT);
+            hosts.awaitSettled(1);
+            assertEquals(2, hosts.increment(1));
+            assertTrue(hosts.replicaDirectories(2).contains("1-1.kept"));
+
+            host.group(1)
+                    .orElseThrow()
+                    .node()
+                    .read(ReadLevel.LINEARIZABLE, () -> 0)
+                    .join();
+            host.restoreGroup(1, hosts.replicaDirectory(1, 1), listener, TIMEOUT);
+            hosts.awaitSettled(1);
+            hosts.stop(1);
+            assertEquals(3, hosts.increment(1));
+        }
+    }
+
+    @Test
+    void hostsAndNodesRefuseEachOthersDirectories() {
+        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+            hosts.start(hosts.builder(1).replicas(1)).awaitReady(TIMEOUT);
+            assertEquals(1, hosts.increment(1));
+            hosts.stop(1);
+            NodeBuilder node = PaxosNode.builder()
+                    .cluster("test")
+                    .node(N1)
+                    .voters(N1)
+                    .directory(hosts.directory(1))
+                    .formatIfEmpty(true)
+                    .transport(hosts.network.transport(N1))
+                    .stateMachine(Entry::command);
+            String ofNode = assertThrows(NodeStartException.class, node::start).getMessage();
+            assertTrue(ofNode.contains("holds groups; start with --groups"), ofNode);
+
+            node.directory(root.resolve("log")).start().close();
+            HostBuilder<?> host = hosts.builder(1).replicas(1).directory(root.resolve("log"));
+            String ofHost = assertThrows(NodeStartException.class, host::start).getMessage();
+            assertTrue(ofHost.contains("holds one log; start without --groups"), ofHost);
+        }
+    }
+
+    @Test
+    void aHostNeverJudgesItsReplicasByThePlacementOfAnotherCluster() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+            hosts.start(hosts.builder(1).replicas(1).groups(0).directory(root.resolve("other")))
+                    .awaitReady(TIMEOUT);
+            hosts.stop(1);
+            hosts.start(hosts.builder(1).replicas(1)).awaitReady(TIMEOUT);
+            hosts.stop(1);
+            Files.move(hosts.directory(1).resolve("placement"), root.resolve("lost"));
+            String missing = assertThrows(
+                            NodeStartException.class, hosts.builder(1).replicas(1)::start)
+                    .getMessage();
+            assertTrue(missing.contains("placement holds no log"), missing);
+
+            Files.move(root.resolve("other/placement"), hosts.directory(1).resolve("placement"));
+            PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1));
+            NodeEnd end = host.awaitEnd();
+            assertTrue(end.failed() && host.needsOperator() && end.reason().contains("founded again"), end::reason);
+            assertEquals(List.of("1-1"), hosts.replicaDirectories(1));
+        }
+    }
+}
