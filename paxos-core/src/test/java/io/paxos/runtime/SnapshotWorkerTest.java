@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -65,7 +66,7 @@ class SnapshotWorkerTest {
         stop.close();
         snapshotWorker.close();
         thread.join();
-        assertNull(stop.reason());
+        assertTrue(stop.isOrderly());
         assertEquals(5, answers);
         assertEquals(first, store.partial());
     }
