@@ -46,13 +46,20 @@ final class PeerAddresses {
         this.peer = peer;
     }
 
-    /** @param source the peer's end of the connection that carried the announcement */
-    void onAnnounced(@Nullable Address address, @Nullable SocketAddress source) {
+    /**
+     * Records an announcement. Returns whether the peer has moved, because its address or its source has changed.
+     *
+     * @param source the peer's end of the connection that carried the announcement
+     */
+    boolean onAnnounced(@Nullable Address address, @Nullable SocketAddress source) {
+        InetAddress previousSource = announcementSource;
         announcementSource = source instanceof InetSocketAddress socket ? socket.getAddress() : null;
-        if (announcedAddress != null && !announcedAddress.equals(address)) {
+        boolean isNewAddress = announcedAddress != null && !announcedAddress.equals(address);
+        if (isNewAddress) {
             preferred = address;
         }
         announcedAddress = address;
+        return isNewAddress || (previousSource != null && !previousSource.equals(announcementSource));
     }
 
     /** Records that {@code usedAddress} led to the peer, and that the peer announced {@code welcomeAddress}. */

@@ -142,12 +142,22 @@ final class PeerConnector implements OutboundConnection.Owner {
     /** Like {@link #wake}, but also closes a connection to the peer's previous process. Any thread may call it. */
     void onPeerConnected(HandshakeInfo hello, @Nullable SocketAddress source) {
         EventLoops.executeUnlessShutDown(loop, () -> {
-            addresses.onAnnounced(hello.announcement().usableAddress(source), source);
+            if (addresses.onAnnounced(hello.announcement().usableAddress(source), source)) {
+                onPeerMoved(source);
+            }
             if (state == State.OPEN && channel != null && welcome != null && replaces(hello, welcome)) {
                 channel.close();
             }
             beginRound();
         });
+    }
+
+    /** The previous address of a pod answers nothing, so an attempt there would last until its timeout. */
+    private void onPeerMoved(@Nullable SocketAddress source) {
+        lastWorkingIp = source instanceof InetSocketAddress socket ? socket.getAddress() : null;
+        if (state == State.CONNECTING && channel != null && !channel.isActive()) {
+            channel.close();
+        }
     }
 
     private boolean replaces(HandshakeInfo hello, HandshakeInfo currentPeer) {

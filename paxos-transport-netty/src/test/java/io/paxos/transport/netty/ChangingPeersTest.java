@@ -18,6 +18,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
@@ -33,6 +35,8 @@ import io.paxos.transport.Transport;
 import io.paxos.transport.netty.Announcement.SenderStatus;
 import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +45,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +138,35 @@ class ChangingPeersTest {
                             introduction(2, boot),
                             builder().peer(N1, HOST, first.port()).build()));
         }
+    }
+
+    @Test
+    void helloFromANewAddressEndsTheAttemptAtTheSilentOldOne() throws IOException {
+        InetSocketAddress silent = new InetSocketAddress(HOST, Ports.free());
+        AtomicBoolean isWaiting = new AtomicBoolean();
+        ChannelFactory<NioSocketChannel> channels = () -> new NioSocketChannel() {
+            @Override
+            protected boolean doConnect(SocketAddress remote, SocketAddress local) throws Exception {
+                if (remote.equals(silent)) {
+                    isWaiting.set(true);
+                    return false;
+                }
+                return super.doConnect(remote, local);
+            }
+        };
+        Started first = start(
+                1,
+                builder()
+                        .sockets(new Sockets(Sockets.NIO.ioHandlers(), channels, Sockets.NIO.listening()))
+                        .connectTimeout(Duration.ofHours(1))
+                        .peer(N2, HOST, Ports.free()));
+        Started old = start(2, builder().advertise(HOST, silent.getPort()).peer(N1, HOST, first.port()));
+        until("the attempt at the old address", isWaiting::get);
+        old.transport.close();
+
+        exchange(
+                first,
+                start(introduction(2, 2), builder().peer(N1, HOST, first.port()).build()));
     }
 
     @Test
