@@ -207,6 +207,15 @@ public final class DiskState {
         return base.slot() == baseSlot;
     }
 
+    /** Removes obsolete metadata from the store. Call it after {@link #commitBase}, if a copy follows. */
+    public void shrinkForCopy() {
+        try {
+            Objects.requireNonNull(metadata).commitDeletions();
+        } catch (IOException failed) {
+            throw new StoreFailedException("commit", baseSlot, failed);
+        }
+    }
+
     /** Makes the committed base durable. Runs on the snapshot thread. */
     public void flush(StoreBase base) {
         try {

@@ -30,6 +30,7 @@ final class StoreMetadata {
     /** Maximum number of obsolete result batches that one commit deletes. */
     private static final int DELETIONS_MAX = 16;
 
+    private static final int DELETIONS_BEFORE_COPY_MAX = 4_096;
     private static final byte[] DELETED = new byte[0];
 
     private final StoreDirectory store;
@@ -80,14 +81,31 @@ final class StoreMetadata {
                         lastSlot,
                         head.baseSlot(),
                         head.basePieces(),
-                        deleteObsolete(changes),
+                        deleteObsolete(changes, DELETIONS_MAX),
                         head.batchAfterBase(),
                         head.nextBatch() + 1));
     }
 
+    /** Deletes the result batches that the base covers at once, so that a copy does not include them. */
+    void commitDeletions() throws IOException {
+        if (head.oldestBatch() < head.batchAfterBase()) {
+            TreeMap<Long, byte[]> changes = new TreeMap<>();
+            commit(
+                    changes,
+                    new StoreHead(
+                            head.founding(),
+                            head.slot(),
+                            head.baseSlot(),
+                            head.basePieces(),
+                            deleteObsolete(changes, DELETIONS_BEFORE_COPY_MAX),
+                            head.batchAfterBase(),
+                            head.nextBatch()));
+        }
+    }
+
     /** Returns the oldest result batch that remains. */
-    private long deleteObsolete(Map<Long, byte[]> changes) {
-        long end = Math.min(head.batchAfterBase(), head.oldestBatch() + DELETIONS_MAX);
+    private long deleteObsolete(Map<Long, byte[]> changes, int batchesMax) {
+        long end = Math.min(head.batchAfterBase(), head.oldestBatch() + batchesMax);
         for (long key = head.oldestBatch(); key < end; key++) {
             changes.put(key, DELETED);
         }

@@ -76,6 +76,9 @@ final class StoreTasks {
 
     void commitBase(StoreFlush flush) {
         if (state.commitBase(flush.base())) {
+            if (flush.request().copy() != Copy.NONE) {
+                state.shrinkForCopy();
+            }
             host.queue(new SnapshotTask.Flush(flush));
         } else {
             reportFailure(flush.request(), new IOException("a received snapshot has replaced the store"));

@@ -89,6 +89,20 @@ class StoreReplayTest {
     }
 
     @Test
+    void copyLeavesOutTheResultBatchesThatTheBaseCovers() throws IOException {
+        StoreRig rig = StoreRig.withSlots(1, 1, 40);
+        StoreFlush flush = rig.capture();
+        rig.applyUpTo(41);
+        rig.state.commitBase(flush.base());
+
+        rig.state.shrinkForCopy();
+
+        assertEquals(Set.of(-1L, 0L, 41L), rig.sum.metadata.keySet());
+        rig.start(0, 41);
+        rig.assertContinuesTo(43);
+    }
+
+    @Test
     void largeResultsCauseEarlyCommitsAndAnEarlyFlush() throws IOException {
         StoreRig rig = StoreRig.withSlots(1, 1, 1);
         rig.sum.resultBytes = 600 << 10;

@@ -19,7 +19,9 @@ final class ClassArchive {
 
     /** Returns the Dockerfile's shell command that creates the archive. */
     static String creation() throws IOException {
-        return Files.readString(Path.of("../docs/Dockerfile"))
+        Path fromRoot = Path.of("docs/Dockerfile");
+        return Files.readString(
+                        Files.exists(fromRoot) ? fromRoot : Path.of("..").resolve(fromRoot))
                 .replace("\\\n", "")
                 .lines()
                 .filter(line -> line.contains("ArchiveClassesAtExit"))

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * The arguments are a new directory and the size of the state in GiB. The disk needs six times that size. The power
  * losses need root, for a loop mount. The program fails if a reply changes, or if a restart fetches the state.
  *
- * <p>Run it in {@code paxos-examples}, after {@code mvn package}. The servers use a {@link ClassArchive}.
+ * <p>Run it in the root directory, after {@code mvn package}. The servers use a {@link ClassArchive}.
  */
 final class LargeStoreBenchmark {
     private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseG1GC");
@@ -46,7 +46,7 @@ final class LargeStoreBenchmark {
     public static void main(String[] arguments) throws Exception {
         Path home = Files.createDirectory(Path.of(arguments[0])).toAbsolutePath();
         long bytes = (long) (Double.parseDouble(arguments[1]) * (1 << 30));
-        Path jar = Path.of(System.getProperty("kv.jar", "target/paxos-kv.jar"));
+        Path jar = Path.of(System.getProperty("kv.jar", "paxos-examples/target/paxos-kv.jar"));
         List<String> program = ClassArchive.install(jar, home.resolve("program"));
         try (KvCluster cluster = new KvCluster(home, JVM).withProgram(program)) {
             var benchmark = new LargeStoreBenchmark(home, cluster, (int) (bytes / KvLoad.VALUE_BYTES));
