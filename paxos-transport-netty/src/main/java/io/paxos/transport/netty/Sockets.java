@@ -15,6 +15,17 @@ import java.util.Objects;
  * Selects Netty's socket implementation for a transport, an endpoint or a client. Without this setting, they use
  * {@link #preferred()}, or the implementation that matches the application's event loops.
  *
+ * <p>If the application passes an {@code eventLoopGroup}, the sockets are NIO or epoll, like that group. Other kinds of
+ * groups need this setting. Otherwise epoll on the class path is used, except in these cases:
+ * <ul>
+ *   <li>The native library does not load, for example from a {@code noexec} temporary directory.
+ *       {@code -Dio.netty.native.workdir} names another directory.
+ *   <li>An epoll jar has another version than Netty.
+ *   <li>The application sets {@link #NIO}, or {@code -Dio.netty.transport.noNative=true}.
+ * </ul>
+ *
+ * <p>The log gives the reason for a fallback, and {@link #preferred()} then equals {@link #NIO}.
+ *
  * <p>Immutable and shareable. The three factories must be thread-safe and belong to one implementation.
  *
  * @param ioHandlers creates the handlers of event loops; unused if the application supplies event loops
