@@ -68,7 +68,8 @@ public interface LogReader {
      * @param wait how long to wait if no entry is applied yet, from 0 to 1 day. The page is then empty
      * @return the page, or a {@link PaxosException}: {@link LogTrimmedException} if the position is trimmed, and
      *     {@link NoLeaderException} in place of an empty page that may be outdated. A position beyond the end of the
-     *     log fails with an {@link IllegalArgumentException}
+     *     log fails with an {@link IllegalArgumentException}. A closed node or client fails with a
+     *     {@link NodeClosedException}
      */
     CompletableFuture<LogPage> read(Position from, Duration wait);
 

@@ -33,7 +33,10 @@ public interface ReplicatedLog {
     /** Calls {@link #submitAll(List, Duration)} with the default timeout. */
     List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands);
 
-    /** Submits the commands in order, and returns one future for each. This is no transaction. */
+    /**
+     * Submits the commands in order, and returns one future for each. This is no transaction. An invalid command, or
+     * one beyond the in-flight limits, is refused alone. Later ones may still take effect.
+     */
     List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout);
 
     /**
