@@ -77,6 +77,9 @@ public record ReadLevel(Kind kind, long slot, long ageMillisMax) {
      * on any member, and the clocks of the nodes need not agree. The node asks the leader to confirm the commit index,
      * and reuses that confirmation until it is too old. A node without a recent confirmation reads linearizably.
      *
+     * <p>A confirmation serves for 90% of the age, counted from the node's request. Halfway through, a read renews it
+     * in the background. Steady reads therefore wait only for a late renewal.
+     *
      * @param age 0 to 1 day, rounded down to milliseconds. An age of 0 gives {@link #LINEARIZABLE}
      */
     public static ReadLevel notOlderThan(Duration age) {

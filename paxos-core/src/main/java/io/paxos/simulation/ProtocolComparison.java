@@ -18,6 +18,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Clients increment a counter through their local node. Measurement begins after a warm-up, which makes node n1 the
  * leader. Invalid arguments cause an {@link IllegalArgumentException}. Immutable; a run uses the caller's thread.
  *
+ * <p>The model:
+ * <ul>
+ *   <li>{@code MULTI} and {@code FLEXIBLE} run the production log.
+ *   <li>{@code BASIC} and {@code FAST} run one instance per slot, pipelined. Every node proposes, and losers retry in a
+ *       later slot. Distant nodes can starve. Without a fast quorum, each {@code FAST} slot waits for a timeout.
+ *   <li>Each message and each force takes up to 1 ms. A message also takes half of its regions' round trip. Processors
+ *       never saturate.
+ *   <li>The possible faults are those of messages and links, kills, power losses, pauses and slow disks.
+ *   <li>Each run checks agreement, durable quorums, linearizability, and progress after the faults.
+ *   <li>The windows that measure availability last at least three of the longest round trips.
+ * </ul>
+ *
  * @param regions the nodes and their distances
  * @param quorums the phase-1 and phase-2 quorums of {@link PaxosVariant#FLEXIBLE} and {@link PaxosVariant#FAST}. If
  *     null, {@code FAST} uses majorities, and {@code FLEXIBLE} chooses values with one voter less than a majority
