@@ -35,6 +35,7 @@ import io.paxos.transport.Transport;
 import io.paxos.transport.netty.Announcement.SenderStatus;
 import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;
@@ -142,7 +143,7 @@ class ChangingPeersTest {
 
     @Test
     void helloFromANewAddressEndsTheAttemptAtTheSilentOldOne() throws IOException {
-        InetSocketAddress silent = new InetSocketAddress(HOST, Ports.free());
+        InetSocketAddress silent = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
         AtomicBoolean isWaiting = new AtomicBoolean();
         ChannelFactory<NioSocketChannel> channels = () -> new NioSocketChannel() {
             @Override
