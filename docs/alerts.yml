@@ -20,12 +20,20 @@ groups:
           description: Read the reasons at /ready, or run paxos-kv status.
 
       - alert: PaxosNoSingleLeader
-        expr: sum by (cluster) (paxos_leader) != 1
+        expr: sum by (cluster, group) (paxos_leader) != 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.cluster }} has {{ $value }} leaders"
+          summary: "{{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }} has {{ $value }} leaders"
           description: Start the voters that are down, and check the network between the members.
+
+      - alert: PaxosGroupFailed
+        expr: paxos_groups_failed > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} replicas have failed on {{ $labels.node }} of {{ $labels.cluster }}"
+          description: Read the reasons at /ready, or run paxos-kv status.
 
       - alert: PaxosNodeWithoutVote
         expr: paxos_awaiting_vote == 1
@@ -33,7 +41,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} has no vote, and adds no fault tolerance"
-          description: Run paxos-kv member replace, or member add for a new node.
+          description: Run paxos-kv member replace, or member add for a new node. With groups, run host replace.
 
       - alert: PaxosStateDiverged
         expr: paxos_diverged == 1 or increase(paxos_divergences_total[1h]) > 0
@@ -75,7 +83,9 @@ groups:
           description: Free space, or reduce other load on the disk. The node then recovers by itself.
 
       - alert: PaxosLowDiskSpace
-        expr: paxos_disk_free_bytes < 3 * paxos_snapshot_bytes or paxos_disk_free_bytes < 256 * 1024 * 1024
+        expr: >-
+          paxos_disk_free_bytes < 3 * max without (group) (paxos_snapshot_bytes)
+          or paxos_disk_free_bytes < 256 * 1024 * 1024
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +52,9 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     private final Map<Integer, String> problems = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable NodeEnd> failure = new AtomicReference<>();
     private volatile boolean needsOperator;
+
+    /** Receives each replica after its start. */
+    volatile Consumer<HostedGroup<?>> startListener = group -> {};
 
     // Only the agent's thread uses this field.
     private boolean hasCheckedSettings;
@@ -197,6 +201,7 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
                 .build());
         HostedGroup<M> group = new HostedGroup<>(start.group(), node, stateMachine);
         running.put(group.number(), group);
+        startListener.accept(group);
         node.runtime().runAtEnd(() -> onReplicaEnded(group));
         NodeHandle handle = new NodeHandle(node, () -> running.remove(group.number(), group));
         if (thread.isStopping()) {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.util.Collections;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 
-/** One named value of a node. {@link NodeMetrics} lists them. Thread-safe. */
+/** One named value of a node. {@link NodeMetrics} and {@link HostMetrics} list them. Thread-safe. */
 public final class Metric {
     private final String name;
     private final boolean counter;
@@ -50,7 +52,9 @@ public final class Metric {
     }
 
     Metric withTag(String tag, Object tagValue) {
-        return new Metric(name, counter, unit, Map.of(tag, tagValue.toString()), description, value);
+        Map<String, String> all = new TreeMap<>(tags);
+        all.put(tag, tagValue.toString());
+        return new Metric(name, counter, unit, Collections.unmodifiableMap(all), description, value);
     }
 
     /** Returns the name, such as {@code paxos.commands}. Metrics with the same name differ in their tags. */

@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongToDoubleFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeMetrics {
     private final PaxosNode node;
     private final RecentFigures recent;
+    private final Supplier<NodeCounts> countsOfRecent;
 
     /** The members, holds and transport counters that have their own metrics. */
     private record Subjects(List<NodeId> members, Set<HoldName> holds, List<String> transportCounters) {}
@@ -41,9 +43,15 @@ public final class NodeMetrics {
     private volatile @Nullable Listing listing;
 
     NodeMetrics(PaxosNode node) {
-        this.node = node;
-        this.recent = new RecentFigures(node::counts);
+        this(node, new RecentFigures(node::counts), node::counts);
         node.runtime().instruments().commands().setListener(recent);
+    }
+
+    /** @param recent the figures of the node's host, which the caller feeds */
+    NodeMetrics(PaxosNode node, RecentFigures recent, Supplier<NodeCounts> countsOfRecent) {
+        this.node = node;
+        this.recent = recent;
+        this.countsOfRecent = countsOfRecent;
     }
 
     /** Returns all gauges and counters. The list changes with the members and with the holds. */
@@ -276,7 +284,7 @@ public final class NodeMetrics {
     }
 
     private FigureValues recent() {
-        return recent.values(counts());
+        return recent.values(countsOfRecent.get());
     }
 
     private static double orNaN(OptionalLong value) {

@@ -50,6 +50,8 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
     private final HostHealth health;
     private final AtomicBoolean isRestoring = new AtomicBoolean();
     private volatile @Nullable CachedLayout cachedLayout;
+    private final Object metricsLock = new Object();
+    private @Nullable HostMetrics metrics;
 
     /** Guarded by itself. */
     private final SortedMap<String, String> services = new TreeMap<>();
@@ -291,6 +293,16 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
     /** Returns the health. A host is ready once its replicas have replayed their logs. A failed group adds a reason. */
     public NodeHealth health() {
         return health.judge();
+    }
+
+    /** Returns the gauges and counters. The first call starts their measurement. */
+    public HostMetrics metrics() {
+        synchronized (metricsLock) {
+            if (metrics == null) {
+                metrics = HostMetrics.start(this, runtime);
+            }
+            return metrics;
+        }
     }
 
     /** Returns why each failed replica of this host does not run, by group. */

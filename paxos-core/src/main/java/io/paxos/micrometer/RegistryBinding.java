@@ -11,13 +11,14 @@ import io.micrometer.core.instrument.Timer;
 import io.paxos.Metric;
 import io.paxos.NodeCounts;
 import io.paxos.NodeTimings;
-import io.paxos.PaxosNode;
 import io.paxos.TimerMetric;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,14 +26,27 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The meters of one node in one registry. */
+/** The meters of one node or host in one registry. */
 final class RegistryBinding implements NodeTimings {
     private static final long REFRESH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Holds the metric as well, because Micrometer refers to the source of a counter only weakly. */
-    private record BoundMetric(Metric metric, Meter meter) {}
+    /** The current metric behind a meter. A restarted replica brings new metrics with the same keys. */
+    private static final class Source {
+        volatile Metric metric;
 
-    private final PaxosNode node;
+        Source(Metric metric) {
+            this.metric = metric;
+        }
+
+        double value() {
+            return metric.value();
+        }
+    }
+
+    /** Holds the source as well, because Micrometer refers to the source of a counter only weakly. */
+    private record BoundMetric(Source source, Meter meter) {}
+
+    private final MetricSource node;
     private final MeterRegistry registry;
     private final Tags nodeTags;
     private final Map<String, BoundMetric> metersByKey = new HashMap<>();
@@ -42,31 +56,31 @@ final class RegistryBinding implements NodeTimings {
     private long refreshedNanos;
     private boolean closed;
 
-    private RegistryBinding(PaxosNode node, MeterRegistry registry) {
+    private RegistryBinding(MetricSource node, MeterRegistry registry) {
         this.node = node;
         this.registry = registry;
-        this.nodeTags = Tags.of(
-                "cluster", node.cluster().name(), "node", node.status().node().toString());
+        this.nodeTags =
+                Tags.of("cluster", node.cluster().name(), "node", node.node().toString());
     }
 
-    static RegistryBinding open(PaxosNode node, MeterRegistry registry) {
+    static RegistryBinding open(MetricSource node, MeterRegistry registry) {
         RegistryBinding binding = new RegistryBinding(node, registry);
         binding.removeMetersOfPredecessor();
         binding.registerTimers();
         binding.refresh();
-        binding.unsubscribeActions.add(node.observe(TimerMetric.observer(binding::record)));
-        binding.unsubscribeActions.add(node.observe(binding));
+        binding.unsubscribeActions.add(node.observe().apply(TimerMetric.observer(binding::record)));
+        binding.unsubscribeActions.add(node.observe().apply(binding));
         return binding;
     }
 
     /** Removes the meters of a stopped node with the same id. Otherwise the registry would keep reading that node. */
     private void removeMetersOfPredecessor() {
         Set<String> names = new HashSet<>();
-        node.metrics().all().forEach(metric -> names.add(metric.name()));
+        node.metrics().get().forEach(metric -> names.add(metric.name()));
         Stream.of(TimerMetric.values()).forEach(timer -> names.add(timer.metricName()));
         for (Meter meter : registry.getMeters()) {
             String name = meter.getId().getName();
-            // Match per-member meters by the start of their name, because the new node may not know its members yet.
+            // A new node may not know its members yet, and a new host may not run its replicas yet.
             boolean hasKnownName =
                     names.contains(name) || name.startsWith("paxos.member.") || name.startsWith("paxos.log.hold.");
             if (hasKnownName && nodeTags.stream().allMatch(meter.getId().getTags()::contains)) {
@@ -100,50 +114,54 @@ final class RegistryBinding implements NodeTimings {
         }
     }
 
-    /** Adds and removes meters as members join and leave. Without such a change, it builds no metrics. */
+    /** Adds and removes meters as members and replicas come and go. Without such a change, it builds no metrics. */
     private synchronized void refresh() {
-        List<Metric> metrics = node.metrics().all();
+        List<Metric> metrics = node.metrics().get();
         if (closed || metrics.equals(boundMetrics)) {
             return;
         }
         boundMetrics = metrics;
         Set<String> obsolete = new HashSet<>(metersByKey.keySet());
         for (Metric metric : metrics) {
-            if (!obsolete.remove(metric.key())) {
-                metersByKey.put(metric.key(), new BoundMetric(metric, register(metric)));
-            }
+            String key = metric.key();
+            obsolete.remove(key);
+            metersByKey.computeIfAbsent(key, added -> bind(metric)).source.metric = metric;
         }
         obsolete.forEach(key ->
                 registry.remove(Objects.requireNonNull(metersByKey.remove(key)).meter()));
     }
 
-    private Meter register(Metric metric) {
+    private BoundMetric bind(Metric metric) {
+        Source source = new Source(metric);
+        return new BoundMetric(source, register(metric, source));
+    }
+
+    private Meter register(Metric metric, Source source) {
         Tags tags = nodeTags.and(metric.tags().entrySet().stream()
                 .map(tag -> Tag.of(tag.getKey(), tag.getValue()))
                 .toList());
         if (metric.isCounter()) {
-            return FunctionCounter.builder(metric.name(), metric, Metric::value)
+            return FunctionCounter.builder(metric.name(), source, Source::value)
                     .description(metric.description())
                     .tags(tags)
                     .register(registry);
         }
-        return Gauge.builder(metric.name(), metric::value)
+        return Gauge.builder(metric.name(), source::value)
                 .description(metric.description())
                 .baseUnit(metric.unit().isEmpty() ? null : metric.unit())
                 .tags(tags)
                 .register(registry);
     }
 
-    @SuppressWarnings("ReferenceEquality") // the meters of a restarted node are equal to these, and must stay
     void close() {
         unsubscribeActions.forEach(Runnable::run);
-        List<Meter> ownMeters = new ArrayList<>(timers.values());
+        // The meters of a restarted node are equal to these, and must stay.
+        Set<Meter> ownMeters = Collections.newSetFromMap(new IdentityHashMap<>());
+        ownMeters.addAll(timers.values());
         synchronized (this) {
             closed = true;
             metersByKey.values().forEach(bound -> ownMeters.add(bound.meter()));
         }
-        registry.getMeters().stream()
-                .filter(meter -> ownMeters.stream().anyMatch(each -> each == meter))
-                .forEach(registry::remove);
+        registry.getMeters().stream().filter(ownMeters::contains).forEach(registry::remove);
     }
 }

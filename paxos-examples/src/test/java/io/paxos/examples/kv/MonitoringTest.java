@@ -131,7 +131,8 @@ class MonitoringTest {
                     findAll(
                             "# TYPE paxos_(\\S+?)(?:_max)? ",
                             scrape.replaceAll("transport_\\w+", "transport_*_total")));
-            findAll("(paxos_\\w+)", Files.readString(ALERTS))
+            findAll("(paxos_\\w+)", Files.readString(ALERTS)).stream()
+                    .filter(name -> !name.startsWith("paxos_groups_"))
                     .forEach(name -> assertTrue(scrape.contains(name + "{"), name));
             assertSamePositiveValue(node, "commands.done", "commands_total{outcome=\"done\"}");
             assertSamePositiveValue(node, "slots.applied", "slots_applied{}");
@@ -155,7 +156,7 @@ class MonitoringTest {
     void promtoolAcceptsTheAlertRules() {
         Tools.Run check = Tools.run(program("promtool"), "check", "rules", ALERTS.toString());
 
-        assertTrue(check.isFine() && check.output().contains("18 rules found"), check.output());
+        assertTrue(check.isFine() && check.output().contains("19 rules found"), check.output());
     }
 
     @Test

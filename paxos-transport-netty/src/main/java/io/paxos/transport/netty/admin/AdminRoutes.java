@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.NodeStatus;
+import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.transport.netty.admin.report.InfoFields;
 import io.paxos.transport.netty.admin.report.InfoWriter;
+import io.paxos.transport.netty.admin.report.LayoutReport;
 import io.paxos.transport.netty.admin.report.NodeFields;
 import io.paxos.transport.netty.admin.report.ServerHealth;
 import io.paxos.transport.netty.admin.report.Voters;
@@ -34,27 +35,31 @@ final class AdminRoutes implements HttpConnection.Routes {
     private final ReplyThread probes = new ReplyThread("paxos-admin-probes");
     private final ReplyThread pages = new ReplyThread("paxos-admin-pages");
     private final ReplyThread listings = new ReplyThread("paxos-admin-members");
-    private final AtomicReference<@Nullable AttachedNode> attached = new AtomicReference<>();
+    private final AtomicReference<@Nullable AdminSubject> attached = new AtomicReference<>();
 
     AdminRoutes(AdminSettings settings) {
         this.settings = settings;
         this.changes = new ChangeRoutes(settings.secret());
-        pages.everySecond(() -> Optional.ofNullable(attached.get()).ifPresent(AttachedNode::sample));
+        pages.everySecond(() -> Optional.ofNullable(attached.get()).ifPresent(AdminSubject::sample));
     }
 
     void attach(PaxosNode node) {
         detach(attached.getAndSet(AttachedNode.of(node, settings.metrics() == null)));
     }
 
-    private static void detach(@Nullable AttachedNode previous) {
+    void attach(PaxosHost<?> host) {
+        detach(attached.getAndSet(AttachedHost.of(host, settings.metrics() == null)));
+    }
+
+    private static void detach(@Nullable AdminSubject previous) {
         if (previous != null) {
-            previous.stopTimers().run();
+            previous.detach();
         }
     }
 
     @Override
     public CompletableFuture<HttpReply> answer(HttpRequest request, String client) {
-        AttachedNode current = attached.get();
+        AdminSubject current = attached.get();
         boolean reads = request.method().equals("GET") || request.method().equals("HEAD");
         if (ChangeRoutes.serves(request.path()) && !(reads && request.path().equals("/members"))) {
             return changes.answer(request, client, current).thenApply(HttpReply::allowingPost);
@@ -65,25 +70,31 @@ final class AdminRoutes implements HttpConnection.Routes {
                         .now();
     }
 
-    private CompletableFuture<HttpReply> read(String path, @Nullable AttachedNode current) {
-        PaxosNode node = current == null ? null : current.node();
+    private CompletableFuture<HttpReply> read(String path, @Nullable AdminSubject current) {
         return switch (path) {
             case "/live" ->
-                probe("live", ServerHealth.of(node), ServerHealth::live).now();
-            case "/ready" -> probes.build(() -> probe("ready", settings.health(node), ServerHealth::ready));
-            case "/admitted" -> probes.build(() -> checkAdmitted(node));
-            case "/restartable" -> probes.build(() -> checkRestartable(node));
+                probe("live", AdminSettings.ownHealth(current), ServerHealth::live)
+                        .now();
+            case "/ready" -> probes.build(() -> probe("ready", settings.health(current), ServerHealth::ready));
+            case "/admitted" -> probes.build(() -> checkAdmitted(current));
+            case "/restartable" -> probes.build(() -> checkRestartable(current));
             case "/metrics" -> render("text/plain; version=0.0.4", () -> PrometheusText.of(current, settings));
-            case "/status" -> render("application/json", () -> info(node).json() + "\n");
-            case "/info" -> render("text/plain", () -> info(node).text());
+            case "/status" -> render("application/json", () -> info(current).json() + "\n");
+            case "/info" -> render("text/plain", () -> info(current).text());
             case "/members" -> listings.begin(() -> ChangeRoutes.listMembers(current));
-            case "/" ->
-                render("text/html", () -> {
-                    ActivityHistory history = current == null ? new ActivityHistory() : current.history();
-                    return new StatusPage(fields(node), history, settings).html(Instant.now());
-                });
-            default -> HttpReply.text("404 Not Found", PATHS).now();
+            default ->
+                path.equals("/") || (current instanceof AttachedHost && GroupGrid.isPathOfRange(path))
+                        ? render("text/html", () -> page(path, current))
+                        : HttpReply.text("404 Not Found", PATHS).now();
         };
+    }
+
+    private String page(String path, @Nullable AdminSubject current) {
+        InfoFields fields = InfoFields.parse(info(current).text());
+        StatusPage page = new StatusPage(fields, current == null ? new ActivityHistory() : current.history(), settings);
+        return current instanceof AttachedHost attachedHost
+                ? page.html(new HostSections(LayoutReport.of(attachedHost.host()), fields, path), Instant.now())
+                : page.html(Instant.now());
     }
 
     private static HttpReply probe(String name, ServerHealth health, Predicate<ServerHealth> test) {
@@ -94,16 +105,14 @@ final class AdminRoutes implements HttpConnection.Routes {
     }
 
     /** Like readiness, but fails while the node awaits its vote. A disruption budget must not count such a node. */
-    private HttpReply checkAdmitted(@Nullable PaxosNode node) {
-        boolean awaitsVote = node != null && node.status().role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE;
-        List<String> obstacles = awaitsVote ? List.of("this node waits for member replace or member add") : List.of();
-        return probe("admitted", settings.health(node).with(obstacles, List.of()), ServerHealth::ready);
+    private HttpReply checkAdmitted(@Nullable AdminSubject current) {
+        List<String> obstacles = current == null ? List.of() : current.missingVotes();
+        return probe("admitted", settings.health(current).with(obstacles, List.of()), ServerHealth::ready);
     }
 
     /** Answers whether the cluster has its full fault tolerance, as far as this node can see. */
-    private HttpReply checkRestartable(@Nullable PaxosNode node) {
-        InfoFields fields =
-                InfoFields.parse(NodeFields.of(node, settings.health(node)).text());
+    private HttpReply checkRestartable(@Nullable AdminSubject current) {
+        InfoFields fields = InfoFields.parse(ownFields(current).text());
         List<String> obstacles = new ArrayList<>();
         if (!fields.isYes("ready")) {
             obstacles.add("not ready: " + fields.reasons());
@@ -118,16 +127,17 @@ final class AdminRoutes implements HttpConnection.Routes {
         return pages.build(() -> HttpReply.ok(type, body.get()));
     }
 
-    private InfoWriter info(@Nullable PaxosNode node) {
-        InfoWriter info = NodeFields.of(node, settings.health(node));
-        if (node != null) {
+    private InfoWriter ownFields(@Nullable AdminSubject current) {
+        ServerHealth health = settings.health(current);
+        return current == null ? NodeFields.of(null, health) : current.fields(health);
+    }
+
+    private InfoWriter info(@Nullable AdminSubject current) {
+        InfoWriter info = ownFields(current);
+        if (current != null) {
             settings.figures().forEach(figure -> info.field("figure_" + figure.key(), figure.value()));
         }
         return info.with(settings.fields().get());
-    }
-
-    private InfoFields fields(@Nullable PaxosNode node) {
-        return InfoFields.parse(info(node).text());
     }
 
     void close() {

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
+import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP port through which operators and their tools reach a node. Thread-safe.
+ * The HTTP port through which operators and their tools reach a node or a host. Thread-safe.
  * <pre>{@code
  * AdminServer admin = AdminServer.on("127.0.0.1", 8001).node(node).start();
  * }</pre>
@@ -43,13 +44,11 @@ public final class AdminServer implements AutoCloseable {
         return new AdminServerBuilder(Address.checked("admin", host, port, 0));
     }
 
-    static AdminServer open(Address address, AdminSettings settings, @Nullable PaxosNode node) throws IOException {
+    static AdminServer open(Address address, AdminSettings settings, Consumer<AdminRoutes> attach) throws IOException {
         InetSocketAddress resolved = address.resolveForBind();
         HttpListener listener = new HttpListener();
         AdminRoutes routes = new AdminRoutes(settings);
-        if (node != null) {
-            routes.attach(node);
-        }
+        attach.accept(routes);
         try {
             InetSocketAddress bound = listener.bind(resolved, routes);
             LOG.info("the status page is at http://{}/", new Address(address.host(), bound.getPort()));
@@ -64,6 +63,11 @@ public final class AdminServer implements AutoCloseable {
     /** Serves this node from now on. It replaces any earlier one, for example after a restart within the process. */
     public void attach(PaxosNode node) {
         routes.attach(Objects.requireNonNull(node, "node"));
+    }
+
+    /** Like {@link #attach(PaxosNode)}, for a host with groups. */
+    public void attach(PaxosHost<?> host) {
+        routes.attach(Objects.requireNonNull(host, "host"));
     }
 
     /** Returns the address on which the server listens. */

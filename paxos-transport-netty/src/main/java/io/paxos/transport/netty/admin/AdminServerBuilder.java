@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
+import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ public final class AdminServerBuilder {
     private final List<ApplicationFigure> figures = new ArrayList<>();
     private Supplier<Map<String, ?>> fields = Map::of;
     private String application = "";
-    private @Nullable PaxosNode node;
+    private Consumer<AdminRoutes> attach = routes -> {};
     private @Nullable AdminSecret secret;
     private @Nullable Supplier<String> metrics;
 
@@ -36,7 +38,15 @@ public final class AdminServerBuilder {
 
     /** Sets the node. Without one, the server reports a node that is starting, until {@link AdminServer#attach}. */
     public AdminServerBuilder node(PaxosNode started) {
-        node = Objects.requireNonNull(started, "node");
+        Objects.requireNonNull(started, "node");
+        attach = routes -> routes.attach(started);
+        return this;
+    }
+
+    /** Sets a host with groups, instead of a node. The status page then shows where each group lives. */
+    public AdminServerBuilder host(PaxosHost<?> started) {
+        Objects.requireNonNull(started, "host");
+        attach = routes -> routes.attach(started);
         return this;
     }
 
@@ -115,6 +125,6 @@ public final class AdminServerBuilder {
                 List.copyOf(figures),
                 fields,
                 metrics);
-        return AdminServer.open(address, settings, node);
+        return AdminServer.open(address, settings, attach);
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.PaxosNode;
 import io.paxos.transport.netty.admin.report.ServerHealth;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +24,13 @@ record AdminSettings(
         @Nullable Supplier<String> metrics) {
 
     /** Returns the health of the node and the application. Runs code of the application. */
-    ServerHealth health(@Nullable PaxosNode node) {
-        return ServerHealth.of(node).with(reasonsOf(obstacles), reasonsOf(warnings));
+    ServerHealth health(@Nullable AdminSubject subject) {
+        return ownHealth(subject).with(reasonsOf(obstacles), reasonsOf(warnings));
+    }
+
+    /** Returns the health without the application's checks. The subject is null while it starts. */
+    static ServerHealth ownHealth(@Nullable AdminSubject subject) {
+        return subject == null ? ServerHealth.of(null) : subject.health();
     }
 
     private static List<String> reasonsOf(List<Supplier<List<String>>> checks) {

@@ -1,20 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
+import io.paxos.Metric;
+import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.TimerMetric;
 import io.paxos.transport.netty.admin.member.MemberService;
+import io.paxos.transport.netty.admin.report.InfoWriter;
+import io.paxos.transport.netty.admin.report.NodeFields;
+import io.paxos.transport.netty.admin.report.ServerHealth;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /**
- * A node, with everything that the admin port keeps about it.
+ * A node with one log.
  *
- * @param history only the thread that renders replies uses it
  * @param stopTimers ends the measurements of {@code timers}
  */
 record AttachedNode(
-        PaxosNode node, MemberService members, ActivityHistory history, TimerHistograms timers, Runnable stopTimers) {
+        PaxosNode node, MemberService members, ActivityHistory history, TimerHistograms timers, Runnable stopTimers)
+        implements AdminSubject {
 
     /** @param needsTimers false if the application's registry measures the durations */
     static AttachedNode of(PaxosNode node, boolean needsTimers) {
@@ -24,8 +30,35 @@ record AttachedNode(
         return new AttachedNode(node, new MemberService(node, Map.of()), new ActivityHistory(), timers, stopTimers);
     }
 
-    void sample() {
+    @Override
+    public ServerHealth health() {
+        return ServerHealth.of(node);
+    }
+
+    @Override
+    public List<String> missingVotes() {
+        boolean awaitsVote = node.status().role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE;
+        return awaitsVote ? List.of("this node waits for member replace or member add") : List.of();
+    }
+
+    @Override
+    public InfoWriter fields(ServerHealth health) {
+        return NodeFields.of(node, health);
+    }
+
+    @Override
+    public List<Metric> metrics() {
+        return node.metrics().all();
+    }
+
+    @Override
+    public void sample() {
         history.sample(
                 Instant.now(), node.counts(), node.leader(), node.health().isReady());
+    }
+
+    @Override
+    public void detach() {
+        stopTimers.run();
     }
 }

@@ -38,13 +38,14 @@ final class ChangeRoutes {
         return PATHS.contains(path);
     }
 
-    CompletableFuture<HttpReply> answer(HttpRequest request, String client, @Nullable AttachedNode current) {
+    CompletableFuture<HttpReply> answer(HttpRequest request, String client, @Nullable AdminSubject subject) {
         HttpReply refusal = refusalOf(request);
         if (refusal != null) {
             return refusal.now();
         }
-        if (current == null) {
-            return replyOf(MemberReply.NOT_A_MEMBER).now();
+        if (!(subject instanceof AttachedNode current)) {
+            return replyOf(subject == null ? MemberReply.NOT_A_MEMBER : MemberReply.HAS_GROUPS)
+                    .now();
         }
         List<String> words = SPACES.splitAsStream(request.body().strip())
                 .filter(word -> !word.isEmpty())
@@ -78,10 +79,13 @@ final class ChangeRoutes {
     }
 
     /** Lists the members. Any client may do that. */
-    static CompletableFuture<HttpReply> listMembers(@Nullable AttachedNode current) {
-        CompletableFuture<Optional<MemberListing>> listing = current == null
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : current.members().list();
+    static CompletableFuture<HttpReply> listMembers(@Nullable AdminSubject subject) {
+        if (!(subject instanceof AttachedNode current)) {
+            return replyOf(subject == null ? MemberReply.NOT_A_MEMBER : MemberReply.HAS_GROUPS)
+                    .allowingPost()
+                    .now();
+        }
+        CompletableFuture<Optional<MemberListing>> listing = current.members().list();
         return listing.thenApply(found -> found.map(each -> HttpReply.text("200 OK", String.join("\n", each.lines())))
                 .orElseGet(() -> replyOf(MemberReply.NOT_A_MEMBER))
                 .allowingPost());

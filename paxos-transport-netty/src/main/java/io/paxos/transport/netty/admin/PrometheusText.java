@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,8 @@ final class PrometheusText {
     private static final Comparator<String> LABEL_ORDER =
             Comparator.<String, Boolean>comparing("le"::equals).thenComparing(Comparator.naturalOrder());
 
+    private static final Pattern NOT_IN_NAME = Pattern.compile("\\W");
+
     private final StringBuilder text = new StringBuilder();
     private final Map<String, String> nodeLabels;
 
@@ -29,7 +32,7 @@ final class PrometheusText {
     }
 
     /** @param attached null while the node starts */
-    static String of(@Nullable AttachedNode attached, AdminSettings settings) {
+    static String of(@Nullable AdminSubject attached, AdminSettings settings) {
         Supplier<String> ofApplication = settings.metrics();
         if (attached == null) {
             return ofApplication != null ? ofApplication.get() : "paxos_live 1\npaxos_ready 0\n";
@@ -47,7 +50,7 @@ final class PrometheusText {
         if (ofApplication != null) {
             return out.text + ofApplication.get();
         }
-        out.writeMetrics(node.metrics().all());
+        out.writeMetrics(attached.metrics());
         for (TimerMetric timer : TimerMetric.values()) {
             out.writeHistogram(timer, attached.timers());
         }
@@ -68,7 +71,7 @@ final class PrometheusText {
     }
 
     private static String nameOf(Metric metric) {
-        String name = metric.name().replaceAll("\\W", "_");
+        String name = NOT_IN_NAME.matcher(metric.name()).replaceAll("_");
         String suffix = metric.isCounter() ? "total" : metric.unit();
         return name.endsWith(suffix) ? name : name + "_" + suffix;
     }

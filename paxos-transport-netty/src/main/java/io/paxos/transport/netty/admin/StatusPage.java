@@ -37,6 +37,20 @@ final class StatusPage {
     }
 
     String html(Instant now) {
+        return html(escape(info.role()), sections(now), now);
+    }
+
+    /** Writes the page of a host. */
+    String html(HostSections host, Instant now) {
+        String sections = host.html()
+                + section("wide", "Throughput", ThroughputChart.html(history.points(), "groups of this host"))
+                + section("narrow", "Writes through this host, last minute", writeStatistics())
+                + applicationSection()
+                + host.addresses();
+        return html("host", sections, now);
+    }
+
+    private String html(String role, String sections, Instant now) {
         return """
                 <!doctype html>
                 <html lang=en><meta charset=utf-8><meta http-equiv=refresh content=5>
@@ -50,9 +64,9 @@ final class StatusPage {
                 """.formatted(
                         text("node"),
                         text("cluster"),
-                        escape(info.role()),
+                        role,
                         STYLE,
-                        sections(now),
+                        sections,
                         settings.application().isEmpty() ? "" : escape(settings.application()) + " · ",
                         formatDuration(info.number("uptime_in_seconds").orElse(0)),
                         TIME.format(now));
@@ -62,11 +76,15 @@ final class StatusPage {
         return banner()
                 + tiles()
                 + section("full", "Members", members())
-                + section("wide", "Throughput", ThroughputChart.html(history.points()))
+                + section("wide", "Throughput", ThroughputChart.html(history.points(), "whole cluster"))
                 + section("narrow", "Leader changes", leaderChanges(now))
                 + section("half", "Writes through this node, last minute", writeStatistics())
                 + section("half", "Log and storage", storage())
-                + (settings.figures().isEmpty() ? "" : section("full", "Application", figures()));
+                + applicationSection();
+    }
+
+    private String applicationSection() {
+        return settings.figures().isEmpty() ? "" : section("full", "Application", figures());
     }
 
     private String banner() {
@@ -85,7 +103,7 @@ final class StatusPage {
                 : banner("warn", "Ready, with warnings", problems);
     }
 
-    private static String banner(String style, String title, List<String> details) {
+    static String banner(String style, String title, List<String> details) {
         return "<div class=\"banner full " + style + "\"><b>" + title + "</b> <span>"
                 + escape(String.join("; ", details)) + "</span></div>\n";
     }
@@ -198,11 +216,11 @@ final class StatusPage {
         return formatScaled(field, 1, "%,.3f").replaceFirst("\\.?0+$", "");
     }
 
-    private static String section(String style, String title, String content) {
+    static String section(String style, String title, String content) {
         return "<section class=" + style + "><h2>" + title + "</h2>" + content + "</section>\n";
     }
 
-    private static String tile(String title, String value, String note) {
+    static String tile(String title, String value, String note) {
         return section("tile", title, "<b>" + value + "</b><p class=note>" + note + "</p>");
     }
 
@@ -232,7 +250,7 @@ final class StatusPage {
         return time.toMinutes() >= 2 ? time.toMinutes() + " min" : seconds + " s";
     }
 
-    private static String escape(String text) {
+    static String escape(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")

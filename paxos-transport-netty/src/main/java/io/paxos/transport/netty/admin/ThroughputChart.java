@@ -10,7 +10,8 @@ import java.util.StringJoiner;
 final class ThroughputChart {
     private ThroughputChart() {}
 
-    static String html(List<ActivityPoint> points) {
+    /** @param scope names the writes that the points count */
+    static String html(List<ActivityPoint> points, String scope) {
         if (points.size() < 2) {
             return "<p class=note>No measurements yet.</p>";
         }
@@ -43,9 +44,9 @@ final class ThroughputChart {
                 <path class=outage d="%s"/><path class=grid d="M0,0H100M0,50H100M0,100H100"/>
                 <polygon points="%.2f,100 %s 100,100"/><polyline points="%s"/><path class=election d="%s"/></svg>
                 <div class=x><span>%d min ago</span><span>now</span></div></div>
-                <p class="note legend"><span><i class=rate></i>writes per second, whole cluster</span>
+                <p class="note legend"><span><i class=rate></i>writes per second, %s</span>
                 <span><i class=election></i>election</span> <span><i class=outage></i>not ready</span></p>
-                """, top, top / 2, notReady, firstX, line, line, elections, minutes);
+                """, top, top / 2, notReady, firstX, line, line, elections, minutes, scope);
     }
 
     /** Returns a round, even number that is at least the given value. */

@@ -12,6 +12,10 @@ public record MemberReply(Kind kind, String text) {
     public static final MemberReply NOT_A_MEMBER =
             new MemberReply(Kind.UNAVAILABLE, "TRYAGAIN this node belongs to no cluster yet; ask a current member");
 
+    /** The answer of a host to a request that only a cluster with one log supports. */
+    public static final MemberReply HAS_GROUPS =
+            new MemberReply(Kind.REFUSED, "ERR INVALID this cluster has groups; use the commands host and group");
+
     static final MemberReply REMOVED =
             new MemberReply(Kind.UNAVAILABLE, "CLOSING this node was removed from the cluster; ask a current member");
 

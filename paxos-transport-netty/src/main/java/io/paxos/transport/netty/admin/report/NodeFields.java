@@ -41,11 +41,16 @@ public final class NodeFields {
      * @param node null while the node starts
      */
     public static InfoWriter of(@Nullable PaxosNode node, ServerHealth health) {
-        InfoWriter page = new InfoWriter();
         if (node == null) {
+            InfoWriter page = new InfoWriter();
             writePaxos(page, null, health);
             return page;
         }
+        return of(node, health, node.counts(), node.metrics().figures());
+    }
+
+    static InfoWriter of(PaxosNode node, ServerHealth health, NodeCounts counts, List<Metric> figures) {
+        InfoWriter page = new InfoWriter();
         NodeStatus status = node.status();
         NodeConfiguration configuration = node.configuration();
         page.field("cluster", node.cluster());
@@ -54,7 +59,7 @@ public final class NodeFields {
                 "uptime_in_seconds",
                 TimeUnit.NANOSECONDS.toSeconds(node.counts().uptimeNanos()));
         writePaxos(page, status, health);
-        writeCounts(page, node);
+        writeCounts(page, counts, figures);
         writeMembers(page, status);
         writeSnapshots(page, status);
         writeDisk(page, node, status);
@@ -112,14 +117,18 @@ public final class NodeFields {
 
     /** Writes the totals and the figures of the last minute. */
     public static void writeCounts(InfoWriter page, PaxosNode runningNode) {
-        NodeCounts counts = runningNode.counts();
+        writeCounts(page, runningNode.counts(), runningNode.metrics().figures());
+    }
+
+    /** Like {@link #writeCounts(InfoWriter, PaxosNode)}, with the values of a node or of a host. */
+    public static void writeCounts(InfoWriter page, NodeCounts counts, List<Metric> figures) {
         page.section("Counts");
         page.field("elections", counts.elections());
         page.field("commands_done", counts.commandsDone());
         page.field("commands_refused", counts.commandsRefused());
         page.field("commands_unknown", counts.commandsUnknown());
         page.field("commands_applied", counts.commandsApplied());
-        for (Metric figure : runningNode.metrics().figures()) {
+        for (Metric figure : figures) {
             page.field(
                     figure.key().substring("paxos.".length()).replace('.', '_'),
                     Optional.of(figure.value()).filter(Double::isFinite).map(value -> BigDecimal.valueOf(value)

@@ -19,7 +19,11 @@ public record ServerHealth(boolean live, boolean ready, List<String> reasons) {
         if (node == null) {
             return new ServerHealth(true, false, List.of("this node is reading its snapshot and log"));
         }
-        NodeHealth health = node.health();
+        return from(node.health());
+    }
+
+    /** Returns the health of a started node or host. */
+    public static ServerHealth from(NodeHealth health) {
         return new ServerHealth(health.isLive(), health.isReady(), health.reasons());
     }
 

@@ -62,6 +62,7 @@ public record Voters(InfoFields node) {
         if (node.reasons().contains(CERTIFICATE_REJECTED)) {
             obstacles.add(self + " has rejected its TLS files, and a restart would use them: correct the files");
         }
+        obstacles.addAll(HostFields.restartObstacles(node));
         for (String id : all()) {
             if (id.equals(self) || !isRelevant.test(id)) {
                 continue;
@@ -75,7 +76,7 @@ public record Voters(InfoFields node) {
         return obstacles;
     }
 
-    private static String describeLostVote(String id) {
-        return id + " has no vote: run `member replace " + id + "`";
+    private String describeLostVote(String id) {
+        return id + " has no vote: run `" + (node.has("groups") ? "host" : "member") + " replace " + id + "`";
     }
 }

@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Metric.flag;
+import static io.paxos.Metric.gauge;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The gauges and counters of a {@link PaxosHost}. They have the names of {@link NodeMetrics}, and those of a replica
+ * have the tag {@code group}. Durations, the network and the figures of the last minute are measured per host.
+ * Thread-safe.
+ */
+public final class HostMetrics {
+    private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
+    private static final long FIGURES_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long SAMPLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The metrics that the node of group 0 supplies for the whole host. */
+    private static final Pattern SHARED = Pattern.compile("paxos\\.(disk\\.free|member\\.reachable|certificate\\..*"
+            + "|frames\\..*|transport\\..*|consensus\\..*|proposal\\..*|throughput\\..*|availability\\..*)");
+
+    /** The metrics that describe the host instead of a node. */
+    private static final Set<String> REPLACED = Set.of("paxos.live", "paxos.ready");
+
+    private final HostRuntime<?> runtime;
+    private final List<Metric> ofHost;
+    private final HostCounts counts;
+    private final RecentFigures recent;
+    private final ReplicaMetrics placement;
+    private final Map<PaxosNode, ReplicaMetrics> replicas = new ConcurrentHashMap<>();
+    private final CopyOnWriteArrayList<NodeTimings> observers = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean isSampling = new AtomicBoolean();
+
+    // Only the core of group 0 uses these fields.
+    private long figuresNanos;
+    private long sampleNanos;
+
+    private HostMetrics(PaxosHost<?> host, HostRuntime<?> runtime) {
+        this.runtime = runtime;
+        this.counts = new HostCounts(runtime.placementNode);
+        this.recent = new RecentFigures(counts::total);
+        this.placement = new ReplicaMetrics(0, runtime.placementNode);
+        this.ofHost = List.of(
+                flag("paxos.live", "1 if the node runs", () -> runtime.end() == null),
+                flag("paxos.ready", "1 if a command is likely to succeed", () -> host.health()
+                        .isReady()),
+                gauge("paxos.groups.hosted", "Replicas that run on this host", () -> host.groups()
+                        .size()),
+                gauge("paxos.groups.led", "Groups that this host leads", () -> (double) host.groups().stream()
+                        .filter(group -> group.node().leader().equals(Optional.of(host.node())))
+                        .count()),
+                gauge("paxos.groups.failed", "Replicas that have failed on this host", () -> host.failedGroups()
+                        .size()),
+                gauge(
+                        "paxos.groups.moving",
+                        "Groups of the whole cluster that are moving",
+                        () -> (double) host.layout().groups().stream()
+                                .filter(group -> group.state() == GroupLayout.State.MOVING)
+                                .count()));
+    }
+
+    static HostMetrics start(PaxosHost<?> host, HostRuntime<?> runtime) {
+        HostMetrics metrics = new HostMetrics(host, runtime);
+        runtime.startListener = metrics::add;
+        runtime.groups().forEach(metrics::add);
+        var unused = runtime.placementNode.observe(new NodeTimings() {
+            @Override
+            public void sampled(NodeCounts ofPlacement) {
+                metrics.onTick(ofPlacement.uptimeNanos());
+            }
+        });
+        return metrics;
+    }
+
+    private void add(HostedGroup<?> group) {
+        PaxosNode node = group.node();
+        if (replicas.putIfAbsent(node, new ReplicaMetrics(group.number(), node)) == null) {
+            counts.add(node);
+            var unused = node.observe(new ReplicaTimings());
+            node.runtime().runAtEnd(() -> {
+                replicas.remove(node);
+                counts.retire(node);
+            });
+        }
+    }
+
+    /** Returns all gauges and counters. The list changes with the replicas, their members and their holds. */
+    public List<Metric> all() {
+        List<Metric> all = new ArrayList<>(ofHost);
+        Listing ofPlacement = placement.listing();
+        all.addAll(ofPlacement.shared);
+        all.addAll(ofPlacement.tagged);
+        for (HostedGroup<?> group : runtime.groups()) {
+            ReplicaMetrics replica = replicas.get(group.node());
+            if (replica != null) {
+                all.addAll(replica.listing().tagged);
+            }
+        }
+        return Collections.unmodifiableList(all);
+    }
+
+    /** Returns {@link NodeMetrics#figures} for the commands that were submitted through any replica of this host. */
+    public List<Metric> figures() {
+        return placement.source.figures();
+    }
+
+    /** Returns the sums over all replicas, including those that have ended. Group 0 does not count. */
+    public NodeCounts counts() {
+        return counts.total();
+    }
+
+    /**
+     * Passes the measurements of all replicas to the observer, as {@link PaxosNode#observe} does. The observer receives
+     * {@link #counts} about once a second, on a thread that serves no commands.
+     *
+     * @return an action that removes the observer
+     */
+    public Runnable observe(NodeTimings timings) {
+        observers.add(Objects.requireNonNull(timings, "timings"));
+        return () -> observers.remove(timings);
+    }
+
+    private void onTick(long nowNanos) {
+        if (nowNanos - figuresNanos >= FIGURES_INTERVAL_NANOS) {
+            figuresNanos = nowNanos;
+            recent.onStatus();
+        }
+        if (nowNanos - sampleNanos >= SAMPLE_INTERVAL_NANOS && !observers.isEmpty() && !isSampling.getAndSet(true)) {
+            sampleNanos = nowNanos;
+            try {
+                var unused = runtime.runInBackground(this::sample);
+            } catch (RejectedExecutionException ignored) {
+                // The host is stopping.
+            }
+        }
+    }
+
+    private NodeCounts sample() {
+        NodeCounts total = counts.total();
+        report(observer -> observer.sampled(total));
+        isSampling.set(false);
+        return total;
+    }
+
+    private void report(Consumer<NodeTimings> measurement) {
+        for (NodeTimings observer : observers) {
+            try {
+                measurement.accept(observer);
+            } catch (RuntimeException | AssertionError | LinkageError thrown) {
+                if (observers.remove(observer)) {
+                    LOG.warn(
+                            "{}: a timing observer failed and was removed: {}",
+                            runtime.configuration.node,
+                            thrown.toString(),
+                            thrown);
+                }
+            }
+        }
+    }
+
+    /** The metrics of a node, split into those of the host and those with the tag {@code group}. */
+    private record Listing(List<Metric> source, List<Metric> shared, List<Metric> tagged) {}
+
+    /** Selects and tags the metrics of one replica. It repeats that only after they have changed. */
+    private final class ReplicaMetrics {
+        private final int group;
+        private final PaxosNode node;
+        private final NodeMetrics source;
+        private volatile Listing listing = new Listing(List.of(), List.of(), List.of());
+
+        ReplicaMetrics(int group, PaxosNode node) {
+            this.group = group;
+            this.node = node;
+            this.source = new NodeMetrics(node, recent, counts::total);
+        }
+
+        Listing listing() {
+            List<Metric> current = source.all();
+            Listing known = listing;
+            if (known.source.equals(current)) {
+                return known;
+            }
+            List<Metric> shared = new ArrayList<>();
+            List<Metric> tagged = new ArrayList<>();
+            tagged.add(flag("paxos.group.ready", "1 if the replica serves commands", () -> node.status()
+                            .isReady())
+                    .withTag("group", group));
+            for (Metric metric : current) {
+                if (SHARED.matcher(metric.name()).matches()) {
+                    shared.add(metric);
+                } else if (!REPLACED.contains(metric.name())) {
+                    tagged.add(metric.withTag("group", group));
+                }
+            }
+            Listing next = new Listing(current, shared, tagged);
+            listing = next;
+            return next;
+        }
+    }
+
+    /** Forwards the measurements of one replica. */
+    private final class ReplicaTimings implements NodeTimings {
+        @Override
+        public void forced(long nanos, long bytes) {
+            report(observer -> observer.forced(nanos, bytes));
+        }
+
+        @Override
+        public void chosen(long nanos, int commands) {
+            report(observer -> observer.chosen(nanos, commands));
+        }
+
+        @Override
+        public void applied(long nanos, int commands) {
+            report(observer -> observer.applied(nanos, commands));
+        }
+
+        @Override
+        public void snapshotWritten(long nanos, long bytes) {
+            report(observer -> observer.snapshotWritten(nanos, bytes));
+        }
+
+        @Override
+        public void answered(long nanos, int commands) {
+            recent.answered(counts.uptimeNanos(), nanos, commands);
+            report(observer -> observer.answered(nanos, commands));
+        }
+    }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Eventually.eventually;
+import static io.paxos.TestHosts.TIMEOUT;
+import static io.paxos.TestHosts.nodes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.paxos.micrometer.PaxosMetrics;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HostMetricsTest {
+    @TempDir
+    Path home;
+
+    @Test
+    void seriesFollowTheReplicasAndTheTotalsOfTheHostNeverDecrease() throws Exception {
+        try (TestHosts hosts = new TestHosts(home, 4, 2).startAll()) {
+            PaxosHost<?> host = hosts.host(1);
+            host.moveGroup(1, nodes(1, 2, 3), TIMEOUT).join();
+            host.moveGroup(2, nodes(2, 3, 1), TIMEOUT).join();
+            hosts.awaitSettled(1);
+            MeterRegistry registry = new SimpleMeterRegistry();
+            PaxosMetrics binder = new PaxosMetrics(host);
+            binder.bindTo(registry);
+            eventually(
+                    "n1 leads group 1 only",
+                    () -> value(host, "paxos.leader.1") == 1
+                            && value(host, "paxos.groups.led") == 1
+                            && value(host, "paxos.group.ready.2") == 1);
+
+            for (int group : List.of(1, 1, 2)) {
+                host.group(group).orElseThrow().node().submitAndWait(TestHosts.INCREMENT, TIMEOUT);
+            }
+            eventually("the commands are counted", () -> host.metrics().counts().commandsDone() == 3);
+            assertEquals(
+                    2,
+                    registry.get("paxos.commands")
+                            .tags("group", "1", "outcome", "done")
+                            .functionCounter()
+                            .count());
+            assertEquals(1, value(host, "paxos.commands.2.done"));
+            assertEquals(2, registry.get("paxos.groups.hosted").gauge().value());
+            assertEquals(1, registry.get("paxos.journal.force").timers().size());
+            eventually(
+                    "the host has measured its replicas",
+                    () -> registry.get("paxos.apply").timer().count() >= 3
+                            && value(host, "paxos.consensus.latency.ms.p50") > 0);
+            assertEachNameHasOneSetOfTags(host.metrics().all());
+
+            host.moveGroup(1, nodes(4, 2, 3), TIMEOUT).join();
+            eventually("the meters of group 1 disappear", () -> registry.getMeters().stream()
+                    .noneMatch(meter -> "1".equals(meter.getId().getTag("group"))));
+            assertEquals(1, value(host, "paxos.groups.hosted"));
+            assertEquals(3, host.metrics().counts().commandsDone());
+
+            hosts.awaitSettled(1);
+            host.moveGroup(1, nodes(1, 2, 3), TIMEOUT).join();
+            eventually(
+                    "the meters read the new replica",
+                    () -> registry.find("paxos.leader").tag("group", "1").gauges().stream()
+                            .anyMatch(gauge -> gauge.value() == 1));
+
+            var unused = host.group(2).orElseThrow().node().submit(TestHosts.THROW);
+            eventually("group 2 fails", () -> value(host, "paxos.groups.failed") == 1);
+            assertEquals(1, value(host, "paxos.ready"));
+
+            binder.close();
+            assertEquals(List.of(), registry.getMeters());
+        }
+    }
+
+    /** Prometheus registries reject anything else. */
+    private static void assertEachNameHasOneSetOfTags(List<Metric> metrics) {
+        Map<String, Set<String>> tagsByName = new HashMap<>();
+        for (Metric metric : metrics) {
+            Set<String> tags = metric.tags().keySet();
+            assertEquals(tagsByName.computeIfAbsent(metric.name(), name -> tags), tags, metric.name());
+        }
+        assertEquals(
+                metrics.size(), metrics.stream().map(Metric::key).distinct().count());
+    }
+
+    private static double value(PaxosHost<?> host, String key) {
+        return host.metrics().all().stream()
+                .filter(metric -> metric.key().equals(key))
+                .mapToDouble(Metric::value)
+                .findFirst()
+                .orElse(Double.NaN);
+    }
+}

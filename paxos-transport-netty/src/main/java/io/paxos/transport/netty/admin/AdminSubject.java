@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin;
+
+import io.paxos.Metric;
+import io.paxos.PaxosNode;
+import io.paxos.transport.netty.admin.report.InfoWriter;
+import io.paxos.transport.netty.admin.report.ServerHealth;
+import java.util.List;
+
+/** A node or a host, with everything that the admin port keeps about it. */
+sealed interface AdminSubject permits AttachedNode, AttachedHost {
+    /** Returns the node itself, or the node of group 0. */
+    PaxosNode node();
+
+    /** Determines the health without waiting. */
+    ServerHealth health();
+
+    /** Returns why a disruption budget must not count this server, although it may be ready. */
+    List<String> missingVotes();
+
+    InfoWriter fields(ServerHealth health);
+
+    List<Metric> metrics();
+
+    TimerHistograms timers();
+
+    /** Only the thread that renders replies uses the history. */
+    ActivityHistory history();
+
+    /** Adds the last second to the history. */
+    void sample();
+
+    /** Ends the measurements. */
+    void detach();
+}

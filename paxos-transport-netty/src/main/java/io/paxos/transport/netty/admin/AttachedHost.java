@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin;
+
+import io.paxos.HostMetrics;
+import io.paxos.Metric;
+import io.paxos.NodeStatus;
+import io.paxos.PaxosHost;
+import io.paxos.PaxosNode;
+import io.paxos.TimerMetric;
+import io.paxos.transport.netty.admin.report.HostFields;
+import io.paxos.transport.netty.admin.report.InfoWriter;
+import io.paxos.transport.netty.admin.report.ServerHealth;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A host with groups.
+ *
+ * @param stopTimers ends the measurements of {@code timers}
+ */
+record AttachedHost(PaxosHost<?> host, ActivityHistory history, TimerHistograms timers, Runnable stopTimers)
+        implements AdminSubject {
+
+    /** @param needsTimers false if the application's registry measures the durations */
+    static AttachedHost of(PaxosHost<?> host, boolean needsTimers) {
+        HostMetrics metrics = host.metrics();
+        TimerHistograms timers = new TimerHistograms();
+        Runnable stopTimers = needsTimers ? metrics.observe(TimerMetric.observer(timers::record)) : () -> {};
+        return new AttachedHost(host, new ActivityHistory(), timers, stopTimers);
+    }
+
+    @Override
+    public PaxosNode node() {
+        return host.placementNode();
+    }
+
+    @Override
+    public ServerHealth health() {
+        return ServerHealth.from(host.health());
+    }
+
+    /** A replica can lack its vote before the layout shows it, so the replicas are asked too. */
+    @Override
+    public List<String> missingVotes() {
+        boolean awaitsVote = lacksVote(node())
+                || host.layout().groups().stream()
+                        .filter(group -> group.voters().contains(host.node()))
+                        .anyMatch(group -> group.lostVotes().contains(host.node())
+                                || host.group(group.number())
+                                        .filter(local -> lacksVote(local.node()))
+                                        .isPresent());
+        return awaitsVote ? List.of("this host waits for host replace or host add") : List.of();
+    }
+
+    private static boolean lacksVote(PaxosNode replica) {
+        return replica.status().role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE;
+    }
+
+    @Override
+    public InfoWriter fields(ServerHealth health) {
+        return HostFields.of(host, health);
+    }
+
+    @Override
+    public List<Metric> metrics() {
+        return host.metrics().all();
+    }
+
+    @Override
+    public void sample() {
+        history.sample(
+                Instant.now(),
+                host.metrics().counts(),
+                Optional.empty(),
+                host.health().isReady());
+    }
+
+    @Override
+    public void detach() {
+        stopTimers.run();
+    }
+}
