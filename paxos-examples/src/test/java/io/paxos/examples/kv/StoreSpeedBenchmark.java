@@ -19,8 +19,8 @@ final class StoreSpeedBenchmark {
     private static final int WARM_UP_ROUNDS = 2;
     private static final int ROUNDS = 5;
 
-    /** Writes 32 MiB, so that each store flushes about twice. */
-    private static final int COUNTED_SETS = 8_192;
+    /** Writes 20 MiB, so that each store flushes once. */
+    private static final int COUNTED_SETS = 5_120;
 
     /** The column of flush requests in the statistics of a block device. */
     private static final int FLUSHES_COLUMN = 15;
