@@ -4,6 +4,7 @@ package io.paxos.session;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -13,23 +14,37 @@ import java.util.Map;
 public final class SessionCensus {
     private final Map<SessionId, SessionUser> userBySession = new HashMap<>();
     private final Map<SessionUser, Integer> countByUser = new HashMap<>();
+    private List<SessionCensus> parts = List.of();
 
     /** Creates a census without sessions. */
     public SessionCensus() {}
 
+    /** Returns a view that counts the sessions of several logs together. Only a single log knows {@link #isForeign}. */
+    public static SessionCensus sumOf(List<SessionCensus> parts) {
+        SessionCensus sum = new SessionCensus();
+        sum.parts = List.copyOf(parts);
+        return sum;
+    }
+
     /** Returns the number of sessions of all users. */
     public synchronized int size() {
-        return userBySession.size();
+        return parts.isEmpty()
+                ? userBySession.size()
+                : parts.stream().mapToInt(SessionCensus::size).sum();
     }
 
     /** Returns the number of the user's sessions. */
     public synchronized int count(SessionUser user) {
-        return countByUser.getOrDefault(user, 0);
+        return parts.isEmpty()
+                ? countByUser.getOrDefault(user, 0)
+                : parts.stream().mapToInt(part -> part.count(user)).sum();
     }
 
     /** Returns whether the user has a session with this {@linkplain SessionUser#idInLog id in the log}. */
     public synchronized boolean contains(SessionUser user, SessionId session) {
-        return user.equals(userBySession.get(session));
+        return parts.isEmpty()
+                ? user.equals(userBySession.get(session))
+                : parts.stream().anyMatch(part -> part.contains(user, session));
     }
 
     /** Returns whether another user has a session with this id. A client can search for such a collision. */

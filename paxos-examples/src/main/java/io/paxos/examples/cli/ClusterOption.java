@@ -61,7 +61,7 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
     public ClusterOption {
         addresses = new TreeMap<>(addresses);
         learners = new TreeSet<>(learners);
-        requireSize(addresses.size() - learners.size(), learners.size(), Membership.VOTERS_MAX);
+        requireSize(addresses.size() - learners.size(), learners.size(), Membership.MEMBERS_MAX);
         if (addresses.values().stream().distinct().count() < addresses.size()) {
             throw new IllegalArgumentException("cluster: two members have the same address in " + addresses);
         }
@@ -73,6 +73,13 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
      * @throws IllegalArgumentException with a message that quotes the invalid part
      */
     public static ClusterOption parse(String text) {
+        ClusterOption parsed = parseHosts(text);
+        parsed.requireSizeOfOneLog(false);
+        return parsed;
+    }
+
+    /** Like {@link #parse}, but allows as many entries as a cluster with groups has hosts. */
+    public static ClusterOption parseHosts(String text) {
         Map<NodeId, Address> addresses = new TreeMap<>();
         AddressList.parseByNode("cluster", text)
                 .forEach((id, address) -> addresses.put(id, new Address(address.host(), address.port())));
@@ -98,9 +105,9 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
         return new ClusterOption(all, added.addresses.keySet());
     }
 
-    /** Checks the limits of a new cluster. Membership changes may exceed them. */
-    public void requireFoundingSize() {
-        requireSize(voters().size(), learners.size(), MEMBERS_MAX);
+    /** Checks the limits of a cluster with one log. Membership changes may exceed those of its founding. */
+    public void requireSizeOfOneLog(boolean founding) {
+        requireSize(voters().size(), learners.size(), founding ? MEMBERS_MAX : Membership.VOTERS_MAX);
     }
 
     private static void requireSize(int voters, int learners, int max) {

@@ -13,11 +13,15 @@ final class ClientLimit {
     /** Descriptors reserved for the JVM, the log, snapshots, member connections, and clients that are being refused. */
     private static final int RESERVED_MIN = 112;
 
+    /** Further descriptors for each replica of a host: its log, its snapshots and its store. */
+    private static final int RESERVED_PER_REPLICA = 32;
+
     private ClientLimit() {}
 
     /** Returns the maximum number of clients for this process. */
-    static int ofThisProcess() {
-        int clients = of(OpenFiles.limit());
+    static int ofThisProcess(int hostedReplicas) {
+        long files = OpenFiles.limit();
+        int clients = of(Math.max(files / 8, files - (long) RESERVED_PER_REPLICA * hostedReplicas));
         if (clients < KvListener.CLIENTS_MAX) {
             LOG.warn("the limit of open files allows only {} Redis clients; raise it with ulimit -n", clients);
         }

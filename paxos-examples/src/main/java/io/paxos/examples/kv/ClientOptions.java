@@ -66,6 +66,11 @@ final class ClientOptions {
         return !repliesOff;
     }
 
+    /** Encodes a text of several lines in the client's protocol. */
+    byte[] encodeText(String text) {
+        return resp3 ? RespReply.verbatim(text) : RespReply.bulk(text);
+    }
+
     /** Encodes alternating keys and values in the client's protocol. */
     byte[] encodeMap(List<byte[]> keysAndValues) {
         return resp3 ? RespReply.map(keysAndValues) : RespReply.array(keysAndValues);

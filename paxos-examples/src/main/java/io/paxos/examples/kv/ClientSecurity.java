@@ -2,9 +2,10 @@
 package io.paxos.examples.kv;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.paxos.ClientGateway;
+import io.paxos.EndpointStatus;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.model.NodeId;
+import io.paxos.session.SessionCensus;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
@@ -18,6 +19,8 @@ import java.io.IOException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,10 +79,10 @@ final class ClientSecurity implements AutoCloseable {
 
     /** Returns the limit of each user's sessions for {@code ONCE}, or null if the server has no users. */
     @Nullable
-    SessionQuota newQuota(ClientGateway node) {
+    SessionQuota newQuota(Supplier<SessionCensus> census) {
         return users == null
                 ? null
-                : new SessionQuota(node::sessionCensus, userSessionsMax, OnceSessions.SESSIONS_MAX, System::nanoTime);
+                : new SessionQuota(census, userSessionsMax, OnceSessions.SESSIONS_MAX, System::nanoTime);
     }
 
     /** @throws IOException if the TLS files have become unusable since the server began to start */
@@ -99,14 +102,14 @@ final class ClientSecurity implements AutoCloseable {
 
     /** Begins to reload the files, and adds their problems to the node's health. */
     @SuppressWarnings("FutureReturnValueIgnored") // reload logs its failures, and close cancels it
-    void start(ClientGateway node, KvListener listener, @Nullable NettyClientEndpoint endpoint) {
+    void start(Consumer<EndpointStatus> health, KvListener listener, @Nullable NettyClientEndpoint endpoint) {
         if (redisTls != null) {
             redisTls.start();
-            node.register(redisTls);
+            health.accept(redisTls);
         }
         if (users != null) {
             users.report();
-            node.register(users);
+            health.accept(users);
             reloads.scheduleWithFixedDelay(
                     () -> reload(users, listener, endpoint), 0, USERS_RELOAD_MILLIS, TimeUnit.MILLISECONDS);
         }

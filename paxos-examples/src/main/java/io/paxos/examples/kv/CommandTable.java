@@ -5,6 +5,7 @@ import static io.paxos.examples.kv.OptionParser.keyword;
 import static io.paxos.examples.kv.OptionParser.text;
 
 import io.paxos.ReadLevel;
+import io.paxos.examples.kv.CommandDefinition.ActionParser;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.OptionParser.TimeFormat;
 import io.paxos.examples.kv.resp.Decimal;
@@ -91,24 +92,6 @@ final class CommandTable {
         }
     }
 
-    /**
-     * The definition of one command. The argument counts exclude the command's name.
-     *
-     * @param layout one character per argument: {@code k} for a key, {@code v} for a value and {@code -} for anything
-     *     else; a final {@code *} repeats the layout
-     */
-    private record Entry(int argumentsMin, int argumentsMax, String layout, ActionParser parser) {
-
-        char kindOf(int argument) {
-            int index = layout.endsWith("*") ? argument % (layout.length() - 1) : argument;
-            return index < layout.length() ? layout.charAt(index) : '-';
-        }
-    }
-
-    private interface ActionParser {
-        Action parse(List<byte[]> arguments) throws InvalidArgumentException;
-    }
-
     private interface CommandParser {
         KvCommand parse(List<byte[]> arguments) throws InvalidArgumentException;
     }
@@ -122,7 +105,7 @@ final class CommandTable {
     private static final Action ONCE_NEEDS_A_WRITE =
             new Action.Reject("ERR ONCE takes one command that writes, such as SET or INCR");
 
-    private final Map<String, Entry> entries = new LinkedHashMap<>();
+    private final Map<String, CommandDefinition> entries = new LinkedHashMap<>();
     private final int valueBytesMax;
 
     /**
@@ -141,7 +124,7 @@ final class CommandTable {
         }
         ActionParser watch =
                 a -> new Action.Watch(new KvCommand(Operation.WATCH, a), new AtomicLong(WatchedKeys.NO_TICKET));
-        entries.put("WATCH", new Entry(1, UNLIMITED, "k*", watch));
+        entries.put("WATCH", new CommandDefinition(1, UNLIMITED, "k*", watch));
         define("ONCE", 3, UNLIMITED, this::parseOnce);
         define("PING", 0, UNLIMITED, CommandTable::parsePing);
         define("ECHO", 1, 1, a -> immediateReply(RespReply.bulk(a.get(0))));
@@ -152,7 +135,7 @@ final class CommandTable {
         define("HELLO", 0, UNLIMITED, a -> new Action.Local(client -> handshake.answerHello(texts(a), client)));
         define("CLIENT", 1, UNLIMITED, a -> handshake.parseClient(texts(a)));
         define("CONFIG", 1, UNLIMITED, a -> handshake.parseConfig(texts(a)));
-        define("COMMAND", 0, UNLIMITED, a -> handshake.parseCommand(texts(a), entries.size()));
+        define("COMMAND", 0, UNLIMITED, a -> handshake.parseCommand(texts(a), entries));
         define("INFO", 0, UNLIMITED, a -> new Action.Describe(handshake::info));
         define("READONLY", 0, 2, CommandTable::parseReadOnly);
         define("READWRITE", 0, 0, a -> new Action.SetReadLevel(ReadLevel.LINEARIZABLE));
@@ -160,6 +143,10 @@ final class CommandTable {
         define("FAILOVER", 0, 2, CommandTable::parseFailover);
         define("BGSAVE", 0, UNLIMITED, a -> parseBgsave(a, saves));
         define("LASTSAVE", 0, 0, a -> new Action.Describe(client -> saves.answerLastsave()));
+        handshake.cluster().ifPresent(cluster -> {
+            define("CLUSTER", 1, UNLIMITED, cluster::parse);
+            define("ASKING", 0, 0, a -> immediateReply(OK)); // without effect, because a slot never changes its group
+        });
     }
 
     private void defineStringCommands() {
@@ -202,7 +189,7 @@ final class CommandTable {
     }
 
     private void define(String name, int argumentsMin, int argumentsMax, ActionParser parser) {
-        entries.put(name, new Entry(argumentsMin, argumentsMax, "", parser));
+        entries.put(name, new CommandDefinition(argumentsMin, argumentsMax, "", parser));
     }
 
     private void define(String name, int argumentsMin, int argumentsMax, String layout, Operation operation) {
@@ -210,7 +197,7 @@ final class CommandTable {
     }
 
     private void define(String name, int argumentsMin, int argumentsMax, String layout, CommandParser commandParser) {
-        entries.put(name, new Entry(argumentsMin, argumentsMax, layout, arguments -> {
+        entries.put(name, new CommandDefinition(argumentsMin, argumentsMax, layout, arguments -> {
             KvCommand command = commandParser.parse(arguments);
             return command.operation().isRead() ? new Action.Read(command) : new Action.Submit(command);
         }));
@@ -229,13 +216,13 @@ final class CommandTable {
     Action interpret(List<byte[]> call) {
         String name = keyword(call.get(0));
         List<byte[]> arguments = call.subList(1, call.size());
-        Entry entry = entries.get(name);
+        CommandDefinition entry = entries.get(name);
         if (entry == null) {
             return isHttp(name)
                     ? new Action.Answer(RespReply.error("ERR this is not an HTTP server"), true)
                     : new Action.Reject(unknownCommandError(call));
         }
-        if (arguments.size() < entry.argumentsMin || arguments.size() > entry.argumentsMax) {
+        if (arguments.size() < entry.argumentsMin() || arguments.size() > entry.argumentsMax()) {
             return new Action.Reject(wrongArity(name));
         }
         for (int i = 0; i < arguments.size(); i++) {
@@ -248,7 +235,7 @@ final class CommandTable {
             }
         }
         try {
-            return entry.parser.parse(arguments);
+            return entry.parser().parse(arguments);
         } catch (InvalidArgumentException e) {
             return immediateReply(e.reply());
         }

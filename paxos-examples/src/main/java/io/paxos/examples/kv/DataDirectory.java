@@ -13,7 +13,17 @@ import java.nio.file.Path;
 /** Finds out whether a start is a node's first one, by the library's own rule. */
 final class DataDirectory {
 
+    /** The subdirectory in which a host keeps its replicas. */
+    static final String GROUPS = "groups";
+
     private DataDirectory() {}
+
+    /** Like {@link #isUnformatted}, for a host. A host that has lost its placement starts like an empty one. */
+    static boolean isUnformattedHost(Path directory) throws OperatorException {
+        return isUnformatted(directory)
+                || (Files.isDirectory(PathCheck.locate(directory).resolve(GROUPS))
+                        && isUnformatted(directory.resolve("placement")));
+    }
 
     /** Returns whether the directory is absent or has no log. Entries such as {@code lost+found} are ignored. */
     static boolean isUnformatted(Path directory) throws OperatorException {

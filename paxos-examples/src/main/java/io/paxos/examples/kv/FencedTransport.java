@@ -107,6 +107,11 @@ final class FencedTransport implements Transport {
     }
 
     @Override
+    public void carryGroups() {
+        delegate.carryGroups();
+    }
+
+    @Override
     public void joining() {
         delegate.joining();
     }

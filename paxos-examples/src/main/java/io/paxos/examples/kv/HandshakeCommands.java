@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Answers the commands that clients and tools send when they connect. */
 final class HandshakeCommands {
@@ -25,6 +27,7 @@ final class HandshakeCommands {
 
     private final String version;
     private final Supplier<String> info;
+    private final @Nullable ClusterCommands cluster;
 
     /**
      * The fixed values for {@code CONFIG GET}. They state in Redis's terms that a write is on disk before its reply.
@@ -37,10 +40,21 @@ final class HandshakeCommands {
      *
      * @param version the server's version
      * @param info builds the text of {@code INFO} for each request
+     * @param cluster null if the server has one log
      */
-    HandshakeCommands(String version, Supplier<String> info) {
+    HandshakeCommands(String version, Supplier<String> info, @Nullable ClusterCommands cluster) {
+        this.cluster = cluster;
         this.version = version;
         this.info = info;
+    }
+
+    /** Creates the commands of a server with one log. */
+    HandshakeCommands(String version, Supplier<String> info) {
+        this(version, info, null);
+    }
+
+    Optional<ClusterCommands> cluster() {
+        return Optional.ofNullable(cluster);
     }
 
     /** Answers {@code HELLO [2|3 [AUTH user password] [SETNAME name]]}. After an error, the connection is unchanged. */
@@ -84,7 +98,7 @@ final class HandshakeCommands {
                 RespReply.bulk("version"), RespReply.bulk(version),
                 RespReply.bulk("proto"), RespReply.integer(client.isResp3() ? 3 : 2),
                 RespReply.bulk("id"), RespReply.integer(client.id()),
-                RespReply.bulk("mode"), RespReply.bulk("standalone"),
+                RespReply.bulk("mode"), RespReply.bulk(cluster == null ? "standalone" : "cluster"),
                 RespReply.bulk("role"), RespReply.bulk("master"),
                 RespReply.bulk("modules"), RespReply.array(List.of())));
     }
@@ -168,24 +182,41 @@ final class HandshakeCommands {
         return budget.isExhausted() ? MatchBudget.EXHAUSTED : client.encodeMap(namesAndValues);
     }
 
-    /** Translates {@code COMMAND}. Only {@code COUNT} has an answer. Tools accept an empty list for the others. */
-    Action parseCommand(List<String> arguments, int commandCount) {
+    /**
+     * Translates {@code COMMAND}. {@code COUNT} has an answer. With groups, {@code INFO} has one too, because cluster
+     * clients find the keys of a command with it. Tools accept an empty list for the others.
+     */
+    Action parseCommand(List<String> arguments, Map<String, CommandDefinition> commands) {
         return switch (arguments.isEmpty() ? "INFO" : arguments.get(0).toUpperCase(Locale.ROOT)) {
             case "COUNT" ->
                 arguments.size() == 1
-                        ? new Action.Answer(RespReply.integer(commandCount), false)
+                        ? new Action.Answer(RespReply.integer(commands.size()), false)
                         : wrongArity("COMMAND", arguments);
-            case "INFO", "DOCS", "LIST", "HELP", "GETKEYS", "GETKEYSANDFLAGS" ->
+            case "INFO" -> new Action.Answer(RespReply.array(describe(arguments, commands)), false);
+            case "DOCS", "LIST", "HELP", "GETKEYS", "GETKEYSANDFLAGS" ->
                 new Action.Answer(RespReply.array(List.of()), false);
             default -> unknownSubcommand("COMMAND", arguments);
         };
     }
 
-    byte[] info(ClientOptions client) {
-        return client.isResp3() ? RespReply.verbatim(info.get()) : RespReply.bulk(info.get());
+    private List<byte[]> describe(List<String> arguments, Map<String, CommandDefinition> commands) {
+        if (cluster == null) {
+            return List.of();
+        }
+        List<byte[]> descriptions = new ArrayList<>();
+        for (String given : arguments.size() > 1 ? arguments.subList(1, arguments.size()) : commands.keySet()) {
+            String name = given.toUpperCase(Locale.ROOT);
+            CommandDefinition command = commands.get(name);
+            descriptions.add(command == null ? RespReply.bulk((byte[]) null) : command.describe(name));
+        }
+        return descriptions;
     }
 
-    private static Action unknownSubcommand(String command, List<String> arguments) {
+    byte[] info(ClientOptions client) {
+        return client.encodeText(info.get());
+    }
+
+    static Action unknownSubcommand(String command, List<String> arguments) {
         String name = arguments.get(0);
         return new Action.Reject(
                 "ERR unknown subcommand '" + name.substring(0, Math.min(name.length(), 128)) + "' of " + command);

@@ -24,7 +24,7 @@ final class KvAdmin implements AutoCloseable {
     private final Tags nodeTags;
     private final AdminServer server;
 
-    KvAdmin(AdminOptions options, KvServer.Settings settings, InfoPage page, KvStateMachine store) throws IOException {
+    KvAdmin(AdminOptions options, KvServer.Settings settings, InfoPage page, KvBackend backend) throws IOException {
         this.nodeTags = Tags.of(
                 "cluster", settings.clusterName().name(), "node", settings.id().toString());
         // These two gauges report "live, but not ready" while the node starts. PaxosMetrics replaces them in attach().
@@ -34,7 +34,7 @@ final class KvAdmin implements AutoCloseable {
                 .readiness(page::obstacles)
                 .warnings(page::warnings)
                 .fields(() -> page.fields().values())
-                .figure("paxos.store.bytes", "Keys and values", () -> (double) store.storeBytes())
+                .figure("paxos.store.bytes", "Keys and values", () -> (double) backend.storeBytes())
                 .figure("paxos.store.limit.bytes", "Limit for keys and values", () ->
                         (double) settings.storeBound().bytesMax())
                 .metrics(registry::scrape));

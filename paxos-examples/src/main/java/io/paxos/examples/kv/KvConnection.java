@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +71,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private final Channel channel;
     private final CommandTable table;
     private final NodeRequests node;
+    private final @Nullable ClusterRequests cluster;
     private final Refusals refusals;
     private final RespDecoder decoder;
     private final MemoryAccount memory;
@@ -90,9 +92,24 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     /** {@code READONLY} lowers this level, and {@code READWRITE} restores it. */
     private ReadLevel readLevel = ReadLevel.LINEARIZABLE;
 
-    /** The parts that all connections of a port share. */
+    /**
+     * The parts that all connections of a port share.
+     *
+     * @param routes null if {@code log} has all keys
+     */
     record Port(
-            RespLimits limits, CommandTable table, KvLog log, MemoryBudget memory, Refusals refusals, RedisGate gate) {}
+            RespLimits limits,
+            CommandTable table,
+            KvLog log,
+            @Nullable ClusterRoutes routes,
+            MemoryBudget memory,
+            Refusals refusals,
+            RedisGate gate) {
+
+        Port(RespLimits limits, CommandTable table, KvLog log, MemoryBudget memory, Refusals refusals, RedisGate gate) {
+            this(limits, table, log, null, memory, refusals, gate);
+        }
+    }
 
     private KvConnection(Channel channel, Port port) {
         this.channel = channel;
@@ -100,6 +117,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         this.transaction = new Transaction(client);
         this.table = port.table();
         this.node = new NodeRequests(port.log(), channel);
+        this.cluster = port.routes == null ? null : new ClusterRequests(port.routes, channel, transaction);
         this.refusals = port.refusals();
         this.memory = port.memory().open(channel, new MemoryUse(), GRANT_BYTES);
         this.decoder = new RespDecoder(() -> client.login().restrict(port.limits()), this::mayDecode);
@@ -123,7 +141,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         int transactionBytes = transaction.heldBytes();
         if (request instanceof RespRequest.Call call) {
             List<byte[]> words = call.arguments();
-            Action action = transaction.intercept(words.get(0), client.login().interpret(words, table));
+            Action requested = client.login().interpret(words, table);
+            Action action = transaction.intercept(words.get(0), cluster == null ? requested : cluster.check(requested));
             // EXEC moves the queued commands to its request.
             execute(action, reply, call.bytes() + Math.max(0, transactionBytes - transaction.heldBytes()));
         } else if (request instanceof RespRequest.Refused refused) {
@@ -195,7 +214,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             return;
         }
         try {
-            node.send(action, level, reply).whenComplete((bytes, failure) -> {
+            var result = cluster == null ? node.send(action, level, reply) : cluster.send(action, level, reply, node);
+            result.whenComplete((bytes, failure) -> {
                 reply.complete(bytes, failure);
                 onEnded();
             });

@@ -79,6 +79,7 @@ final class KvListener implements AutoCloseable {
             throws IOException {
         return open(
                 address,
+                ClientLimit.ofThisProcess(0),
                 new KvConnection.Port(
                         limits, table, log, new MemoryBudget(0), new Refusals(System::nanoTime), RedisGate.OPEN));
     }
@@ -89,14 +90,14 @@ final class KvListener implements AutoCloseable {
      * @param address the host and the port; port 0 selects a free one
      * @throws IOException if binding fails; the message names the address and the reason
      */
-    static KvListener open(InetSocketAddress address, KvConnection.Port parts) throws IOException {
+    static KvListener open(InetSocketAddress address, int clientsMax, KvConnection.Port parts) throws IOException {
         List<InetAddress> hosts;
         try {
             hosts = List.of(InetAddress.getAllByName(address.getHostString()));
         } catch (UnknownHostException e) {
             throw new IOException("cannot listen for clients on " + address.getHostString() + ": unknown host", e);
         }
-        return open(hosts, address.getPort(), ClientLimit.ofThisProcess(), parts);
+        return open(hosts, address.getPort(), clientsMax, parts);
     }
 
     /**

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.NodeListener;
-import io.paxos.PaxosNode;
-import io.paxos.ReadLevel;
+import io.paxos.NodeBuilder;
 import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.ProtocolOptions;
@@ -14,7 +12,6 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.Sockets;
-import io.paxos.transport.netty.admin.member.MemberService;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
@@ -24,14 +21,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node with its ports for clients. The server binds the Redis port first. If that port is in use, the start thus
- * fails before the log is written. Until the node runs, clients get {@code LOADING}.
+ * One node or host with its ports for clients. The server binds the Redis port first. If that port is in use, the start
+ * thus fails before the log is written. Until the node runs, clients get {@code LOADING}.
  */
 final class KvServer implements AutoCloseable {
 
@@ -40,6 +36,7 @@ final class KvServer implements AutoCloseable {
     /**
      * The settings of a server.
      *
+     * @param groups null if the server has one log
      * @param dataDirectory the node's directory; it is formatted if it is empty or absent
      * @param directWrites whether the log may bypass the page cache
      * @param rejoin whether the directory replaces a lost one, so that the node follows without a vote
@@ -58,6 +55,7 @@ final class KvServer implements AutoCloseable {
             ClusterId clusterName,
             NodeId id,
             ClusterOption cluster,
+            GroupOptions.@Nullable Settings groups,
             ProtocolOptions protocol,
             List<NodeId> preferredLeaders,
             Path dataDirectory,
@@ -78,7 +76,21 @@ final class KvServer implements AutoCloseable {
             long clientBufferBytes,
             SnapshotSettings snapshots,
             LogOptions log,
-            String version) {}
+            String version) {
+
+        /** Applies the settings that a single node and the replica of a group have in common. */
+        NodeBuilder applyTo(NodeBuilder node) {
+            return protocol.applyTo(log.applyTo(node))
+                    .directWrites(directWrites)
+                    .snapshotEveryBytes(snapshots.everyBytes())
+                    .snapshotFetchBytesPerSecond(snapshots.fetchBytesPerSecond())
+                    .snapshotWritePercentMax(snapshots.writePercent())
+                    .snapshotRetainedBytesMax(snapshots.retainedBytes())
+                    // No callback of this server blocks, so the node's own threads can complete the futures.
+                    .completeInline()
+                    .submitTimeout(timeout);
+        }
+    }
 
     /**
      * The settings for snapshots.
@@ -92,25 +104,20 @@ final class KvServer implements AutoCloseable {
 
     private final Settings settings;
     private final NettyTransport transport;
-    private final KvStateMachine stateMachine;
+    private final KvBackend backend;
     private final ClientSecurity security;
-    private final NodeLog log;
     private final InfoPage page;
-    private final AtomicReference<@Nullable PaxosNode> node = new AtomicReference<>();
     private final CompletableFuture<String> endReason = new CompletableFuture<>();
     private @Nullable KvListener listener;
-    private @Nullable OnceSessions onceSessions;
     private @Nullable NettyClientEndpoint endpoint;
     private @Nullable KvAdmin admin;
 
-    private KvServer(
-            Settings settings, KvStateMachine stateMachine, NettyTransport transport, ClientSecurity security) {
-        this.stateMachine = stateMachine;
+    private KvServer(Settings settings, KvBackend backend, NettyTransport transport, ClientSecurity security) {
         this.settings = settings;
+        this.backend = backend;
         this.security = security;
-        this.log = new NodeLog(stateMachine, settings.storeBound());
         this.transport = transport;
-        this.page = new InfoPage(settings, node::get, log, stateMachine, transport);
+        this.page = new InfoPage(settings, backend);
     }
 
     /**
@@ -122,13 +129,17 @@ final class KvServer implements AutoCloseable {
      */
     static KvServer start(Settings settings, TlsOptions tls, ClientSecurity security, AdminOptions admin)
             throws IOException, OperatorException {
-        KvStateMachine machine = settings.store().createMachine(settings.dataDirectory());
+        GroupOptions.Settings groups = settings.groups();
+        KvStores stores = settings.store().open(settings.dataDirectory(), groups);
         NettyTransport transport = tls.build(transportOf(settings));
-        KvServer server = new KvServer(settings, machine, transport, security);
+        KvBackend backend = groups == null
+                ? new NodeBackend(settings, stores.create(), transport)
+                : new HostBackend(settings, groups, stores, transport);
+        KvServer server = new KvServer(settings, backend, transport, security);
         try {
             server.listen();
-            server.admin = admin.isEnabled() ? new KvAdmin(admin, settings, server.page, server.stateMachine) : null;
-            server.serve(server.startNode());
+            server.admin = admin.isEnabled() ? new KvAdmin(admin, settings, server.page, backend) : null;
+            server.serve(backend.start(security, server.endReason::complete));
         } catch (Throwable thrown) { // errors too, or the port would stay open
             server.close();
             throw thrown;
@@ -161,64 +172,28 @@ final class KvServer implements AutoCloseable {
     }
 
     private void listen() throws IOException {
+        ClusterRoutes routes = backend.routes();
+        ClusterCommands cluster = routes == null ? null : new ClusterCommands(settings.clusterName(), routes);
         CommandTable table = new CommandTable(
-                new HandshakeCommands(settings.version(), page::text),
-                new Saves(node::get, settings.dataDirectory()),
+                new HandshakeCommands(settings.version(), page::text, cluster),
+                backend.saves(),
                 settings.valueBytesMax());
         RespLimits limits =
                 RespLimits.DEFAULT.withArgumentBytesMax(Math.max(settings.valueBytesMax(), KvCommand.KEY_BYTES_MAX));
         InetSocketAddress address = new InetSocketAddress(settings.host(), settings.port());
         MemoryBudget memory = new MemoryBudget(settings.clientBufferBytes());
+        Refusals refusals = new Refusals(System::nanoTime);
+        GroupOptions.Settings groups = settings.groups();
         listener = KvListener.open(
                 address,
-                new KvConnection.Port(
-                        limits, table, log, memory, new Refusals(System::nanoTime), security.redisGate()));
+                ClientLimit.ofThisProcess(groups == null ? 0 : groups.replicasPerHost()),
+                new KvConnection.Port(limits, table, backend.log(), routes, memory, refusals, security.redisGate()));
     }
 
-    private PaxosNode startNode() {
-        PaxosNode startedNode = settings.protocol()
-                .applyTo(settings.log().applyTo(PaxosNode.builder()))
-                .cluster(settings.clusterName())
-                .node(settings.id())
-                .voters(settings.cluster().voters())
-                .learners(List.copyOf(settings.cluster().learners()))
-                .preferredLeaders(settings.preferredLeaders())
-                .directory(settings.dataDirectory())
-                .directWrites(settings.directWrites())
-                .formatIfEmpty(settings.deployment().mayFormat())
-                .rejoin(settings.rejoin())
-                .join(settings.join())
-                .transport(new FencedTransport(transport, stateMachine.keyspace()))
-                .stateMachine(stateMachine)
-                .snapshotEveryBytes(settings.snapshots().everyBytes())
-                .snapshotFetchBytesPerSecond(settings.snapshots().fetchBytesPerSecond())
-                .snapshotWritePercentMax(settings.snapshots().writePercent())
-                .snapshotRetainedBytesMax(settings.snapshots().retainedBytes())
-                // No callback of this server blocks, so the node's own threads can complete the futures.
-                .completeInline()
-                .submitTimeout(settings.timeout())
-                .listener(new FailureListener(endReason))
-                .start();
-        node.set(startedNode);
-        return startedNode;
-    }
-
-    private void serve(PaxosNode startedNode) throws IOException {
-        OnceSessions sessions = new OnceSessions(
-                startedNode.clients(),
-                () -> startedNode.read(ReadLevel.LINEARIZABLE, stateMachine::storeBytes),
-                command -> settings.storeBound().refusal(command, stateMachine.storeBytes()),
-                security.newQuota(startedNode.clients()),
-                settings.onceTimeout(),
-                settings.timeout());
-        onceSessions = sessions;
-        log.serveMembers(new RedisMembers(
-                new MemberService(startedNode, settings.cluster().addressTexts()), settings.memberAccess()));
-        log.startServing(startedNode, sessions, transport, settings.cluster());
+    private void serve(KvBackend.Started started) throws IOException {
         if (settings.clientPort() != 0) {
-            NettyClientEndpoint newEndpoint = security.applyTo(
-                            NettyClientEndpoint.on(settings.host(), settings.clientPort()))
-                    .gateway(startedNode.clients())
+            NettyClientEndpoint newEndpoint = started.connect(
+                            security.applyTo(NettyClientEndpoint.on(settings.host(), settings.clientPort())))
                     .logReads(settings.log().allowsReads())
                     .connectionsMax(ServerLimits.ENDPOINT_CONNECTIONS_MAX)
                     .bufferBytesMax(settings.clientBufferBytes())
@@ -227,17 +202,15 @@ final class KvServer implements AutoCloseable {
             endpoint = newEndpoint;
             LOG.info("{}: PaxosClient connects to {}", settings.id(), newEndpoint.localAddress());
         }
-        security.start(startedNode.clients(), Objects.requireNonNull(listener), endpoint);
-        monitor(startedNode);
+        security.start(started::register, Objects.requireNonNull(listener), endpoint);
+        monitor(started);
     }
 
-    private void monitor(PaxosNode startedNode) {
-        startedNode.metrics(); // starts the measurements for the figures in INFO
-        ServerLimits limits = new ServerLimits(
-                stateMachine, settings.storeBound(), startedNode.clients(), Objects.requireNonNull(listener));
+    private void monitor(KvBackend.Started started) {
+        ServerLimits limits = new ServerLimits(backend, settings.storeBound(), Objects.requireNonNull(listener));
         page.reportLimits(limits::reasons);
         if (admin != null) {
-            admin.attach(startedNode);
+            started.attachTo(admin);
             limits.publishTo(admin);
             if (endpoint != null) {
                 ServerLimits.publishTo(admin, endpoint);
@@ -261,8 +234,11 @@ final class KvServer implements AutoCloseable {
 
     /** Returns whether the node has failed, and a restart would fail again or do harm. */
     boolean needsOperator() {
-        PaxosNode startedNode = node.get();
-        return startedNode != null && startedNode.needsOperator();
+        return backend.needsOperator();
+    }
+
+    KvBackend backend() {
+        return backend;
     }
 
     void stop() {
@@ -283,17 +259,7 @@ final class KvServer implements AutoCloseable {
             endpoint.close(); // before the node closes, so that clients switch to another node
             endpoint = null;
         }
-        log.close();
-        PaxosNode runningNode = node.get();
-        if (runningNode != null) {
-            runningNode.close();
-        } else {
-            transport.close();
-        }
-        if (onceSessions != null) {
-            onceSessions.close();
-            onceSessions = null;
-        }
+        backend.close();
         if (listener != null) {
             listener.close();
             listener = null;
@@ -302,14 +268,6 @@ final class KvServer implements AutoCloseable {
         if (admin != null) {
             admin.close();
             admin = null;
-        }
-    }
-
-    /** Ends the server when its node fails. */
-    private record FailureListener(CompletableFuture<String> endReason) implements NodeListener {
-        @Override
-        public void failed(String reason, @Nullable Throwable cause) {
-            endReason.complete(reason);
         }
     }
 }

@@ -34,6 +34,9 @@ final class KvStore {
      */
     static final int LISTINGS_MAX = 16;
 
+    static final byte[] TOO_MANY_KEYS =
+            RespReply.error("ERR reply is too large: above " + REPLY_BYTES_MAX + " bytes, use SCAN");
+
     private static final byte[] TOO_MANY_LISTINGS =
             RespReply.error("EXECABORT a transaction that writes or watches may contain at most " + LISTINGS_MAX
                     + " KEYS and SCAN commands");
@@ -283,9 +286,7 @@ final class KvStore {
         if (matchBudget.isExhausted()) {
             return MatchBudget.EXHAUSTED;
         }
-        return complete
-                ? RespReply.array(matches)
-                : RespReply.error("ERR reply is too large: above " + REPLY_BYTES_MAX + " bytes, use SCAN");
+        return complete ? RespReply.array(matches) : TOO_MANY_KEYS;
     }
 
     private byte[] compareAndSet(byte[] key, byte[] expected, byte[] replacement) {

@@ -4,10 +4,13 @@ package io.paxos.examples.kv;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.storage.PathCheck;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -56,18 +59,18 @@ final class KvStoreOptions {
             paramLabel = "BYTES",
             description = "Bytes of log between snapshots, varied by up to 25%%. The node keeps two snapshots and the"
                     + " log after the older one. A store on disk is flushed instead (default: 64 MiB, or 16 MiB with"
-                    + " --store disk; 0: only on BGSAVE).")
+                    + " --store disk or --groups; 0: only on BGSAVE).")
     private @Nullable Long snapshotEvery;
 
     /** Returns the bytes of log between two snapshots or flushes. A flush is cheaper, and a replay on disk slower. */
-    long snapshotEveryBytes(Path data) {
-        return snapshotEvery != null ? snapshotEvery : isOnDisk(data) ? 16 << 20 : 64 << 20;
+    long snapshotEveryBytes(Path data, boolean hasGroups) {
+        return snapshotEvery != null ? snapshotEvery : hasGroups || isOnDisk(data) ? 16 << 20 : 64 << 20;
     }
 
     /** Checks the options, and returns the limit of the store. */
     StoreBound bound(CommandLine command, Path data) throws IOException {
         OptionRange.require(command, "--store-cache-bytes", cacheBytes, 8 << 20, BYTES_LIMIT);
-        OptionRange.require(command, "--snapshot-every", snapshotEveryBytes(data), 0, BYTES_LIMIT);
+        OptionRange.require(command, "--snapshot-every", snapshotEvery == null ? 0 : snapshotEvery, 0, BYTES_LIMIT);
         if (bytesMax != null) {
             OptionRange.require(command, "--store-bytes-max", bytesMax, 1, BYTES_LIMIT);
             return new StoreBound(bytesMax);
@@ -75,22 +78,42 @@ final class KvStoreOptions {
         return isOnDisk(data) ? StoreBound.ofVolume(storeIn(data)) : StoreBound.ofThisHeap();
     }
 
-    /** Creates the state machine for a data directory. */
-    KvStateMachine createMachine(Path data) throws OperatorException {
+    /**
+     * Prepares the state machines for a data directory.
+     *
+     * @param groups null if the server has one log
+     */
+    KvStores open(Path data, GroupOptions.@Nullable Settings groups) throws OperatorException {
         if (isOnDisk(data)) {
             RocksLibrary.load(data);
-            return new DiskKvStateMachine(cacheBytes);
+            return new KvStores(
+                    groups == null
+                            ? RocksMemory.ofOneStore(cacheBytes)
+                            : RocksMemory.sharedBy(groups.replicasPerHost(), cacheBytes));
         }
-        if (Files.exists(storeIn(data).resolve("current"))) {
-            throw new OperatorException("--store memory: " + storeIn(data) + " holds this node's state on disk."
-                    + " Omit the option, or use --store disk");
+        for (Path store : storesIn(data)) {
+            if (Files.exists(store.resolve("current"))) {
+                throw new OperatorException("--store memory: " + store + " holds this node's state on disk."
+                        + " Omit the option, or use --store disk");
+            }
         }
-        return new KvStateMachine();
+        return KvStores.IN_MEMORY;
     }
 
     /** Checks the parent of {@code current}, because a node has no {@code current} while it replaces its store. */
     private boolean isOnDisk(Path data) {
-        return medium == null ? Files.isDirectory(storeIn(data)) : medium == Medium.DISK;
+        return medium == null ? storesIn(data).stream().anyMatch(Files::isDirectory) : medium == Medium.DISK;
+    }
+
+    /** Returns the places of a node's store, and of the stores of a host's replicas. */
+    private static List<Path> storesIn(Path data) {
+        File[] replicas =
+                PathCheck.locate(data).resolve(DataDirectory.GROUPS).toFile().listFiles();
+        return Stream.concat(
+                        Stream.of(data),
+                        Stream.ofNullable(replicas).flatMap(Stream::of).map(File::toPath))
+                .map(KvStoreOptions::storeIn)
+                .toList();
     }
 
     private static Path storeIn(Path data) {

@@ -66,6 +66,11 @@ final class LogOptions {
     }
 
     /** Sets the retention of a node, and returns its builder. */
+    /** Lowers a default for {@code --log-retained-bytes} to {@code --log-retained-bytes-max}. */
+    long limitRetained(long bytes) {
+        return retainedBytesMax == null ? bytes : Math.min(bytes, retainedBytesMax);
+    }
+
     NodeBuilder applyTo(NodeBuilder builder) {
         if (retainedBytes != null) {
             builder.logRetainedBytes(retainedBytes);

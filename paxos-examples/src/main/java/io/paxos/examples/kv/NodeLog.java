@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -26,6 +27,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,13 +43,13 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLog.class);
 
     /** The timer's period. A key can expire late by two periods plus the latency of one write. */
-    private static final long POLL_MILLIS = 10;
+    static final long POLL_MILLIS = 10;
 
     /**
      * The reply to a {@link OnceCommand} during startup. {@code LOADING} would promise that the command had no effect,
      * but an earlier attempt with the same sequence number may have been applied.
      */
-    private static final byte[] STARTING_ONCE =
+    static final byte[] STARTING_ONCE =
             RespReply.error("UNKNOWN this node is reading its log; retry with the same number on any node");
 
     /** The reply to a {@link OnceCommand} on a removed node, which cannot know the outcome of earlier attempts. */
@@ -60,26 +63,31 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private record Running(
             PaxosNode node,
             OnceSessions onceSessions,
-            UpgradeGuard upgrade,
+            @Nullable UpgradeGuard upgrade,
             ExpiryTicker expiry,
             long startupCommitIndex) {}
 
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("kv-timer", true));
     private final KvStateMachine stateMachine;
     private final StoreBound storeBound;
-    private final LongAdder linearizableReads = new LongAdder();
-    private final LongAdder localReads = new LongAdder();
-    private final LongAdder boundedReads = new LongAdder();
-    private final LongAdder failedReads = new LongAdder();
-
+    private final LongSupplier storeBytes;
+    private final ReadCounts readCounts;
     private final Map<Executor, KvLog> views = new ConcurrentHashMap<>();
     private volatile @Nullable Running running;
     private volatile @Nullable RedisMembers members;
+    private volatile @Nullable ScheduledExecutorService timer;
+    private volatile boolean hosted;
     private volatile boolean replayed;
     private volatile boolean loaded;
 
+    /** Creates the only log of a server. */
     NodeLog(KvStateMachine stateMachine, StoreBound storeBound) {
+        this(stateMachine, storeBound, stateMachine::storeBytes, new ReadCounts());
+    }
+
+    /** @param storeBytes returns the size of all stores of the server, which the bound limits */
+    NodeLog(KvStateMachine stateMachine, StoreBound storeBound, LongSupplier storeBytes, ReadCounts readCounts) {
+        this.storeBytes = storeBytes;
+        this.readCounts = readCounts;
         this.stateMachine = stateMachine;
         this.storeBound = storeBound;
     }
@@ -90,15 +98,41 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
      * @param transport the underlying transport, without the {@link FencedTransport} wrapper
      */
     void startServing(PaxosNode node, OnceSessions once, Transport transport, ClusterOption cluster) {
+        start(node, once, new UpgradeGuard(node, stateMachine, transport, cluster));
+        timer = startTimer(this::poll);
+    }
+
+    /**
+     * Begins to serve the requests of a group. The caller runs {@link #poll}. A group needs no {@link UpgradeGuard},
+     * because the first release cannot be a host.
+     */
+    void startServingGroup(PaxosNode node, OnceSessions once) {
+        hosted = true;
+        start(node, once, null);
+    }
+
+    private void start(PaxosNode node, OnceSessions once, @Nullable UpgradeGuard upgrade) {
         ExpiryTicker expiry = new ExpiryTicker(
                 stateMachine.keyspace(),
                 () -> node.status().role() == NodeStatus.Role.LEADING,
                 () -> node.submit(KvCommand.of(Operation.TICK).encode()),
                 System.nanoTime());
-        UpgradeGuard upgrade = new UpgradeGuard(node, stateMachine, transport, cluster);
-        Running parts = new Running(node, once, upgrade, expiry, node.status().knownChosen());
-        running = parts;
-        var unused = timer.scheduleWithFixedDelay(() -> poll(parts), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        running = new Running(node, once, upgrade, expiry, node.status().knownChosen());
+    }
+
+    /** Starts a thread that runs the task every {@link #POLL_MILLIS}, with the current {@link System#nanoTime}. */
+    static ScheduledExecutorService startTimer(LongConsumer task) {
+        ScheduledExecutorService started =
+                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("kv-timer", true));
+        Runnable guarded = () -> {
+            try {
+                task.accept(System.nanoTime());
+            } catch (RuntimeException | OutOfMemoryError e) { // if uncaught, it would silently stop the timer
+                LOG.error("the expiry timer failed, and will run again", e);
+            }
+        };
+        var unused = started.scheduleWithFixedDelay(guarded, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return started;
     }
 
     /** Begins to serve {@code MEMBER} commands. */
@@ -112,13 +146,12 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
         return service == null ? BatchingLog.Target.super.withMembers(command) : command.apply(service);
     }
 
-    private static void poll(Running running) {
-        try {
-            long now = System.nanoTime();
-            running.expiry.poll(now);
-            running.upgrade.poll(now);
-        } catch (RuntimeException | OutOfMemoryError e) { // if uncaught, it would silently stop the timer
-            LOG.error("the expiry timer failed, and will run again", e);
+    /** Does the periodic work. Only one thread may call it. */
+    void poll(long nowNanos) {
+        Running current = Objects.requireNonNull(running);
+        current.expiry.poll(nowNanos);
+        if (current.upgrade != null) {
+            current.upgrade.poll(nowNanos);
         }
     }
 
@@ -142,7 +175,7 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
     @Override
     public boolean mayDelay(Operation operation) {
-        return operation.isExtended() && !stateMachine.keyspace().isExtended();
+        return operation.isExtended() && !hosted && !stateMachine.keyspace().isExtended();
     }
 
     @Override
@@ -159,9 +192,10 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
         }
         List<@Nullable CompletableFuture<byte[]>> separate = new ArrayList<>(commands.size());
         List<byte[]> together = new ArrayList<>(commands.size());
+        long usedBytes = storeBytes.getAsLong();
         for (KvCommand command : commands) {
             byte[] encoded = command.encode();
-            CompletableFuture<byte[]> result = refuseOrDelay(current, command.operation(), encoded);
+            CompletableFuture<byte[]> result = refuseOrDelay(current, command.operation(), encoded, usedBytes);
             separate.add(result);
             if (result == null) {
                 together.add(encoded);
@@ -180,8 +214,9 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
     }
 
     /** Returns null if the write can enter the log now. */
-    private @Nullable CompletableFuture<byte[]> refuseOrDelay(Running current, Operation operation, byte[] encoded) {
-        byte[] refusal = storeBound.refusal(encoded, stateMachine.storeBytes());
+    private @Nullable CompletableFuture<byte[]> refuseOrDelay(
+            Running current, Operation operation, byte[] encoded, long usedBytes) {
+        byte[] refusal = storeBound.refusal(encoded, usedBytes);
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
@@ -190,9 +225,10 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
     private static CompletableFuture<byte[]> afterUpgradeCheck(
             Running current, Supplier<CompletableFuture<byte[]>> write) {
-        return current.upgrade.enableExtendedOperations().thenCompose(refusal -> refusal.map(
-                        CompletableFuture::completedFuture)
-                .orElseGet(write));
+        return Objects.requireNonNull(current.upgrade)
+                .enableExtendedOperations()
+                .thenCompose(refusal ->
+                        refusal.map(CompletableFuture::completedFuture).orElseGet(write));
     }
 
     /** Replaces a {@code TRYAGAIN} error with {@code LOADING} while the node still replays its log. */
@@ -217,7 +253,7 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
             return CompletableFuture.completedFuture(Collections.nCopies(reads.size(), LogErrors.LOADING));
         }
         boolean linearizable = level.equals(ReadLevel.LINEARIZABLE);
-        LongAdder counter = linearizable ? linearizableReads : level.ageMillisMax() > 0 ? boundedReads : localReads;
+        LongAdder counter = readCounts.of(level);
         Supplier<List<byte[]>> reader = () -> readStore(reads, current.expiry.estimateMillis(System.nanoTime()));
         boolean awaitsLoad = level.equals(ReadLevel.LOCAL) && isLoading();
         CompletableFuture<ReadResult<List<byte[]>>> result =
@@ -227,7 +263,7 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
         return result.handle((read, failure) -> {
             if (failure != null) {
                 counter.add(reads.size());
-                failedReads.add(reads.size());
+                readCounts.failed.add(reads.size());
                 byte[] error = awaitsLoad
                         ? LogErrors.replyWhileLoading(failure)
                         : explainLoading(LogErrors.replyToRead(failure));
@@ -298,28 +334,15 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
         }
     }
 
-    /** Returns the number of linearizable reads, failed ones included. */
-    long linearizableReads() {
-        return linearizableReads.sum();
-    }
-
-    /** Returns the number of local reads, failed ones included. */
-    long localReads() {
-        return localReads.sum();
-    }
-
-    /** Returns the number of reads with a maximum age, failed ones included. */
-    long boundedReads() {
-        return boundedReads.sum();
-    }
-
-    /** Returns the number of failed reads of all levels. */
-    long failedReads() {
-        return failedReads.sum();
+    ReadCounts readCounts() {
+        return readCounts;
     }
 
     @Override
     public void close() {
-        timer.shutdown();
+        ScheduledExecutorService started = timer;
+        if (started != null) {
+            started.shutdown();
+        }
     }
 }

@@ -26,7 +26,7 @@ final class NodeRequests {
         this.writes = new UnixTimeWrites(log, System::currentTimeMillis);
     }
 
-    private static @Nullable KvCommand commandOf(Action action) {
+    static @Nullable KvCommand commandOf(Action action) {
         if (action instanceof Action.Submit submit) {
             return submit.command();
         } else if (action instanceof Action.Read read) {
@@ -72,6 +72,11 @@ final class NodeRequests {
             return new Object();
         }
         return action instanceof Action.Once once ? new OnceLane(once.command().client()) : WRITE_LANE;
+    }
+
+    /** Returns whether writes wait in this object. Later writes to the same log must then pass through it too. */
+    boolean isHolding() {
+        return writes.isHolding();
     }
 
     CompletableFuture<byte[]> send(Action action, ReadLevel level, KvLog.ReadGate gate) {

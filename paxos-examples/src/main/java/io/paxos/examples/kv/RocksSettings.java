@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.transport.netty.guard.OpenFiles;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
@@ -14,8 +14,6 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 /** The options of one open RocksDB, with the native objects that they refer to. They bound its memory and its files. */
 final class RocksSettings implements AutoCloseable {
 
-    private static final long WRITE_BUFFER_BYTES = 64 << 20;
-    private static final int WRITE_BUFFERS = 3;
     private static final int FILTER_BITS_PER_KEY = 10;
 
     /** A file is compacted early if this many of {@link #DELETION_WINDOW_ROWS} consecutive rows are tombstones. */
@@ -23,35 +21,30 @@ final class RocksSettings implements AutoCloseable {
 
     private static final int DELETION_WINDOW_ROWS = 100_000;
 
-    private final LRUCache cache;
+    private final @Nullable LRUCache ownCache;
     private final BloomFilter filter = new BloomFilter(FILTER_BITS_PER_KEY);
     private final TablePropertiesCollectorFactory tombstones =
             TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                     DELETION_WINDOW_ROWS, DELETIONS_MAX, 0.5);
     private final Options options = new Options();
 
-    RocksSettings(long cacheBytes) {
-        cache = new LRUCache(cacheBytes);
+    RocksSettings(RocksMemory memory) {
         // Indexes and filters grow with the keys. They are partitioned, so that they can share the bounded cache.
-        options.setTableFormatConfig(new BlockBasedTableConfig()
-                .setBlockCache(cache)
+        BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setFilterPolicy(filter)
                 .setCacheIndexAndFilterBlocks(true)
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
-                .setPinL0FilterAndIndexBlocksInCache(true));
+                .setPinL0FilterAndIndexBlocksInCache(true);
+        ownCache = memory.applyTo(options, table);
         options.setTablePropertiesCollectorFactory(List.of(tombstones));
-        options.setWriteBufferSize(WRITE_BUFFER_BYTES)
-                .setMaxWriteBufferNumber(WRITE_BUFFERS)
-                .setMemtableWholeKeyFiltering(true)
+        options.setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(0.02)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setMaxBackgroundJobs(
                         Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors() / 2)))
                 // Without this, a large file's writeback would delay the fsync of the node's log.
                 .setBytesPerSync(1 << 20)
-                // A part of the descriptors that ClientLimit reserves.
-                .setMaxOpenFiles((int) Math.max(20, Math.min(1_024, OpenFiles.limit() / 32)))
                 .setSkipStatsUpdateOnDbOpen(true)
                 .setMaxManifestFileSize(16 << 20)
                 .setMaxLogFileSize(4 << 20)
@@ -69,6 +62,8 @@ final class RocksSettings implements AutoCloseable {
         options.close();
         tombstones.close();
         filter.close();
-        cache.close();
+        if (ownCache != null) {
+            ownCache.close();
+        }
     }
 }

@@ -39,7 +39,7 @@ final class RocksStore {
     /** The native objects of an open store. Using a closed one would crash the process. */
     private record Handles(RocksSettings settings, RocksDB db, ReadOptions reads, WriteOptions writes) {}
 
-    private final long cacheBytes;
+    private final RocksMemory memory;
     private volatile @Nullable Handles handles;
     private volatile @Nullable RocksDBException damage;
     private @Nullable WriteBatchWithIndex transaction;
@@ -47,7 +47,11 @@ final class RocksStore {
 
     /** Creates a closed store. Load {@link RocksLibrary} before any other call. */
     RocksStore(long cacheBytes) {
-        this.cacheBytes = cacheBytes;
+        this(RocksMemory.ofOneStore(cacheBytes));
+    }
+
+    RocksStore(RocksMemory memory) {
+        this.memory = memory;
     }
 
     /** Creates a store with one durable row, unless the directory holds any file. No other method creates a store. */
@@ -55,7 +59,7 @@ final class RocksStore {
         if (!filesIn(directory).isEmpty()) {
             return;
         }
-        try (RocksSettings settings = new RocksSettings(cacheBytes);
+        try (RocksSettings settings = new RocksSettings(memory);
                 RocksDB db = RocksDB.open(settings.options().setCreateIfMissing(true), directory.toString());
                 WriteOptions writes = new WriteOptions().setDisableWAL(true)) {
             db.put(writes, row, value);
@@ -69,7 +73,7 @@ final class RocksStore {
      * Reads a row of a closed store, and changes no file. {@link #open} would delete the files that it cannot place.
      */
     byte @Nullable [] peek(Path directory, byte[] row) throws IOException {
-        try (RocksSettings settings = new RocksSettings(cacheBytes);
+        try (RocksSettings settings = new RocksSettings(memory);
                 RocksDB db = RocksDB.openReadOnly(settings.options(), directory.toString())) {
             return db.get(row);
         } catch (RocksDBException failed) {
@@ -81,7 +85,7 @@ final class RocksStore {
         if (handles != null) {
             throw new IllegalStateException("the store is already open");
         }
-        RocksSettings settings = new RocksSettings(cacheBytes);
+        RocksSettings settings = new RocksSettings(memory);
         try {
             RocksDB db = RocksDB.open(settings.options(), directory.toString());
             handles = new Handles(settings, db, new ReadOptions(), new WriteOptions().setDisableWAL(true));
@@ -212,7 +216,7 @@ final class RocksStore {
         Path staging = emptyDirectory.resolve("staging"); // RocksDB insists on creating the directory
         try (Checkpoint checkpoint = Checkpoint.create(handles().db)) {
             checkpoint.createCheckpoint(staging.toString());
-            try (RocksSettings settings = new RocksSettings(VERIFICATION_CACHE_BYTES);
+            try (RocksSettings settings = new RocksSettings(RocksMemory.ofOneStore(VERIFICATION_CACHE_BYTES));
                     RocksDB copy = RocksDB.openReadOnly(settings.options(), staging.toString())) {
                 copy.verifyChecksum();
             }

@@ -8,8 +8,11 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,40 +27,59 @@ final class Saves {
     private static final byte[] NOTHING_TO_SAVE =
             RespReply.error("ERR nothing to save: this node has applied nothing yet");
 
-    private final Supplier<@Nullable PaxosNode> node;
-    private final Path data;
+    private final Supplier<@Nullable List<PaxosNode>> nodes;
+    private final Supplier<List<Path>> directories;
 
     /**
-     * Creates the commands of a server.
+     * Creates the commands of a server with one log.
      *
      * @param node returns null until the node has started
      * @param data the node's directory
      */
     Saves(Supplier<@Nullable PaxosNode> node, Path data) {
-        this.node = node;
-        this.data = data;
+        this.nodes = () -> Optional.ofNullable(node.get()).map(List::of).orElse(null);
+        this.directories = () -> List.of(data);
     }
 
-    /** Answers {@code BGSAVE}, which starts a snapshot on this node only. */
+    /** Creates the commands of a host. The supplier returns the running replicas, or null until the host starts. */
+    Saves(Supplier<@Nullable List<PaxosNode>> replicas) {
+        this.nodes = replicas;
+        this.directories = () -> Stream.ofNullable(replicas.get())
+                .flatMap(List::stream)
+                .map(node -> node.configuration().directory())
+                .toList();
+    }
+
+    /** Answers {@code BGSAVE}, which starts a snapshot of each log on this server only. */
     byte[] answerBgsave() {
-        PaxosNode runningNode = node.get();
-        if (runningNode == null) {
+        List<PaxosNode> running = nodes.get();
+        if (running == null) {
             return LogErrors.LOADING;
         }
-        NodeStatus status = runningNode.status();
-        if (status.isTakingSnapshot() || status.applied() == 0) {
-            return status.isTakingSnapshot() ? IN_PROGRESS : NOTHING_TO_SAVE;
-        }
-        var unused = runningNode.snapshot().whenComplete((slot, failure) -> {
-            if (failure != null) {
-                LOG.warn("BGSAVE took no snapshot: {}", failure.toString());
+        boolean hasStarted = false;
+        boolean isBusy = false;
+        for (PaxosNode node : running) {
+            NodeStatus status = node.status();
+            isBusy |= status.isTakingSnapshot();
+            if (!status.isTakingSnapshot() && status.applied() > 0) {
+                hasStarted = true;
+                var unused = node.snapshot().whenComplete((slot, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("BGSAVE took no snapshot: {}", failure.toString());
+                    }
+                });
             }
-        });
-        return STARTED;
+        }
+        return hasStarted ? STARTED : isBusy ? IN_PROGRESS : NOTHING_TO_SAVE;
     }
 
-    /** Answers {@code LASTSAVE}: the Unix time in seconds of this node's newest snapshot, or 0. */
+    /** Answers {@code LASTSAVE}: the Unix time in seconds of the newest snapshot, or 0. The oldest log counts. */
     byte[] answerLastsave() {
+        return RespReply.integer(
+                directories.get().stream().mapToLong(Saves::newestSeconds).min().orElse(0));
+    }
+
+    private static long newestSeconds(Path data) {
         long newest = 0;
         try (DirectoryStream<Path> snapshots = Files.newDirectoryStream(data, "*.snap")) {
             for (Path each : snapshots) {
@@ -67,6 +89,6 @@ final class Saves {
             // The directory does not exist yet, or a file was just deleted.
             LOG.debug("cannot look for snapshots in {}: {}", data, e.toString());
         }
-        return RespReply.integer(newest);
+        return newest;
     }
 }

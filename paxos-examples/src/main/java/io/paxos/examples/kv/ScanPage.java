@@ -17,19 +17,43 @@ final class ScanPage {
     private static final int PAGE_BYTES_MAX = 1 << 20;
 
     /** The width of a cursor. Some JavaScript clients keep the cursor in a double, which is exact up to 53 bits. */
-    private static final int CURSOR_BITS = 53;
+    static final int CURSOR_BITS = 53;
 
+    /**
+     * Maps the hashes of one keyspace to cursors.
+     *
+     * @param first the cursor of the lowest hash
+     * @param droppedBits the number of low bits of a hash that a cursor omits
+     * @param afterLast the cursor in the reply to the last page
+     */
+    record Cursors(long first, int droppedBits, long afterLast) {
+
+        /** The cursors of a server with one log. */
+        static final Cursors WHOLE = new Cursors(0, 0, 0);
+
+        long of(long hash) {
+            return first + (hash >>> droppedBits);
+        }
+
+        long firstHashOf(long cursor) {
+            return (cursor - first) << droppedBits;
+        }
+    }
+
+    private final Cursors cursors;
     private final long count;
     private final byte[] pattern;
     private final MatchBudget budget;
     private final List<byte[]> found = new ArrayList<>();
     private long inspected;
     private long bytes;
-    private long lastHash;
+    private long lastCursor;
     private long nextCursor;
 
-    private ScanPage(long cursor, long count, byte[] pattern, MatchBudget budget) {
-        this.lastHash = cursor;
+    private ScanPage(Cursors cursors, long cursor, long count, byte[] pattern, MatchBudget budget) {
+        this.cursors = cursors;
+        this.lastCursor = cursor;
+        this.nextCursor = cursors.afterLast;
         this.count = count;
         this.pattern = pattern;
         this.budget = budget;
@@ -37,20 +61,26 @@ final class ScanPage {
 
     /** Inspects about {@code count} keys, and returns the reply: the next cursor and the keys that match. */
     static byte[] read(Keyspace keyspace, long cursor, long count, byte[] pattern, MatchBudget budget) {
-        ScanPage page = new ScanPage(cursor, count, pattern, budget);
-        keyspace.visitByHashWhile(cursor, page::inspect);
+        return read(keyspace, Cursors.WHOLE, cursor, count, pattern, budget);
+    }
+
+    static byte[] read(
+            Keyspace keyspace, Cursors cursors, long cursor, long count, byte[] pattern, MatchBudget budget) {
+        ScanPage page = new ScanPage(cursors, cursor, count, pattern, budget);
+        keyspace.visitByHashWhile(cursors.firstHashOf(cursor), page::inspect);
         return page.inspected > 0 && budget.isExhausted() ? MatchBudget.EXHAUSTED : reply(page.nextCursor, page.found);
     }
 
     /** Returns false if the page has ended. */
     private boolean inspect(RankedKey each) {
-        // Keys with the same hash stay on one page, because a cursor cannot point between them.
-        if ((inspected >= count || bytes >= PAGE_BYTES_MAX) && each.rank() != lastHash) {
-            nextCursor = each.rank();
+        long cursor = cursors.of(each.rank());
+        // Keys with the same cursor stay on one page, because no cursor can point between them.
+        if ((inspected >= count || bytes >= PAGE_BYTES_MAX) && cursor != lastCursor) {
+            nextCursor = cursor;
             return false;
         }
         inspected++;
-        lastHash = each.rank();
+        lastCursor = cursor;
         if (KeyPattern.matches(pattern, each.key(), budget)) {
             byte[] bulk = RespReply.bulk(each.key());
             found.add(bulk);

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -104,6 +105,9 @@ final class ServerCommand implements Callable<Integer> {
             converter = MemberAddressConverter.class,
             description = "The member address to announce (default: this node's entry in --cluster).")
     private ClusterOption.@Nullable Address advertise;
+
+    @Mixin
+    private GroupOptions groups = new GroupOptions();
 
     @Mixin
     private DeploymentOptions deployment = new DeploymentOptions();
@@ -226,12 +230,14 @@ final class ServerCommand implements Callable<Integer> {
         ClusterOption members = withLearners();
         // A member that was added later is not listed in --cluster. For such a node, --rejoin implies --join.
         join |= rejoin && advertise != null && !members.addresses().containsKey(id);
-        checkMembers(members);
+        ClusterOption.Address ownAddress = checkMembers(members);
+        String memberHost = Objects.requireNonNullElse(advertise, ownAddress).host();
         OptionVariables.warnAboutUnknown(System.getenv(), spec);
         KvServer.Settings settings = new KvServer.Settings(
                 name,
                 id,
                 members,
+                groups.settings(spec.commandLine(), members, new ClusterOption.Address(host, port), memberHost),
                 protocol,
                 preferredLeaders(),
                 data,
@@ -250,7 +256,7 @@ final class ServerCommand implements Callable<Integer> {
                 store,
                 storeBound,
                 clientBufferBytes == null ? 0 : clientBufferBytes,
-                snapshots.settings(store.snapshotEveryBytes(data)),
+                snapshots.settings(store.snapshotEveryBytes(data, groups.isEnabled())),
                 log,
                 Main.Version.text());
         return KvServer.start(settings, tls, security.load(id, host, tls), admin);
@@ -269,6 +275,7 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     private void checkRanges() {
+        groups.validate(spec.commandLine(), name, singleLogOptions());
         tls.validate(spec.commandLine());
         security.validate(spec.commandLine(), host, tls);
         log.validate(spec.commandLine(), clientPort != 0);
@@ -288,12 +295,24 @@ final class ServerCommand implements Callable<Integer> {
         snapshots.validate(spec.commandLine());
     }
 
+    private List<String> singleLogOptions() {
+        return Stream.of(
+                        learners == null ? "" : "--learners",
+                        protocol.hasQuorums() ? "--quorums" : "",
+                        clientPort == 0 ? "" : "--client-port",
+                        preferredLeaders.isBlank() ? "" : "--preferred-leaders")
+                .filter(option -> !option.isEmpty())
+                .toList();
+    }
+
     private void checkProtocol(ClusterOption members, boolean founding) {
         try {
-            if (founding) {
-                members.requireFoundingSize();
+            if (!groups.isEnabled()) {
+                members.requireSizeOfOneLog(founding);
+            } else if (founding) {
+                groups.requireFits(members);
             }
-            if (join) {
+            if (join || groups.isEnabled()) {
                 protocol.validateForJoin();
             } else {
                 protocol.validate(members.voters().size());
@@ -303,8 +322,12 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    private void checkMembers(ClusterOption members) throws OperatorException {
-        boolean isFirstStart = DataDirectory.isUnformatted(data);
+    /** Returns this node's member address. */
+    private ClusterOption.Address checkMembers(ClusterOption members) throws OperatorException {
+        boolean isFirstStart =
+                groups.isEnabled() ? DataDirectory.isUnformattedHost(data) : DataDirectory.isUnformatted(data);
+        // After the first start, the list may be too short to found a cluster.
+        join |= groups.isEnabled() && !isFirstStart && !groups.fits(members);
         deployment.checkDirectory(data, isFirstStart);
         boolean mustBeListed = !join && isFirstStart;
         checkProtocol(members, mustBeListed && !rejoin);
@@ -333,6 +356,7 @@ final class ServerCommand implements Callable<Integer> {
             throw invalidOption("--client-port", clientPort + " is already the Redis port or the member port");
         }
         admin.apply(spec.commandLine(), List.of(port, clientPort, bound.port()));
+        return ownAddress;
     }
 
     private ClusterOption withLearners() {
@@ -380,7 +404,7 @@ final class ServerCommand implements Callable<Integer> {
     static final class MembersConverter extends Converter<ClusterOption> {
         @Override
         ClusterOption parse(String text) {
-            return ClusterOption.parse(text);
+            return ClusterOption.parseHosts(text);
         }
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.ClientGateway;
 import io.paxos.examples.kv.Refusals.Limit;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.guard.MemoryBudget;
@@ -15,7 +14,7 @@ import java.util.function.Supplier;
  * Reports the limits of a server to monitoring. The node's own health and metrics miss them, because the server refuses
  * a request before the node sees it. A server at a limit stays ready, so that clients can still read and delete.
  */
-record ServerLimits(KvStateMachine store, StoreBound storeBound, ClientGateway node, KvListener listener) {
+record ServerLimits(KvBackend backend, StoreBound storeBound, KvListener listener) {
 
     /** Maximum number of connections to the port for {@code PaxosClient}. */
     static final int ENDPOINT_CONNECTIONS_MAX = 1_024;
@@ -23,14 +22,18 @@ record ServerLimits(KvStateMachine store, StoreBound storeBound, ClientGateway n
     /** Returns a health reason for each limit that is currently reached. */
     List<String> reasons() {
         List<String> reasons = new ArrayList<>();
-        if (storeBound.isReachedBy(store.storeBytes())) {
+        if (storeBound.isReachedBy(backend.storeBytes())) {
             reasons.add(Limit.STORE.explanation);
         }
-        if (node.sessionCount() >= OnceSessions.SESSIONS_MAX) {
+        if (backend.sessionCount() >= OnceSessions.SESSIONS_MAX) {
             reasons.add(Limit.ONCE_NAMES.explanation);
         }
         if (listener.connections() >= listener.connectionsMax()) {
             reasons.add(Limit.CONNECTIONS.explanation);
+        }
+        ClusterRoutes routes = backend.routes();
+        if (routes != null) {
+            reasons.addAll(routes.problems());
         }
         return reasons;
     }

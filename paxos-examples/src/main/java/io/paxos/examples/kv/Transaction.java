@@ -79,6 +79,16 @@ final class Transaction {
         return bytes + PART_OVERHEAD_BYTES * parts;
     }
 
+    /** Returns whether commands are queued instead of executed. */
+    boolean isOpen() {
+        return open;
+    }
+
+    /** Returns whether no command is queued, and no key is watched. */
+    boolean isEmpty() {
+        return parts == 0;
+    }
+
     private Action onControl(Action.Control control) {
         return switch (control) {
             case MULTI -> open ? error("ERR MULTI calls can not be nested") : begin();

@@ -65,6 +65,10 @@ final class UnixTimeWrites {
                 eventLoop);
     }
 
+    boolean isHolding() {
+        return !held.isEmpty();
+    }
+
     private KvCommand convert(KvCommand command) {
         return UnixTimes.toLifetimes(command, unixMillis.getAsLong());
     }

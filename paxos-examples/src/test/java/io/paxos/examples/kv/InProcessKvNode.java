@@ -5,6 +5,7 @@ import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.resp.RespLimits;
+import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.Transport;
@@ -66,6 +67,13 @@ final class InProcessKvNode implements AutoCloseable {
 
     static CommandTable table() {
         return table(new Saves(() -> null, Path.of("absent")));
+    }
+
+    /** Returns the table of a host that has not started. It has all commands. */
+    static CommandTable tableOfHost() {
+        ClusterRoutes routes = new ClusterRoutes(new NodeId(1), new ClusterOption.Address("localhost", 1));
+        ClusterCommands cluster = new ClusterCommands(new ClusterId("kv"), routes);
+        return new CommandTable(new HandshakeCommands("test", () -> "info", cluster), new Saves(() -> null), 512 << 10);
     }
 
     private static CommandTable table(Saves saves) {

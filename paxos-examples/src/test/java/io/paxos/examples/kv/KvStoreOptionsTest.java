@@ -18,12 +18,13 @@ class KvStoreOptionsTest {
 
     @Test
     void existingStoreIsUsedWithoutTheOption() throws Exception {
-        assertEquals(KvStateMachine.class, options().createMachine(data).getClass());
+        assertEquals(KvStateMachine.class, options().open(data, null).create().getClass());
         Files.createDirectory(data.resolve("store"));
-        assertEquals(DiskKvStateMachine.class, options().createMachine(data).getClass());
+        assertEquals(
+                DiskKvStateMachine.class, options().open(data, null).create().getClass());
         assertEquals(
                 KvStateMachine.class,
-                options("--store=memory").createMachine(data).getClass());
+                options("--store=memory").open(data, null).create().getClass());
     }
 
     @Test
@@ -43,8 +44,8 @@ class KvStoreOptionsTest {
     @Test
     void defaultsFollowTheMedium() throws IOException {
         Path absent = data.resolve("a/b");
-        assertEquals(64 << 20, options().snapshotEveryBytes(absent));
-        assertEquals(16 << 20, options("--store=disk").snapshotEveryBytes(absent));
+        assertEquals(64 << 20, options().snapshotEveryBytes(absent, false));
+        assertEquals(16 << 20, options("--store=disk").snapshotEveryBytes(absent, false));
         CommandLine command = new CommandLine(new KvStoreOptions());
         assertEquals(StoreBound.ofThisHeap(), options().bound(command, absent));
         assertEquals(

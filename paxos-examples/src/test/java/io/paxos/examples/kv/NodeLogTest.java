@@ -150,7 +150,10 @@ class NodeLogTest {
         assertEquals("+OK | $1 v", first.ask("readonly maxage 600000", "GET k"));
         assertTrue(first.ask("READONLY MAXAGE 1", "GET k").startsWith("+OK | -TRYAGAIN"));
         assertTrue(first.ask("READONLY MAXAGE 0").startsWith("-ERR MAXAGE is outside"));
-        assertEquals(0, first.log.linearizableReads() + first.log.localReads());
+        assertEquals(
+                0,
+                first.log.readCounts().linearizable.sum()
+                        + first.log.readCounts().local.sum());
     }
 
     @Test

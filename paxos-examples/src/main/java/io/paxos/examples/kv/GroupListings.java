@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.GroupLayout;
+import io.paxos.ReadLevel;
+import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.kv.resp.RespReply;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
+
+/**
+ * Answers one read without keys on a host. {@code DBSIZE}, {@code KEYS} and {@code SCAN} cover the groups that the host
+ * {@linkplain ClusterRoutes owns}, so the answers of all hosts together cover each key once.
+ *
+ * <p>The groups are read one after the other. Each partial reply passes the gate, which charges it to the client.
+ */
+record GroupListings(ClusterRoutes routes, ReadLevel level, KvLog.ReadGate gate) {
+
+    /** A cursor begins with this many bits for the group. The key's hash gives up its lowest bits for them. */
+    private static final int GROUP_BITS = 12;
+
+    private static final int HASH_BITS = ScanPage.CURSOR_BITS - GROUP_BITS;
+
+    static boolean lists(KvCommand command) {
+        Operation operation = command.operation();
+        return operation == Operation.DBSIZE || operation == Operation.KEYS || operation == Operation.SCAN;
+    }
+
+    CompletableFuture<byte[]> read(KvCommand command) {
+        if (!lists(command)) { // it only carries precomputed replies
+            return CompletableFuture.completedFuture(new KvStore().read(command, 0));
+        }
+        List<GroupLayout> owned = routes.ownedGroups();
+        if (owned == null) {
+            return CompletableFuture.completedFuture(LogErrors.LOADING);
+        }
+        return switch (command.operation()) {
+            case DBSIZE -> fold(owned, command, RespReply.integer(0), GroupListings::add);
+            case KEYS -> fold(owned, command, RespReply.array(List.of()), GroupListings::concatenate);
+            default -> scan(owned, command);
+        };
+    }
+
+    private CompletableFuture<byte[]> fold(
+            List<GroupLayout> groups, KvCommand command, byte[] empty, BinaryOperator<byte[]> merge) {
+        CompletableFuture<byte[]> total = CompletableFuture.completedFuture(empty);
+        for (GroupLayout group : groups) {
+            total = total.thenCompose(earlier -> isFinal(earlier)
+                    ? CompletableFuture.completedFuture(earlier)
+                    : readGroup(group, command, (keyspace, storeRead) -> {
+                        byte[] own = storeRead.get();
+                        return isFinal(own) ? own : merge.apply(earlier, own);
+                    }));
+        }
+        return total;
+    }
+
+    /** Returns whether the reply is an error, or marks a deferred read. */
+    private static boolean isFinal(byte[] reply) {
+        return reply.length == 0 || reply[0] == '-';
+    }
+
+    /** @param reader builds the reply on the group's apply thread; its supplier executes the command */
+    private CompletableFuture<byte[]> readGroup(
+            GroupLayout group, KvCommand command, BiFunction<Keyspace, Supplier<byte[]>, byte[]> reader) {
+        KvReplica replica = routes.replicaFor(group.firstHashSlot());
+        if (replica == null) {
+            return CompletableFuture.completedFuture(RespReply.error(ClusterRoutes.down(group)));
+        }
+        Keyspace keyspace = replica.machine.keyspace();
+        return replica.log.read(command, level, storeRead -> gate.read(() -> reader.apply(keyspace, storeRead)));
+    }
+
+    private static byte[] add(byte[] first, byte[] second) {
+        return RespReply.integer(headerOf(first) + headerOf(second));
+    }
+
+    private static byte[] concatenate(byte[] first, byte[] second) {
+        if (first.length + second.length > KvStore.REPLY_BYTES_MAX) {
+            return KvStore.TOO_MANY_KEYS;
+        }
+        ByteArrayOutputStream both = new ByteArrayOutputStream(first.length + second.length);
+        both.writeBytes(("*" + (headerOf(first) + headerOf(second)) + "\r\n").getBytes(StandardCharsets.US_ASCII));
+        for (byte[] array : List.of(first, second)) {
+            int start = headerEnd(array) + 2;
+            both.write(array, start, array.length - start);
+        }
+        return both.toByteArray();
+    }
+
+    /** Returns the number in the reply's first line. */
+    private static long headerOf(byte[] reply) {
+        return Long.parseLong(new String(reply, 1, headerEnd(reply) - 1, StandardCharsets.US_ASCII));
+    }
+
+    private static int headerEnd(byte[] reply) {
+        int end = 1;
+        while (reply[end] != '\r') {
+            end++;
+        }
+        return end;
+    }
+
+    /** Reads one page of the first owned group that the cursor has not passed. */
+    private CompletableFuture<byte[]> scan(List<GroupLayout> owned, KvCommand command) {
+        long cursor = command.number(0);
+        List<GroupLayout> remaining = owned.stream()
+                .filter(group -> firstCursorOf(group) >>> HASH_BITS >= cursor >>> HASH_BITS)
+                .limit(2)
+                .toList();
+        if (remaining.isEmpty()) {
+            return CompletableFuture.completedFuture(ScanPage.reply(0, List.of()));
+        }
+        long first = firstCursorOf(remaining.get(0));
+        long afterGroup = remaining.size() == 1 ? 0 : firstCursorOf(remaining.get(1));
+        ScanPage.Cursors cursors = new ScanPage.Cursors(first, GROUP_BITS, afterGroup);
+        return readGroup(remaining.get(0), command, (keyspace, storeRead) -> {
+            MatchBudget budget = new MatchBudget();
+            budget.resetForRead(keyspace.size(), keyspace.keyBytes());
+            return ScanPage.read(
+                    keyspace, cursors, Math.max(cursor, first), command.number(1), command.argument(2), budget);
+        });
+    }
+
+    private static long firstCursorOf(GroupLayout group) {
+        return (group.number() - 1L) << HASH_BITS;
+    }
+}

@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.EndpointStatus;
+import io.paxos.HostBuilder;
+import io.paxos.HostedGroup;
+import io.paxos.NodeBuilder;
+import io.paxos.NodeEnd;
+import io.paxos.NodeHealth;
+import io.paxos.NodeStatus;
+import io.paxos.PaxosHost;
+import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.admin.report.InfoWriter;
+import io.paxos.transport.netty.admin.report.NodeFields;
+import io.paxos.transport.netty.admin.report.ServerHealth;
+import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the host of a server with groups. */
+final class HostBackend implements KvBackend {
+
+    /** The log that all stores on disk together keep by default, in bytes. It equals the default of a single node. */
+    private static final long DISK_LOG_RETAINED_BYTES = 1L << 30;
+
+    private final KvServer.Settings settings;
+    private final GroupOptions.Settings groups;
+    private final KvStores stores;
+    private final NettyTransport transport;
+    private final ClusterRoutes routes;
+    private final ReadCounts reads = new ReadCounts();
+    private volatile @Nullable KvReplicas replicas;
+    private volatile boolean loaded;
+
+    HostBackend(KvServer.Settings settings, GroupOptions.Settings groups, KvStores stores, NettyTransport transport) {
+        this.settings = settings;
+        this.groups = groups;
+        this.stores = stores;
+        this.transport = transport;
+        this.routes = new ClusterRoutes(settings.id(), groups.redisAddress());
+    }
+
+    /** Returns null until the host has started. */
+    @Nullable
+    PaxosHost<KvStateMachine> host() {
+        KvReplicas running = replicas;
+        return running == null ? null : running.host;
+    }
+
+    @Override
+    public KvLog log() {
+        return new HostLog();
+    }
+
+    @Override
+    public ClusterRoutes routes() {
+        return routes;
+    }
+
+    @Override
+    public Saves saves() {
+        return new Saves(() -> {
+            PaxosHost<KvStateMachine> host = host();
+            return host == null
+                    ? null
+                    : host.groups().stream().map(HostedGroup::node).toList();
+        });
+    }
+
+    @Override
+    public Started start(ClientSecurity security, Consumer<String> onFailure) {
+        HostBuilder<KvStateMachine> builder = PaxosHost.builder(group -> stores.create())
+                .cluster(settings.clusterName())
+                .node(settings.id())
+                .hosts(settings.cluster().voters())
+                .groups(groups.count())
+                .replicas(groups.replicas())
+                .restoring(groups.restoring())
+                .directory(settings.dataDirectory())
+                .formatIfEmpty(settings.deployment().mayFormat())
+                .join(settings.join() || settings.rejoin())
+                .transport(transport)
+                .eachReplica(this::configure);
+        groups.zones().forEach(builder::zone);
+        PaxosHost<KvStateMachine> host = builder.start();
+        KvReplicas started = new KvReplicas(host, settings, security, reads);
+        replicas = started;
+        routes.start(started);
+        Thread watcher = new Thread(() -> reportFailure(host, onFailure), "kv-host-end");
+        watcher.setDaemon(true);
+        watcher.start();
+        return new StartedHost(host);
+    }
+
+    private void configure(NodeBuilder replica) {
+        if (stores.isOnDisk()) {
+            replica.logRetainedBytes(settings.log().limitRetained(DISK_LOG_RETAINED_BYTES / groups.replicasPerHost()));
+        }
+        settings.applyTo(replica);
+    }
+
+    private static void reportFailure(PaxosHost<?> host, Consumer<String> onFailure) {
+        try {
+            NodeEnd end = host.awaitEnd();
+            if (end.failed()) {
+                onFailure.accept(end.reason());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public long storeBytes() {
+        KvReplicas running = replicas;
+        return running == null ? 0 : running.storeBytes();
+    }
+
+    @Override
+    public int sessionCount() {
+        KvReplicas running = replicas;
+        return running == null ? 0 : running.sessionCount();
+    }
+
+    @Override
+    public ServerHealth health() {
+        PaxosHost<KvStateMachine> host = host();
+        if (host == null) {
+            return new ServerHealth(true, false, List.of("this host is reading its placement"));
+        }
+        NodeHealth health = host.health();
+        if (health.isReady()) {
+            loaded = true;
+        }
+        return new ServerHealth(health.isLive(), health.isReady(), health.reasons());
+    }
+
+    @Override
+    public void writeInfo(InfoWriter page, ServerHealth health) {
+        PaxosHost<KvStateMachine> host = host();
+        page.section("Persistence");
+        page.field("loading", loaded ? 0 : 1);
+        page.section("Cluster");
+        page.field("cluster_enabled", 1);
+        page.section("Paxos");
+        page.field("role", host == null ? "starting" : "host");
+        page.field("live", health.live());
+        page.field("ready", health.ready());
+        page.field("reasons", String.join("; ", health.reasons()));
+        if (host != null) {
+            writeGroups(page, host);
+        }
+        reads.writeTo(page);
+        page.section("Snapshots");
+        page.field("snapshot_every_bytes", settings.snapshots().everyBytes());
+        page.field("store_bytes", storeBytes());
+        page.field("store_bytes_max", settings.storeBound().bytesMax());
+        NodeStatus placement = host == null ? null : host.placementNode().status();
+        NodeFields.writePeers(page, settings.id(), placement, settings.cluster().addressTexts(), transport);
+    }
+
+    private static void writeGroups(InfoWriter page, PaxosHost<KvStateMachine> host) {
+        List<HostedGroup<KvStateMachine>> hosted = host.groups();
+        page.section("Groups");
+        page.field("groups", host.layout().groups().size());
+        page.field("groups_hosted", hosted.size());
+        page.field(
+                "groups_led",
+                hosted.stream().filter(group -> group.node().isLeader()).count());
+        page.field("groups_failed", host.failedGroups().size());
+        for (HostedGroup<KvStateMachine> group : hosted) {
+            NodeStatus status = group.node().status();
+            Map<String, Object> parts = new LinkedHashMap<>();
+            parts.put("role", status.role().name().toLowerCase(Locale.ROOT));
+            parts.put("leader", status.leader());
+            parts.put("applied_slot", status.applied());
+            parts.put("lag_slots", status.lagSlots());
+            parts.put("store_bytes", group.stateMachine().storeBytes());
+            page.parts("group_" + group.number(), parts);
+        }
+    }
+
+    @Override
+    public boolean needsOperator() {
+        PaxosHost<KvStateMachine> host = host();
+        return host != null && host.needsOperator();
+    }
+
+    @Override
+    public void close() {
+        KvReplicas running = replicas;
+        if (running != null) {
+            running.close();
+        } else {
+            transport.close();
+        }
+        stores.close();
+    }
+
+    private record StartedHost(PaxosHost<KvStateMachine> host) implements Started {
+
+        @Override
+        public NettyClientEndpointBuilder connect(NettyClientEndpointBuilder endpoint) {
+            throw new IllegalStateException("--client-port is refused with --groups");
+        }
+
+        @Override
+        public void register(EndpointStatus port) {
+            host.clients().register(port);
+        }
+
+        @Override
+        public void attachTo(KvAdmin admin) {
+            admin.attach(host.placementNode());
+        }
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.HostedGroup;
+import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import java.util.function.LongSupplier;
+
+/** One start of a group's replica, with the parts that serve its Redis clients. Thread-safe. */
+final class KvReplica implements AutoCloseable {
+
+    final PaxosNode node;
+    final KvStateMachine machine;
+    final NodeLog log;
+    private final OnceSessions once;
+
+    /** @param storeBytes returns the size of the stores of all groups of the host */
+    KvReplica(
+            HostedGroup<KvStateMachine> group,
+            StoreBound bound,
+            LongSupplier storeBytes,
+            OncePool sessions,
+            ReadCounts reads) {
+        node = group.node();
+        machine = group.stateMachine();
+        log = new NodeLog(machine, bound, storeBytes, reads);
+        once = new OnceSessions(
+                node.clients(),
+                () -> node.read(ReadLevel.LINEARIZABLE, machine::storeBytes),
+                command -> bound.refusal(command, storeBytes.getAsLong()),
+                sessions);
+        log.startServingGroup(node, once);
+    }
+
+    /** Asks the node, which can know of a promotion before the layout does. */
+    boolean votes() {
+        return switch (node.status().role()) {
+            case FOUNDING, FOLLOWER_WITHOUT_VOTE, LEARNER, REMOVED -> false;
+            case FOLLOWER, CANVASSING, PREPARING, RECOVERING, LEADING, HANDING_OVER -> true;
+        };
+    }
+
+    /** Answers the waiting {@code ONCE} commands. The host closes the node. */
+    @Override
+    public void close() {
+        once.close();
+    }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.HostedGroup;
+import io.paxos.PaxosHost;
+import io.paxos.session.SessionCensus;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a {@link KvReplica} for each running replica of a host. All of them share one timer, one {@link OncePool} and
+ * the server's limits. Thread-safe.
+ */
+final class KvReplicas implements AutoCloseable {
+
+    /** Time between two searches for replicas that have started or ended. A request finds its replica at once. */
+    private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    final PaxosHost<KvStateMachine> host;
+    private final StoreBound bound;
+    private final ReadCounts reads;
+    private final OncePool sessions;
+    private final Map<Integer, KvReplica> byGroup = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService timer;
+    private long refreshDueNanos = System.nanoTime();
+
+    KvReplicas(PaxosHost<KvStateMachine> host, KvServer.Settings settings, ClientSecurity security, ReadCounts reads) {
+        this.host = host;
+        this.bound = settings.storeBound();
+        this.reads = reads;
+        this.sessions = new OncePool(
+                this::sessionCount, security.newQuota(this::census), settings.onceTimeout(), settings.timeout());
+        this.timer = NodeLog.startTimer(this::poll);
+    }
+
+    /** Returns the group's running replica, or null. */
+    @Nullable
+    KvReplica find(int group) {
+        KvReplica known = byGroup.get(group);
+        return isCurrent(known, host.group(group).orElse(null)) ? known : byGroup.compute(group, this::renew);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each start of a replica has its own node
+    private static boolean isCurrent(@Nullable KvReplica known, @Nullable HostedGroup<?> running) {
+        return (known == null ? null : known.node) == (running == null ? null : running.node());
+    }
+
+    private @Nullable KvReplica renew(int group, @Nullable KvReplica known) {
+        HostedGroup<KvStateMachine> running = host.group(group).orElse(null);
+        if (isCurrent(known, running)) {
+            return known;
+        }
+        if (known != null) {
+            known.close();
+        }
+        return running == null ? null : new KvReplica(running, bound, this::storeBytes, sessions, reads);
+    }
+
+    private void poll(long nowNanos) {
+        if (nowNanos - refreshDueNanos >= 0) {
+            refreshDueNanos = nowNanos + REFRESH_NANOS;
+            byGroup.keySet().forEach(this::find);
+            host.groups().forEach(group -> find(group.number()));
+        }
+        byGroup.values().forEach(replica -> replica.log.poll(nowNanos));
+    }
+
+    long storeBytes() {
+        long bytes = 0;
+        for (KvReplica replica : byGroup.values()) {
+            bytes += replica.machine.storeBytes();
+        }
+        return bytes;
+    }
+
+    int sessionCount() {
+        return byGroup.values().stream()
+                .mapToInt(replica -> replica.node.clients().sessionCount())
+                .sum();
+    }
+
+    private SessionCensus census() {
+        return SessionCensus.sumOf(byGroup.values().stream()
+                .map(replica -> replica.node.clients().sessionCensus())
+                .toList());
+    }
+
+    /** Closes the host, and answers all waiting commands. */
+    @Override
+    public void close() {
+        timer.shutdown();
+        host.close();
+        byGroup.values().forEach(KvReplica::close);
+        sessions.close();
+    }
+}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import org.jspecify.annotations.Nullable;
+
+/** Creates the state machines of a server, in memory or on disk. Thread-safe. */
+final class KvStores implements AutoCloseable {
+
+    static final KvStores IN_MEMORY = new KvStores(null);
+
+    private final @Nullable RocksMemory rocksMemory;
+
+    /** @param rocksMemory null for stores on the heap */
+    KvStores(@Nullable RocksMemory rocksMemory) {
+        this.rocksMemory = rocksMemory;
+    }
+
+    boolean isOnDisk() {
+        return rocksMemory != null;
+    }
+
+    KvStateMachine create() {
+        return rocksMemory == null ? new KvStateMachine() : new DiskKvStateMachine(new RocksStore(rocksMemory));
+    }
+
+    @Override
+    public void close() {
+        if (rocksMemory != null) {
+            rocksMemory.close();
+        }
+    }
+}
