@@ -10,14 +10,13 @@ import io.paxos.NodeHealth;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosHost;
 import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.admin.report.HostFields;
 import io.paxos.transport.netty.admin.report.InfoWriter;
+import io.paxos.transport.netty.admin.report.LayoutReport;
 import io.paxos.transport.netty.admin.report.NodeFields;
 import io.paxos.transport.netty.admin.report.ServerHealth;
 import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +92,7 @@ final class HostBackend implements KvBackend {
         Thread watcher = new Thread(() -> reportFailure(host, onFailure), "kv-host-end");
         watcher.setDaemon(true);
         watcher.start();
+        var unused = host.metrics(); // starts the measurements for the figures in INFO
         return new StartedHost(host);
     }
 
@@ -136,7 +136,7 @@ final class HostBackend implements KvBackend {
         if (health.isReady()) {
             loaded = true;
         }
-        return new ServerHealth(health.isLive(), health.isReady(), health.reasons());
+        return ServerHealth.from(health);
     }
 
     @Override
@@ -146,42 +146,19 @@ final class HostBackend implements KvBackend {
         page.field("loading", loaded ? 0 : 1);
         page.section("Cluster");
         page.field("cluster_enabled", 1);
-        page.section("Paxos");
-        page.field("role", host == null ? "starting" : "host");
-        page.field("live", health.live());
-        page.field("ready", health.ready());
-        page.field("reasons", String.join("; ", health.reasons()));
-        if (host != null) {
-            writeGroups(page, host);
+        NodeStatus placement = host == null ? null : host.placementNode().status();
+        NodeFields.writePaxos(page, placement, health);
+        if (host != null && placement != null) {
+            NodeFields.writeCounts(page, host.metrics().counts(), host.metrics().figures());
+            NodeFields.writeMembers(page, placement);
+            HostFields.writeGroups(page, LayoutReport.of(host));
         }
         reads.writeTo(page);
         page.section("Snapshots");
         page.field("snapshot_every_bytes", settings.snapshots().everyBytes());
         page.field("store_bytes", storeBytes());
         page.field("store_bytes_max", settings.storeBound().bytesMax());
-        NodeStatus placement = host == null ? null : host.placementNode().status();
         NodeFields.writePeers(page, settings.id(), placement, settings.cluster().addressTexts(), transport);
-    }
-
-    private static void writeGroups(InfoWriter page, PaxosHost<KvStateMachine> host) {
-        List<HostedGroup<KvStateMachine>> hosted = host.groups();
-        page.section("Groups");
-        page.field("groups", host.layout().groups().size());
-        page.field("groups_hosted", hosted.size());
-        page.field(
-                "groups_led",
-                hosted.stream().filter(group -> group.node().isLeader()).count());
-        page.field("groups_failed", host.failedGroups().size());
-        for (HostedGroup<KvStateMachine> group : hosted) {
-            NodeStatus status = group.node().status();
-            Map<String, Object> parts = new LinkedHashMap<>();
-            parts.put("role", status.role().name().toLowerCase(Locale.ROOT));
-            parts.put("leader", status.leader());
-            parts.put("applied_slot", status.applied());
-            parts.put("lag_slots", status.lagSlots());
-            parts.put("store_bytes", group.stateMachine().storeBytes());
-            page.parts("group_" + group.number(), parts);
-        }
     }
 
     @Override
@@ -215,7 +192,7 @@ final class HostBackend implements KvBackend {
 
         @Override
         public void attachTo(KvAdmin admin) {
-            admin.attach(host.placementNode());
+            admin.attach(host);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.examples.admin.AdminOptions;
 import io.paxos.micrometer.PaxosMetrics;
@@ -45,6 +46,12 @@ final class KvAdmin implements AutoCloseable {
         new PaxosMetrics(node).bindTo(registry);
         node.registerMBean();
         server.attach(node);
+    }
+
+    /** Publishes the started host on this port. */
+    void attach(PaxosHost<?> host) {
+        new PaxosMetrics(host).bindTo(registry);
+        server.attach(host);
     }
 
     /** Publishes a gauge of the server. The tags alternate between names and values. */
