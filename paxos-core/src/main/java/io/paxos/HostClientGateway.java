@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.apply.NodeAddress;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
+import io.paxos.runtime.WildcardHosts;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Implements the {@link HostGateway} of a host. */
 record HostClientGateway(PaxosHost<?> host) implements HostGateway {
@@ -23,17 +26,44 @@ record HostClientGateway(PaxosHost<?> host) implements HostGateway {
     }
 
     @Override
+    public void runAtEnd(int group, ClientGateway replica, Runnable action) {
+        host.group(group)
+                .map(HostedGroup::node)
+                .filter(node -> node.clients() == replica)
+                .ifPresentOrElse(node -> node.runtime().runAtEnd(action), action);
+    }
+
+    @Override
+    public ClientGateway placement() {
+        return host.placementNode().clients();
+    }
+
+    @Override
+    public CompletableFuture<ClusterLayout> confirmedLayout() {
+        return host.placementNode().read(ReadLevel.LINEARIZABLE, () -> true).thenApply(confirmed -> host.layout());
+    }
+
+    @Override
     public ClusterLayout layout() {
         return host.layout();
     }
 
     @Override
     public void advertiseClientAddress(String address) {
-        host.advertise(CLIENT_SERVICE, address, false);
+        String member = host.placementNode()
+                .configuration()
+                .transport()
+                .advertisedAddress()
+                .orElse("");
+        String resolved =
+                WildcardHosts.resolve(new NodeAddress(member, address)).client();
+        if (!resolved.isEmpty()) {
+            host.advertise(CLIENT_SERVICE, resolved, false);
+        }
     }
 
     @Override
     public Runnable register(EndpointStatus endpoint) {
-        return host.placementNode().clients().register(endpoint);
+        return placement().register(endpoint);
     }
 }

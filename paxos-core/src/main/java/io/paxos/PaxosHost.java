@@ -56,6 +56,9 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
     /** Guarded by itself. */
     private final SortedMap<String, String> services = new TreeMap<>();
 
+    /** Guarded by {@link #services}. */
+    private final Set<String> fixedServices = new TreeSet<>();
+
     PaxosHost(HostRuntime<M> runtime) {
         this.runtime = runtime;
         this.plans = new PlanSubmitter(runtime.placementNode, runtime.machine);
@@ -143,12 +146,19 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
         advertise(service, address, true);
     }
 
-    void advertise(String service, String address, boolean replaces) {
+    /** @param isFixed whether later calls without this flag leave the address unchanged */
+    void advertise(String service, String address, boolean isFixed) {
         synchronized (services) {
+            if (!isFixed && fixedServices.contains(service)) {
+                return;
+            }
             SortedMap<String, String> next = new TreeMap<>(services);
-            next.merge(service, address, (known, added) -> replaces ? added : known);
+            next.put(service, address);
             SortedMap<String, String> checked = HostRecord.checkedCopy(next);
             services.putAll(checked);
+            if (isFixed) {
+                fixedServices.add(service);
+            }
             runtime.thread.execute(agent -> agent.advertise(checked));
         }
     }

@@ -69,6 +69,14 @@ MESSAGES = {
          + u64(3) + u64(-4) + u32(2) + u32(2) + u32(5)),
     25: ("login", text("billing") + data("s\u00e9same".encode("utf-8"))),
     26: ("logged_in", u8(2)),
+    27: ("group", u32(7)),
+    28: ("routes_wanted", u64(41) + u64(2)),
+    29: ("routes", u64(42) + u64(2) + u32(2) + leader(2, "b.example", 7400) + leader(5, "", 0) + u32(2)
+         + u32(1) + u64(3) + u64(-4) + u16(0) + u16(16_384) + u32(2) + u32(2) + u32(5)
+         + u32(7) + u64(0) + u64(0) + u16(0) + u16(0) + u32(0)),
+    30: ("join", u64(3) + u64(-4)),
+    31: ("joined", u64(3) + u64(-4) + u32(1_024) + u32(1 << 20) + u32(2)),
+    32: ("not_hosted", u64(3) + u64(-4)),
 }
 
 for kind, (name, body) in MESSAGES.items():

@@ -5,7 +5,7 @@ import io.paxos.apply.NodeAddress;
 import java.util.Set;
 
 /** Keeps a node from advertising an address such as {@code 0.0.0.0:7001}, to which no client can connect. */
-final class WildcardHosts {
+public final class WildcardHosts {
 
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0:", "[::]:", "[0:0:0:0:0:0:0:0]:");
 
@@ -15,7 +15,7 @@ final class WildcardHosts {
      * Replaces a wildcard host in the client address with the host of the member address, which other nodes connect to.
      * If the member address has no host, or the result is too long, the client address becomes empty.
      */
-    static NodeAddress resolve(NodeAddress address) {
+    public static NodeAddress resolve(NodeAddress address) {
         String clientHost = hostWithColon(address.client());
         if (!WILDCARDS.contains(clientHost)) {
             return address;

@@ -65,7 +65,7 @@ public final class PendingCommand {
         return payload.length;
     }
 
-    long deadlineMillis() {
+    public long deadlineMillis() {
         return deadlineMillis;
     }
 

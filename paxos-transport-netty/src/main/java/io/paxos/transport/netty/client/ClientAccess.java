@@ -21,8 +21,16 @@ final class ClientAccess {
         this.links = links;
     }
 
+    Denials denials() {
+        if (isLoginRefused()) {
+            return new Denials("every node refuses the login: " + LogClient.describe(links), null, null);
+        }
+        String ofCommands = denialOfCommands();
+        return ofCommands == null ? Denials.NONE : new Denials(null, null, ofCommands);
+    }
+
     /** Returns whether every configured node refuses the login, and no other node is connected. */
-    boolean isLoginRefused() {
+    private boolean isLoginRefused() {
         for (int i = 0; i < links.size(); i++) {
             NodeConnection link = links.get(i);
             if (i < settings.addresses().size() ? !link.isLoginRefused() : link.isOpen()) {
@@ -33,8 +41,7 @@ final class ClientAccess {
     }
 
     /** Returns why no connected node accepts commands of this user, or null. */
-    @Nullable
-    String denialOfCommands() {
+    private @Nullable String denialOfCommands() {
         boolean isDenied = false;
         for (int i = 0; i < links.size(); i++) {
             NodeConnection link = links.get(i);

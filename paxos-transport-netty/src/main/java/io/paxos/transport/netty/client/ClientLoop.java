@@ -3,24 +3,15 @@ package io.paxos.transport.netty.client;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.paxos.ReadLevel;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
-import io.paxos.session.client.ClientRefusals;
-import io.paxos.session.client.ClientSession;
-import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
-import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
-import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
-import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
-import io.paxos.transport.netty.client.wire.FramePacker;
 import io.paxos.transport.netty.client.wire.HandshakeExecutor;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,21 +30,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The event loop of a client, which owns its session, reads and connections. Each iteration handles received messages,
- * new requests and timers. It then flushes each connection once, and dispatches all completed futures together.
+ * The event loop of a client, which owns its connections and its {@link CallRouter}. Each iteration handles received
+ * messages, new requests and timers. It then flushes each connection once, and dispatches all completed futures
+ * together.
  */
-final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
+final class ClientLoop implements NodeConnection.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(ClientLoop.class);
 
     private static final long CLOSE_SECONDS_MAX = 5;
 
-    private static final int NONE = NodeSelector.NONE;
     private static final int BUSY_TICK_MILLIS = 10;
     private static final int IDLE_TICK_MILLIS = 50;
     private static final int RESOLVERS_MAX = 4;
-
-    private static final ReadAnswer CLOSED_ANSWER =
-            new ReadAnswer(0, ReadStatus.CLOSED, 0, -1, "the client is closed".getBytes(StandardCharsets.US_ASCII));
 
     private final ClientSettings settings;
     private final EventLoopGroup group;
@@ -61,27 +49,19 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     private final ThreadPoolExecutor resolver;
     private final HandshakeExecutor handshakes;
     private final FutureCompleter completer;
-    private final InFlightLimiter limiter;
 
     // Shared with other threads.
     private final Queue<Object> submittedRequests = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean wakeUpPending = new AtomicBoolean();
-    private volatile Optional<NodeId> leader = Optional.empty();
     private volatile boolean ended;
 
     // Used only by the event loop.
-    private final ClientSession session;
-    private final RemoteReads reads;
-    private final RemoteWatches watches;
-    private final RemoteLog log;
+    private final List<NodeConnection> links = new ArrayList<>();
+    private final CallRouter calls;
+    private final LogClient root;
     private final LeaderDiscovery discovery;
     private final ClusterChoice cluster = new ClusterChoice();
-    private final NodeSelector selector;
-    private final List<NodeConnection> links = new ArrayList<>();
-    private final SessionRouter router;
     private final ClientAccess access;
-    private final List<List<ReadRequest>> unsentReads = new ArrayList<>();
-    private final List<ReadyWaiter> readyWaiters = new ArrayList<>();
     private long closeDeadlineMillis = Long.MAX_VALUE;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -98,21 +78,10 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
                 EventLoops.daemonThreadFactory(settings.name() + "-resolve"));
         resolver.allowCoreThreadTimeOut(true);
         this.completer = new FutureCompleter(settings.name(), settings.executor());
-        this.limiter = new InFlightLimiter(settings);
         this.handshakes = new HandshakeExecutor(settings.name());
-        this.reads = new RemoteReads(
-                this,
-                settings.newRetryBudget(2 * settings.readsMax()),
-                settings.answerMillis(),
-                settings.retryMillisMin());
-        this.selector = new NodeSelector(settings.answerMillis(), ClientSettings::randomBelow);
-        this.router = new SessionRouter(settings, links, selector);
-        this.session = router.session();
+        this.calls = new CallRouter(settings, links, new HostConnections(settings, links, this::putLink), completer);
+        this.root = calls.root();
         this.access = new ClientAccess(settings, links);
-        this.watches = new RemoteWatches(links, selector, completer, settings.answerMillis());
-        this.log = new RemoteLog(
-                new LogLinks(links, settings.answerMillis(), this::loginRefusal),
-                new LogCompleter(limiter, completer, router::describeAddresses));
         this.discovery = new LeaderDiscovery(settings, links, this::putLink);
     }
 
@@ -130,25 +99,23 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
             return;
         }
         links.add(link);
-        unsentReads.add(new ArrayList<>());
-        selector.addNode();
-        reads.addNode();
-        log.addNode();
+        root.addNode();
     }
 
     // ---- any thread -------------------------------------------------------------------------------------------------
 
     /** Returns the limiter. A caller reserves capacity before it submits a request, and the loop releases it. */
-    InFlightLimiter limiter() {
-        return limiter;
+    InFlightLimiter limiter(CallTarget target) {
+        return calls.limiter(target);
     }
 
     /**
      * Queues a {@link PendingCommand}, {@link OutcomeQuery}, {@link PendingRead}, {@link LogCall} or
      * {@link ReadyWaiter}. A {@link QueryWatch} is queued when it begins, and again when it ends.
      */
-    void submit(Object request) {
-        submittedRequests.add(request);
+    void submit(CallTarget target, InFlightLimiter limiter, Object request) {
+        submittedRequests.add(
+                target instanceof CallTarget.OnlyLog ? request : new RoutedCall(target, limiter, request));
         if (wakeUpPending.compareAndSet(false, true)) {
             wake();
         }
@@ -158,7 +125,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     }
 
     /** Creates the callback for a command or outcome query, whose capacity the caller has reserved. */
-    CommandCompletion newCompletion(int bytes) {
+    CommandCompletion newCompletion(InFlightLimiter limiter, int bytes) {
         return new CommandCompletion(limiter, completer, bytes);
     }
 
@@ -180,24 +147,12 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     private void refuseSubmitted() {
         for (Object next = submittedRequests.poll(); next != null; next = submittedRequests.poll()) {
-            if (next instanceof PendingCommand command) {
-                command.complete(ClientRefusals.CLOSED);
-            } else if (next instanceof OutcomeQuery query) {
-                query.completeAsUnknown();
-            } else if (next instanceof PendingRead read) {
-                complete(read, CLOSED_ANSWER);
-            } else if (next instanceof LogCall call) {
-                log.refuse(call);
-            } else if (next instanceof ReadyWaiter waiter) {
-                waiter.onClosed();
-            } else if (next instanceof QueryWatch watch && !watch.isClosed()) {
-                completer.add(watch::close);
-            }
+            calls.refuseAsClosed(next);
         }
     }
 
-    Optional<NodeId> leader() {
-        return leader;
+    Optional<NodeId> leader(CallTarget target) {
+        return calls.leader(target);
     }
 
     long nowMillis() {
@@ -212,7 +167,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         try {
             loop.execute(() -> {
                 drainSubmitted();
-                session.close();
+                calls.close();
                 closeDeadlineMillis = Math.min(closeDeadlineMillis, settings.nowMillis() + timeout.toMillis());
                 runIteration();
             });
@@ -242,19 +197,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
             return;
         }
         for (Object next = submittedRequests.poll(); next != null; next = submittedRequests.poll()) {
-            if (next instanceof PendingCommand command) {
-                session.submit(command);
-            } else if (next instanceof OutcomeQuery query) {
-                session.query(query);
-            } else if (next instanceof PendingRead read) {
-                reads.offer(read);
-            } else if (next instanceof LogCall call) {
-                log.offer(call);
-            } else if (next instanceof ReadyWaiter waiter) {
-                readyWaiters.add(waiter);
-            } else if (next instanceof QueryWatch watch) {
-                watches.update(watch);
-            }
+            calls.offer(next);
         }
     }
 
@@ -267,17 +210,18 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
             for (int i = 0; i < links.size(); i++) {
                 links.get(i).tick(now);
             }
-            discovery.tick(now);
+            if (!calls.hasGroups()) {
+                discovery.tick(now);
+            }
             recordLeaderSeen();
-            session.tick(now);
-            reads.tick(now);
+            calls.tick(now);
             drainSubmitted(); // a failed iteration may have left requests in the queue
             runIteration();
         } catch (Throwable thrown) { // even after an OutOfMemoryError, deadlines must still be checked
             LOG.warn("{}: unexpected error in the event loop; continuing", settings.name(), thrown);
         }
         if (!ended) {
-            int millis = session.isBusy() || reads.isBusy() ? BUSY_TICK_MILLIS : IDLE_TICK_MILLIS;
+            int millis = calls.isBusy() ? BUSY_TICK_MILLIS : IDLE_TICK_MILLIS;
             Future<?> unused = loop.schedule(this::tick, millis, TimeUnit.MILLISECONDS);
         }
     }
@@ -289,48 +233,18 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
             return;
         }
         long now = settings.nowMillis();
-        refuseDenied();
-        router.flush(now);
-        reads.flush(now);
-        watches.flush(now);
-        log.flush(now);
-        if (!readyWaiters.isEmpty()) {
-            completeReadyWaiters(now);
-        }
+        calls.flush(access.denials(), now);
         for (int i = 0; i < links.size(); i++) {
-            packReads(i);
             links.get(i).flush();
         }
         completer.flush();
-        if (closeDeadlineMillis != Long.MAX_VALUE && (session.isClosed() || now >= closeDeadlineMillis)) {
+        if (closeDeadlineMillis != Long.MAX_VALUE && (calls.isClosed() || now >= closeDeadlineMillis)) {
             end();
         }
     }
 
-    /** Fails the calls that no node allows. Commands in flight stay, because they may have taken effect. */
-    private void refuseDenied() {
-        String text = loginRefusal();
-        if (text != null) {
-            reads.abandon(PendingRead.denial(text));
-            watches.failAll(RemoteReadException.permanent(text));
-            readyWaiters.forEach(waiter -> waiter.onLoginRefused(text));
-        }
-        String denial = text != null ? text : access.denialOfCommands();
-        if (denial != null) {
-            session.refuseQueued(new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, denial));
-        }
-    }
-
-    private @Nullable String loginRefusal() {
-        return access.isLoginRefused() ? "every node refuses the login: " + router.describeAddresses() : null;
-    }
-
     private void end() {
-        session.abandon();
-        reads.abandon(CLOSED_ANSWER);
-        watches.abandon();
-        log.abandon();
-        readyWaiters.forEach(ReadyWaiter::onClosed);
+        calls.abandon();
         completer.close();
         ended = true; // from here on, other threads use the completer too
         refuseSubmitted();
@@ -338,30 +252,10 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         closed.complete(null);
     }
 
-    private void completeReadyWaiters(long now) {
-        for (ReadyWaiter waiter : readyWaiters) {
-            if (selector.isLeaderKnown()) {
-                waiter.onReady();
-            } else if (now >= waiter.deadlineMillis()) {
-                waiter.onTimeout(router.describeAddresses());
-            }
-        }
-        readyWaiters.removeIf(waiter -> waiter.failure().isDone());
-    }
-
-    private void packReads(int link) {
-        List<ReadRequest> requests = unsentReads.get(link);
-        if (requests.isEmpty()) {
-            return;
-        }
-        unsentReads.set(link, new ArrayList<>());
-        FramePacker.packReads(requests, links.get(link).limits().frameBytesMax(), links.get(link)::send);
-    }
-
     // ---- events of the connections ----------------------------------------------------------------------------------
 
     @Override
-    public @Nullable String admit(int link, ClientMessage.Welcome welcome, FoundingId founding) {
+    public @Nullable String admit(int link, ClientMessage.Welcome welcome, FoundingId founding, boolean hasGroups) {
         String name = welcome.cluster();
         if (cluster.current().isEmpty()) {
             cluster.changeTo(name);
@@ -379,7 +273,10 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
                 return "it belongs to another cluster named " + name + ", which was restored or founded separately";
             }
             changeCluster(name, "another cluster named " + name + " has replaced the previous one");
+        } else if (!calls.fits(hasGroups)) {
+            return "it belongs to another cluster named " + name + ", which has " + (hasGroups ? "groups" : "one log");
         }
+        calls.onAdmitted(hasGroups);
         cluster.onAdmitted(link, founding);
         return null;
     }
@@ -388,8 +285,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         LOG.warn("{}: starting a new session, because {}", settings.name(), change);
         cluster.changeTo(name);
         links.forEach(other -> other.disconnect(change));
-        session.onClusterReplaced(change + " before the result arrived; the command may have taken effect");
-        watches.onClusterReplaced();
+        calls.onClusterReplaced(change);
     }
 
     @Override
@@ -399,46 +295,40 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     @Override
     public void onOpened(int link, ClientMessage.Welcome welcome) {
-        selector.onOpened(link, welcome.node(), welcome.leader().node());
-        reads.opened(link, welcome.readsMax(), FramePacker.queryBytesMax(welcome.frameBytesMax()));
-        log.onOpened(link);
-        updateLeader();
-        discovery.follow(welcome.leader());
+        root.onOpened(link);
+        onLeaderReported(welcome.leader());
+    }
+
+    private void onLeaderReported(LeaderHint leader) {
+        recordLeaderSeen();
+        if (!calls.hasGroups()) {
+            discovery.follow(leader);
+        }
     }
 
     @Override
     public void onClosed(int link) {
         cluster.onClosed(link);
-        selector.onClosed(link);
-        reads.closed(link, settings.nowMillis());
-        unsentReads.get(link).clear();
-        router.onClosed(link);
-        watches.onClosed(link);
-        log.onClosed(link, settings.nowMillis());
-        updateLeader();
+        root.onClosed(link);
+        calls.onClosed(links.get(link));
+        recordLeaderSeen();
     }
 
     @Override
     public void onMessage(int link, ClientMessage message) {
-        long now = settings.nowMillis();
-        if (message instanceof ClientMessage.Answers answers) {
-            for (ReadAnswer answer : answers.answers()) {
-                if (RemoteWatches.isForWatch(answer)) {
-                    watches.onAnswer(answer, now);
-                } else {
-                    reads.answered(answer, now);
-                }
-            }
-        } else if (message instanceof ClientMessage.Page page) {
-            log.onAnswer(link, page, now);
-        } else if (message instanceof ClientMessage.Leader report) {
-            selector.onLeaderReported(link, report.leader().node());
-            updateLeader();
-            discovery.follow(report.leader());
-            router.onLeaderChanged(link, report.leader().node(), now);
-        } else {
-            router.onMessage(link, message, now);
+        if (message instanceof ClientMessage.Routes routes && calls.hasGroups()) {
+            calls.onRoutes(routes);
+            return;
         }
+        root.onMessage(link, message);
+        if (message instanceof ClientMessage.Leader report) {
+            onLeaderReported(report.leader());
+        }
+    }
+
+    @Override
+    public void onGroupMessage(int link, int group, ClientMessage message) {
+        calls.onGroupMessage(links.get(link), group, message);
     }
 
     @Override
@@ -452,44 +342,8 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     }
 
     private void recordLeaderSeen() {
-        if (selector.isLeaderKnown()) {
+        if (calls.isAnyLeaderKnown()) {
             cluster.onLeaderKnown(settings.nowMillis());
         }
-    }
-
-    private void updateLeader() {
-        recordLeaderSeen();
-        int leaderIndex = selector.leader();
-        reads.leader(leaderIndex);
-        leader = leaderIndex == NONE
-                ? Optional.empty()
-                : Optional.of(links.get(leaderIndex).node());
-    }
-
-    // ---- requests of the reads --------------------------------------------------------------------------------------
-
-    @Override
-    public void send(int node, ReadRequest read) {
-        // Nodes too old for watches also lack ReadLevel.notOlderThan. Send them a linearizable read, which is at least
-        // as fresh.
-        boolean unsupported =
-                read.level().ageMillisMax() > 0 && !links.get(node).supportsWatches();
-        unsentReads
-                .get(node)
-                .add(
-                        unsupported
-                                ? new ReadRequest(read.id(), ReadLevel.LINEARIZABLE, read.timeoutMillis(), read.query())
-                                : read);
-    }
-
-    @Override
-    public void complete(PendingRead read, ReadAnswer answer) {
-        limiter.releaseRead();
-        completer.add(read.withAnswer(answer.equals(PendingRead.UNANSWERED) ? timeoutAnswer() : answer));
-    }
-
-    private ReadAnswer timeoutAnswer() {
-        String text = "no node answered in time: " + router.describeAddresses();
-        return new ReadAnswer(0, ReadStatus.NO_LEADER, 0, -1, text.getBytes(StandardCharsets.US_ASCII));
     }
 }

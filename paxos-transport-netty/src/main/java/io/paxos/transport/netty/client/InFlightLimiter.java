@@ -4,16 +4,28 @@ package io.paxos.transport.netty.client;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Limits the commands, command bytes and reads that the application has in flight. Thread-safe. */
+/** Limits the commands, command bytes and reads that the application has in flight to one log. Thread-safe. */
 final class InFlightLimiter {
     private final Semaphore commands;
     private final Semaphore commandBytes;
-    private final Semaphore reads;
+    private final Permits reads;
+
+    private static final class Permits extends Semaphore {
+        private static final long serialVersionUID = 1L;
+
+        Permits(int permits) {
+            super(permits);
+        }
+
+        void takeOne() {
+            reducePermits(1);
+        }
+    }
 
     InFlightLimiter(ClientSettings settings) {
         this.commands = new Semaphore(settings.commandsMax());
         this.commandBytes = new Semaphore(settings.commandBytesMax());
-        this.reads = new Semaphore(settings.readsMax());
+        this.reads = new Permits(settings.readsMax());
     }
 
     /** Reserves capacity for a command. Returns false if there is none. */
@@ -59,6 +71,12 @@ final class InFlightLimiter {
     /** Waits for capacity for a read, and reserves it. Returns false after the timeout. */
     boolean reserveRead(long nanos) throws InterruptedException {
         return reads.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Moves the reservation of a read to this limiter, even beyond its limit. */
+    void takeOverRead(InFlightLimiter from) {
+        from.releaseRead();
+        reads.takeOne();
     }
 
     /** Releases the capacity of a read. */

@@ -81,7 +81,7 @@ final class LogCompleter {
     }
 
     /** The core creates its exceptions only from outcomes. */
-    private static PaxosException exceptionOf(Outcome.Reason reason, String detail) {
+    static PaxosException exceptionOf(Outcome.Reason reason, String detail) {
         try {
             new Outcome.Refused(reason, detail).resultOrThrow();
         } catch (PaxosException failure) {

@@ -63,12 +63,12 @@ final class LogLinks {
         private long avoidedUntilMillis = Long.MIN_VALUE;
     }
 
-    private final List<NodeConnection> links;
+    private final List<? extends NodeLink> links;
     private final List<LinkState> states = new ArrayList<>();
     private final int answerMillis;
 
-    /** Returns why every node refuses the login, or null. */
-    private final Supplier<@Nullable String> loginRefusal;
+    /** Returns why all calls must fail, or null. */
+    private final Supplier<@Nullable String> denial;
 
     private int current = NONE;
     private long lastId;
@@ -76,8 +76,8 @@ final class LogLinks {
     /** The log of the first answer that named one. It never changes afterwards, even if the client's cluster does. */
     private FoundingId logId = FoundingId.NONE;
 
-    LogLinks(List<NodeConnection> links, int answerMillis, Supplier<@Nullable String> loginRefusal) {
-        this.loginRefusal = loginRefusal;
+    LogLinks(List<? extends NodeLink> links, int answerMillis, Supplier<@Nullable String> denial) {
+        this.denial = denial;
         this.links = links;
         this.answerMillis = answerMillis;
     }
@@ -131,7 +131,7 @@ final class LogLinks {
 
     /** Returns whether the first attempt to reach a node is still in progress. */
     boolean isStarting() {
-        return links.stream().anyMatch(NodeConnection::isInFirstAttempt);
+        return links.stream().anyMatch(NodeLink::isInFirstAttempt);
     }
 
     /** Returns whether a further node may connect in a moment, because its connection is new or was lost recently. */
@@ -143,9 +143,9 @@ final class LogLinks {
     /** Returns the refusal if no node serves its log, or else null. A node that has served it may still return. */
     @Nullable
     Page refusalOfAll() {
-        String login = loginRefusal.get();
-        if (login != null) {
-            return Page.failed(0, LogStatus.DISABLED, login);
+        String text = denial.get();
+        if (text != null) {
+            return Page.failed(0, LogStatus.DISABLED, text);
         }
         int refusing = NONE;
         for (int link = size() - 1; link >= 0; link--) {
@@ -172,7 +172,7 @@ final class LogLinks {
 
     /** Returns the best of the allowed nodes, or {@link #NONE}. Among equal nodes, the previous choice stays. */
     int choose(IntPredicate isAllowed, RequestKind kind, long nowMillis) {
-        int start = current == NONE ? (int) ClientSettings.randomBelow(size()) : current;
+        int start = current == NONE && size() > 0 ? (int) ClientSettings.randomBelow(size()) : current;
         int best = NONE;
         for (int i = 0; i < size(); i++) {
             int link = (start + i) % size();

@@ -14,6 +14,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.paxos.ClientGateway;
+import io.paxos.HostGateway;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.endpoint.EndpointConnection;
@@ -45,7 +46,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the remote clients of one node, on a port of its own.
+ * Serves the remote clients of one node or host, on a port of its own.
  * <pre>{@code
  * NettyClientEndpoint endpoint = NettyClientEndpoint.on("0.0.0.0", 7400)
  *         .gateway(node.clients())
@@ -81,6 +82,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
     NettyClientEndpoint(
             Address address,
             ClientGateway gateway,
+            @Nullable HostGateway host,
             EndpointLimits limits,
             Map<NodeId, Address> addresses,
             boolean logReads,
@@ -92,7 +94,13 @@ public final class NettyClientEndpoint implements AutoCloseable {
             throws IOException {
         String threadName = "paxos-" + gateway.node() + "-clients";
         context = new EndpointContext(
-                gateway, limits, new TreeMap<>(addresses), new RateLimitedLog(LOG, System::nanoTime), logReads, guard);
+                gateway,
+                host,
+                limits,
+                new TreeMap<>(addresses),
+                new RateLimitedLog(LOG, System::nanoTime),
+                logReads,
+                guard);
         this.tlsOptional = tlsOptional;
         handshakes = new HandshakeExecutor(threadName);
         EventLoopGroup group = sharedGroup != null
@@ -111,8 +119,12 @@ public final class NettyClientEndpoint implements AutoCloseable {
         Address boundAddress = new Address(
                 address.isWildcard() ? "0.0.0.0" : address.host(),
                 localAddress().getPort());
-        gateway.advertiseClientAddress(
-                addresses.getOrDefault(gateway.node(), boundAddress).toString());
+        String advertised = addresses.getOrDefault(gateway.node(), boundAddress).toString();
+        if (host == null) {
+            gateway.advertiseClientAddress(advertised);
+        } else {
+            host.advertiseClientAddress(advertised);
+        }
         stopWatchingLeader = gateway.watchLeader(leader -> context.announceLeader(leader.orElse(null)));
         int seconds = EndpointLimits.STALL_CHECK_SECONDS;
         stallChecks = server.eventLoop()

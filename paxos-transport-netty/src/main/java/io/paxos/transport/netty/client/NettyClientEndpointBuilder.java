@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client;
 
 import io.netty.channel.EventLoopGroup;
 import io.paxos.ClientGateway;
+import io.paxos.HostGateway;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionTable;
 import io.paxos.transport.netty.ClientGuard;
@@ -31,13 +32,14 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Configures a {@link NettyClientEndpoint}. Only {@link #gateway} is required. A value out of range causes an
- * {@link IllegalArgumentException}, at the latest in {@link #start}. Not thread-safe.
+ * Configures a {@link NettyClientEndpoint}. Only {@link #gateway} or {@link #gateways} is required. A value out of
+ * range causes an {@link IllegalArgumentException}, at the latest in {@link #start}. Not thread-safe.
  */
 public final class NettyClientEndpointBuilder {
     private final Address bind;
     private final Map<NodeId, Address> addresses = new TreeMap<>();
     private @Nullable ClientGateway gateway;
+    private @Nullable HostGateway host;
     private @Nullable TlsFactory contextTls;
     private @Nullable TlsCredentials credentials;
     private int tlsReloadMillis = CertificateReloader.INTERVAL_MILLIS_DEFAULT;
@@ -65,6 +67,20 @@ public final class NettyClientEndpointBuilder {
     /** Sets the node to serve. Pass {@code node.clients()}. */
     public NettyClientEndpointBuilder gateway(ClientGateway gateway) {
         this.gateway = gateway;
+        this.host = null;
+        return this;
+    }
+
+    /**
+     * Sets the host whose groups to serve. Pass {@code host.clients()}. Clients learn the endpoint's address from the
+     * other hosts.
+     *
+     * <p>{@link #sessionsMax}, {@link #commandsMax}, {@link #commandBytesMax} and {@link #readsMax} then hold for each
+     * group of a connection. The other limits hold for all of the host's groups together.
+     */
+    public NettyClientEndpointBuilder gateways(HostGateway host) {
+        this.gateway = host.placement();
+        this.host = host;
         return this;
     }
 
@@ -271,7 +287,8 @@ public final class NettyClientEndpointBuilder {
     public NettyClientEndpoint start() throws IOException {
         ClientGateway node = gateway;
         if (node == null) {
-            throw new IllegalArgumentException("gateway: missing; call gateway(node.clients())");
+            throw new IllegalArgumentException(
+                    "gateway: missing; call gateway(node.clients()) or gateways(host.clients())");
         }
         EndpointLimits limits = new EndpointLimits(
                 connectionsMax,
@@ -297,6 +314,6 @@ public final class NettyClientEndpointBuilder {
         Sockets selected = sockets != null ? sockets : NativeSockets.suits(loops) ? Sockets.preferred() : Sockets.NIO;
         EndpointGuard logins = guard == null ? null : new EndpointGuard(guard, node, userSessionsMax);
         return new NettyClientEndpoint(
-                bind, node, limits, addresses, logReads, logins, tls, tlsOptional, selected, loops);
+                bind, node, host, limits, addresses, logReads, logins, tls, tlsOptional, selected, loops);
     }
 }

@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
-final class NodeConnection {
+final class NodeConnection implements NodeLink {
     private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
 
     private static final String PORT_HINT =
@@ -62,7 +62,7 @@ final class NodeConnection {
     interface Owner {
         /** Returns null if the client may use the node, or else the reason. The founding is none if it is unknown. */
         @Nullable
-        String admit(int link, ClientMessage.Welcome welcome, FoundingId founding);
+        String admit(int link, ClientMessage.Welcome welcome, FoundingId founding, boolean hasGroups);
 
         /** Called when a node that was removed from the cluster names the leader instead of welcoming the client. */
         void onRedirected(LeaderHint leader);
@@ -72,6 +72,8 @@ final class NodeConnection {
         void onClosed(int link);
 
         void onMessage(int link, ClientMessage message);
+
+        void onGroupMessage(int link, int group, ClientMessage message);
 
         /** Called after each batch of received messages. */
         void onReadComplete();
@@ -101,6 +103,7 @@ final class NodeConnection {
     private NodeId node = NodeId.NONE;
     private LeaderHint reportedLeader = LeaderHint.NONE;
     private int version;
+    private boolean isHost;
     private ClientRight right = ClientRight.ADMIN;
     private boolean isLoginRefused;
     private NodeLimits limits = NodeLimits.NONE;
@@ -135,24 +138,27 @@ final class NodeConnection {
         this.lastOpenMillis = settings.nowMillis();
     }
 
+    Address address() {
+        return address;
+    }
+
     boolean isAt(LeaderHint hint) {
         return address.port() == hint.port() && address.host().equals(hint.host());
     }
 
-    LeaderHint reportedLeader() {
+    @Override
+    public LeaderHint reportedLeader() {
         return reportedLeader;
     }
 
-    /**
-     * Returns whether the node supports {@linkplain PaxosClient#watch watches}. The same protocol version introduced
-     * {@code ReadLevel.notOlderThan}.
-     */
-    boolean supportsWatches() {
+    @Override
+    public boolean supportsWatches() {
         return version >= ClientCodec.VERSION_WITH_WATCHES;
     }
 
-    boolean supportsLog() {
-        return version >= ClientCodec.VERSION_WITH_LOG;
+    @Override
+    public boolean supportsLog() {
+        return version >= ClientCodec.VERSION_WITH_LOG && !isHost;
     }
 
     /** Returns the right of the latest login. A node without users allows everything. */
@@ -165,48 +171,52 @@ final class NodeConnection {
         return isLoginRefused;
     }
 
-    /** Returns whether the first attempt to connect is still in progress. */
-    boolean isInFirstAttempt() {
+    @Override
+    public boolean isInFirstAttempt() {
         return !isOpen() && !isClosed() && !outageLogged;
     }
 
-    /** Returns when the last open connection ended, or else when this object was created. */
-    long lastOpenMillis() {
+    @Override
+    public long lastOpenMillis() {
         return lastOpenMillis;
     }
 
-    boolean isClosed() {
+    @Override
+    public boolean isClosed() {
         return state == State.CLOSED;
     }
 
-    boolean isOpen() {
+    @Override
+    public boolean isOpen() {
         return state == State.OPEN;
     }
 
-    /** Returns the node of the latest welcome, or {@link NodeId#NONE}. */
-    NodeId node() {
+    @Override
+    public NodeId node() {
         return node;
     }
 
-    /** Returns the limits of the latest welcome. */
-    NodeLimits limits() {
+    @Override
+    public NodeLimits limits() {
         return limits;
     }
 
     /**
-     * Records that the node could not serve the session. If the host name has several IP addresses, the next tick
+     * If the host name has several IP addresses, the next tick
      * reconnects, because another address may lead to another node.
      */
-    void onSessionLeft(String reason) {
+    @Override
+    public void onSessionLeft(String reason) {
         leaveReason = reason;
     }
 
-    void onSessionArrived() {
+    @Override
+    public void onSessionArrived() {
         leaveReason = null;
     }
 
-    /** Describes the address, and its state or last failure, for an error message. */
-    String describe() {
+    @Override
+    public String describe() {
         String status;
         if (state == State.OPEN) {
             status = "connected to " + node + (leaveReason == null ? "" : ", but " + leaveReason);
@@ -218,8 +228,13 @@ final class NodeConnection {
         return address + " (" + status + ")";
     }
 
-    void send(ClientMessage message) {
+    @Override
+    public void send(ClientMessage message) {
         frames.add(message);
+    }
+
+    void send(int group, ClientMessage message) {
+        frames.add(group, message);
     }
 
     /** Writes the queued messages to the socket. */
@@ -381,6 +396,8 @@ final class NodeConnection {
 
     private final class Connection extends ByteToMessageDecoder {
         private int frameLength;
+        private int group;
+        private boolean hasGroups;
         private FoundingId founding = FoundingId.NONE;
         private ClientRight grantedRight = ClientRight.ADMIN;
 
@@ -437,6 +454,11 @@ final class NodeConnection {
                 LOG.debug("{}: refused by {}: {}", settings.name(), address, refusal);
                 onLost("refused, " + refusal.reason() + ": " + refusal.text(), settings.nowMillis());
                 isLoginRefused = refusal.reason() == ClientMessage.Reason.LOGIN;
+            } else if (message instanceof ClientMessage.Group next) {
+                group = next.number();
+                hasGroups = true;
+            } else if (state == State.OPEN && group != 0 && !isAboutConnection(message)) {
+                owner.onGroupMessage(index, group, message);
             } else if (state == State.OPEN) {
                 if (message instanceof ClientMessage.Leader report) {
                     reportedLeader = report.leader();
@@ -449,13 +471,14 @@ final class NodeConnection {
             } else if (message instanceof ClientMessage.LoggedIn loggedIn) {
                 grantedRight = loggedIn.right();
             } else if (message instanceof ClientMessage.Welcome welcome) {
-                String objection = owner.admit(index, welcome, founding);
+                String objection = owner.admit(index, welcome, founding, hasGroups);
                 if (objection != null) {
                     onLost(objection, settings.nowMillis());
                     return;
                 }
                 state = State.OPEN;
                 version = welcome.version();
+                isHost = hasGroups;
                 right = grantedRight;
                 isLoginRefused = false;
                 reportedLeader = welcome.leader();
@@ -474,6 +497,10 @@ final class NodeConnection {
                 throw new MalformedFrameException(
                         "client message: " + ClientMessageKind.of(message) + " came before the welcome");
             }
+        }
+
+        private boolean isAboutConnection(ClientMessage message) {
+            return message instanceof ClientMessage.Pong || message instanceof ClientMessage.Routes;
         }
 
         @Override

@@ -13,6 +13,7 @@ import io.paxos.ReadResult;
 import io.paxos.ReplicatedLog;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.callback.CallbackDispatcher;
+import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
@@ -51,6 +52,9 @@ import org.slf4j.LoggerFactory;
  * a new session there. It reports the commands in flight as unknown. {@link PaxosClientBuilder#cluster} prevents this
  * change.
  *
+ * <p>In a cluster with groups, use {@link #forKey(byte[])} or {@link #group}. This client then refuses commands and
+ * reads of its own.
+ *
  * <p>Thread-safe: share one client in the whole application. Futures complete on the
  * {@link PaxosClientBuilder#executor}. Their callbacks may block, and may call the client. A timeout outside the range
  * of 1 ms to 1 day causes an {@link IllegalArgumentException}.
@@ -67,19 +71,62 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
     private final ClientSettings settings;
     private final Duration defaultTimeout;
     private final ClientLoop loop;
+    private final CallTarget target;
+    private final ClientViews views;
     private final LogReader reader;
 
     PaxosClient(ClientSettings settings) {
+        this(settings, new ClientLoop(settings), CallTarget.ONLY_LOG, null);
+        loop.start();
+    }
+
+    /** @param views null for the client that the builder creates */
+    private PaxosClient(ClientSettings settings, ClientLoop loop, CallTarget target, @Nullable ClientViews views) {
         this.settings = settings;
         this.defaultTimeout = Duration.ofMillis(settings.timeoutMillis());
-        this.loop = new ClientLoop(settings);
-        this.reader = new RemoteLogReader(loop, settings.timeoutMillis(), this::prepareToWait, this::tooManyReads);
-        loop.start();
+        this.loop = loop;
+        this.target = target;
+        this.views = views != null ? views : new ClientViews(this::newView);
+        this.reader =
+                new RemoteLogReader(loop, target, settings.timeoutMillis(), this::prepareToWait, this::tooManyReads);
+    }
+
+    private PaxosClient newView(CallTarget viewTarget) {
+        return new PaxosClient(settings, loop, viewTarget, views);
     }
 
     /** Returns a builder for a client. */
     public static PaxosClientBuilder builder() {
         return new PaxosClientBuilder();
+    }
+
+    // ---- groups -----------------------------------------------------------------------------------------------------
+
+    /**
+     * Returns a client for the group that owns the key; see {@link HashSlots}. In a cluster with one log, it uses that
+     * log. Never blocks, and is cheap enough for each call. {@link #group} describes the result.
+     */
+    public PaxosClient forKey(byte[] key) {
+        return views.ofHashSlot(HashSlots.of(key));
+    }
+
+    /** Same as {@link #forKey(byte[])}, for the key's UTF-8 bytes. */
+    public PaxosClient forKey(String key) {
+        return views.ofHashSlot(HashSlots.of(key));
+    }
+
+    /**
+     * Returns a client for one group of a {@link io.paxos.PaxosHost}'s cluster. Never blocks. The result shares this
+     * client's threads and connections, and ends with it. Closing the result has no effect.
+     *
+     * <p>All clients of a group share one session, which follows the group's moves. Order and the limits for calls in
+     * flight hold per group. After a restore of the group, its commands in flight are unknown. If the group does not
+     * exist, commands are refused as {@code INVALID}, and other calls fail.
+     *
+     * @param number from 1 to 1,000,000
+     */
+    public PaxosClient group(int number) {
+        return views.ofGroup(number);
     }
 
     // ---- commands ---------------------------------------------------------------------------------------------------
@@ -121,10 +168,11 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
-        if (!loop.limiter().reserveCommand(command.length)) {
+        InFlightLimiter limiter = loop.limiter(target);
+        if (!limiter.reserveCommand(command.length)) {
             return CompletableFuture.completedFuture(RemoteOutcomes.tooManyCommands());
         }
-        return enqueue(command, loop.nowMillis() + timeoutMillis);
+        return enqueue(limiter, command, loop.nowMillis() + timeoutMillis);
     }
 
     /**
@@ -140,19 +188,20 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
             return refusal;
         }
         prepareToWait();
-        if (!loop.limiter().reserveCommand(command.length, timeout.toNanos())) {
+        InFlightLimiter limiter = loop.limiter(target);
+        if (!limiter.reserveCommand(command.length, timeout.toNanos())) {
             return RemoteOutcomes.tooManyCommands();
         }
         try {
-            return enqueue(command, deadlineMillis).get();
+            return enqueue(limiter, command, deadlineMillis).get();
         } catch (ExecutionException impossible) {
             throw new IllegalStateException("the future of a command failed unexpectedly", impossible);
         }
     }
 
-    private CompletableFuture<Outcome> enqueue(byte[] command, long deadlineMillis) {
-        CommandCompletion completion = loop.newCompletion(command.length);
-        loop.submit(new PendingCommand(command.clone(), deadlineMillis, completion));
+    private CompletableFuture<Outcome> enqueue(InFlightLimiter limiter, byte[] command, long deadlineMillis) {
+        CommandCompletion completion = loop.newCompletion(limiter, command.length);
+        loop.submit(target, limiter, new PendingCommand(command.clone(), deadlineMillis, completion));
         return completion.future();
     }
 
@@ -240,13 +289,21 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
         Objects.requireNonNull(token, "token");
         long timeoutMillis = requireTimeout(timeout);
-        if (loop.isSaturated() || !loop.limiter().reserveCommand(0)) {
+        InFlightLimiter limiter = loop.limiter(target);
+        if (loop.isSaturated() || !limiter.reserveCommand(0)) {
             return CompletableFuture.completedFuture(RemoteOutcomes.unknown(token));
         }
-        CommandCompletion completion = loop.newCompletion(0);
+        CommandCompletion completion = loop.newCompletion(limiter, 0);
         long deadlineMillis = loop.nowMillis() + timeoutMillis;
-        loop.submit(new OutcomeQuery(token.session(), token.boot(), token.sequence(), deadlineMillis, completion));
+        loop.submit(
+                target,
+                limiter,
+                new OutcomeQuery(token.session(), token.boot(), token.sequence(), deadlineMillis, completion));
         return completion.future();
+    }
+
+    private void submitUnlimited(Object request) {
+        loop.submit(target, loop.limiter(target), request);
     }
 
     private static long requireTimeout(Duration timeout) {
@@ -283,10 +340,11 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
         Objects.requireNonNull(level, "level");
         Objects.requireNonNull(query, "query");
         long timeoutMillis = requireTimeout(timeout);
-        if (loop.isSaturated() || !loop.limiter().reserveRead()) {
+        InFlightLimiter limiter = loop.limiter(target);
+        if (loop.isSaturated() || !limiter.reserveRead()) {
             return CompletableFuture.failedFuture(tooManyReads());
         }
-        return enqueueRead(level, query, loop.nowMillis() + timeoutMillis);
+        return enqueueRead(limiter, level, query, loop.nowMillis() + timeoutMillis);
     }
 
     /**
@@ -306,11 +364,12 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
             throw tooManyReads();
         }
         prepareToWait();
-        if (!loop.limiter().reserveRead(timeout.toNanos())) {
+        InFlightLimiter limiter = loop.limiter(target);
+        if (!limiter.reserveRead(timeout.toNanos())) {
             throw tooManyReads();
         }
         try {
-            return enqueueRead(level, query, deadlineMillis).get();
+            return enqueueRead(limiter, level, query, deadlineMillis).get();
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof RemoteReadException refused) {
                 throw refused;
@@ -336,8 +395,9 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
      */
     @Override
     public QueryWatch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        QueryWatch watch = new QueryWatch(query.clone(), Objects.requireNonNull(listener, "listener"), loop::submit);
-        loop.submit(watch);
+        QueryWatch watch =
+                new QueryWatch(query.clone(), Objects.requireNonNull(listener, "listener"), this::submitUnlimited);
+        submitUnlimited(watch);
         return watch;
     }
 
@@ -366,9 +426,10 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
                         : "the client has reached inFlightReadsMax; wait for earlier reads");
     }
 
-    private CompletableFuture<ReadResult<byte[]>> enqueueRead(ReadLevel level, byte[] query, long deadlineMillis) {
+    private CompletableFuture<ReadResult<byte[]>> enqueueRead(
+            InFlightLimiter limiter, ReadLevel level, byte[] query, long deadlineMillis) {
         CompletableFuture<ReadResult<byte[]>> future = new CompletableFuture<>();
-        loop.submit(new PendingRead(level, query.clone(), deadlineMillis, future));
+        loop.submit(target, limiter, new PendingRead(level, query.clone(), deadlineMillis, future));
         return future;
     }
 
@@ -376,7 +437,8 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
 
     /**
      * Waits until the client is connected to a node that knows a leader. Commands and reads wait for that anyway. Call
-     * this method to detect a wrong address or certificate at startup.
+     * this method to detect a wrong address or certificate at startup. In a cluster with groups, the client from the
+     * builder waits only until it knows the groups.
      *
      * @param timeout from 1 ms to 1 day
      * @throws NoLeaderException if the time is up, or the caller was interrupted. The message has the last failure of
@@ -388,14 +450,14 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
     public void awaitReady(Duration timeout) {
         ReadyWaiter waiter = new ReadyWaiter(loop.nowMillis() + requireTimeout(timeout), new CompletableFuture<>());
         prepareToWait();
-        loop.submit(waiter);
+        submitUnlimited(waiter);
         waiter.await();
     }
 
     /** Returns the connected node that reports itself as leader. The information can be out of date. */
     @Override
     public Optional<NodeId> leader() {
-        return loop.leader();
+        return loop.leader(target);
     }
 
     /** Same as {@link #close(Duration)}, with a timeout of five seconds. */
@@ -411,6 +473,9 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
      * <p>On the client's I/O thread, the method returns at once, and the client closes in the background.
      */
     public void close(Duration timeout) {
+        if (!(target instanceof CallTarget.OnlyLog)) {
+            return;
+        }
         CompletableFuture<Void> closed = loop.close(timeout);
         if (loop.isOnEventLoop()) {
             var unused = closed.thenRun(loop::shutDown);
@@ -429,6 +494,6 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
 
     @Override
     public String toString() {
-        return "client " + settings;
+        return "client " + settings + (target instanceof CallTarget.OnlyLog ? "" : " for " + target);
     }
 }

@@ -45,7 +45,7 @@ record ReadyWaiter(long deadlineMillis, CompletableFuture<Optional<Outcome>> fai
         fail(Outcome.Reason.CLOSED, "the client is closed");
     }
 
-    private void fail(Outcome.Reason reason, String detail) {
+    void fail(Outcome.Reason reason, String detail) {
         failure.complete(Optional.of(new Outcome.Refused(reason, detail)));
     }
 }

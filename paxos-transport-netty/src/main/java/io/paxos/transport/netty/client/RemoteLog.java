@@ -105,11 +105,6 @@ final class RemoteLog {
         links.onAnswer(link, answer, nowMillis);
     }
 
-    /** Fails a call that has arrived after {@link #abandon}. Any thread may call this. */
-    void refuse(LogCall call) {
-        completer.failAsClosed(call);
-    }
-
     void abandon() {
         fetches.forEach(PendingFetch::abandon);
         fetches.clear();

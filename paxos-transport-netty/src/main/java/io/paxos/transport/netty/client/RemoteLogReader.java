@@ -20,13 +20,19 @@ final class RemoteLogReader implements LogReader {
     private static final Duration WAIT_MAX = Duration.ofDays(1);
 
     private final ClientLoop loop;
+    private final CallTarget target;
     private final long timeoutMillis;
     private final Runnable prepareToWait;
     private final Supplier<RemoteReadException> tooManyReads;
 
     RemoteLogReader(
-            ClientLoop loop, long timeoutMillis, Runnable prepareToWait, Supplier<RemoteReadException> tooManyReads) {
+            ClientLoop loop,
+            CallTarget target,
+            long timeoutMillis,
+            Runnable prepareToWait,
+            Supplier<RemoteReadException> tooManyReads) {
         this.loop = loop;
+        this.target = target;
         this.timeoutMillis = timeoutMillis;
         this.prepareToWait = prepareToWait;
         this.tooManyReads = tooManyReads;
@@ -99,10 +105,11 @@ final class RemoteLogReader implements LogReader {
     }
 
     private void submit(LogCall call) {
-        if (loop.isSaturated() || !loop.limiter().reserveRead()) {
+        InFlightLimiter limiter = loop.limiter(target);
+        if (loop.isSaturated() || !limiter.reserveRead()) {
             call.future().completeExceptionally(tooManyReads.get());
         } else {
-            loop.submit(call);
+            loop.submit(target, limiter, call);
         }
     }
 }

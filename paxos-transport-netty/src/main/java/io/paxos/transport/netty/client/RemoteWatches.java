@@ -44,7 +44,7 @@ final class RemoteWatches {
         }
     }
 
-    private final List<NodeConnection> links;
+    private final List<? extends NodeLink> links;
     private final NodeSelector selector;
     private final FutureCompleter completer;
     private final int answerMillis;
@@ -54,7 +54,7 @@ final class RemoteWatches {
     private boolean sourceFailed;
     private long lastId;
 
-    RemoteWatches(List<NodeConnection> links, NodeSelector selector, FutureCompleter completer, int answerMillis) {
+    RemoteWatches(List<? extends NodeLink> links, NodeSelector selector, FutureCompleter completer, int answerMillis) {
         this.links = links;
         this.selector = selector;
         this.completer = completer;
@@ -144,7 +144,7 @@ final class RemoteWatches {
     }
 
     private void send(WatchState state) {
-        NodeConnection link = links.get(source);
+        NodeLink link = links.get(source);
         byte[] query = state.watch.query();
         int bytesMax = FramePacker.queryBytesMax(link.limits().frameBytesMax());
         if (query.length > bytesMax) {

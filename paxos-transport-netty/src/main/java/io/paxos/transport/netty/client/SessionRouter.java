@@ -12,7 +12,7 @@ import io.paxos.transport.netty.client.wire.FramePacker;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +26,9 @@ final class SessionRouter implements ClientSession.Port {
     private static final int NONE = NodeSelector.NONE;
 
     private final ClientSettings settings;
-    private final List<NodeConnection> links;
+    private final List<? extends NodeLink> links;
     private final NodeSelector selector;
+    private final Supplier<String> describeLinks;
     private final ClientSession session;
     private List<Command> unsentCommands = new ArrayList<>();
 
@@ -35,7 +36,12 @@ final class SessionRouter implements ClientSession.Port {
     private int home = NONE;
 
     /** Creates the session. The caller keeps the connections and the selector up to date. */
-    SessionRouter(ClientSettings settings, List<NodeConnection> links, NodeSelector selector) {
+    SessionRouter(
+            ClientSettings settings,
+            List<? extends NodeLink> links,
+            NodeSelector selector,
+            Supplier<String> describeLinks) {
+        this.describeLinks = describeLinks;
         this.settings = settings;
         this.links = links;
         this.selector = selector;
@@ -126,14 +132,6 @@ final class SessionRouter implements ClientSession.Port {
         }
     }
 
-    /** Describes each address with its state or last failure. */
-    String describeAddresses() {
-        return links.stream()
-                .filter(link -> !link.isClosed())
-                .map(NodeConnection::describe)
-                .collect(Collectors.joining(", "));
-    }
-
     @Override
     public void attach(SessionId id, long boot) {
         packCommands();
@@ -161,9 +159,8 @@ final class SessionRouter implements ClientSession.Port {
 
     @Override
     public String describeMissingHome() {
-        String problem = links.stream().anyMatch(NodeConnection::isOpen)
-                ? "no node accepted the command"
-                : "no node could be reached";
-        return problem + " within its deadline: " + describeAddresses();
+        String problem =
+                links.stream().anyMatch(NodeLink::isOpen) ? "no node accepted the command" : "no node could be reached";
+        return problem + " within its deadline: " + describeLinks.get();
     }
 }

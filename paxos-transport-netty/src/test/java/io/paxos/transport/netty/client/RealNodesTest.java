@@ -96,6 +96,23 @@ class RealNodesTest {
     }
 
     @Test
+    void forKeyUsesTheOnlyLogAndGroupIsRefused() throws Exception {
+        try (PaxosClient client = client()) {
+            List<CompletableFuture<Outcome>> futures = new ArrayList<>();
+            for (int i = 0; i < 100; i++) {
+                futures.add((i % 3 == 1 ? client : client.forKey("key" + i)).execute(ONE, TIMEOUT));
+            }
+            for (int i = 0; i < futures.size(); i++) {
+                assertEquals(i + 1, sum(futures.get(i).join()));
+            }
+            assertEquals(
+                    new Outcome.Refused(
+                            Outcome.Reason.INVALID, "group 1 does not exist, because this cluster has one log"),
+                    client.group(1).executeAndWait(ONE, TIMEOUT));
+        }
+    }
+
+    @Test
     void pipelinedCommandsAreAppliedOnceInOrder() throws Exception {
         try (PaxosClient client = client()) {
             List<CompletableFuture<Outcome>> futures = new ArrayList<>();

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 final class WireClient implements AutoCloseable {
 
     private final Socket socket;
+    private int group;
 
     WireClient(InetSocketAddress endpoint, ClientMessage... first) throws IOException {
         socket = new Socket(endpoint.getAddress(), endpoint.getPort());
@@ -40,6 +41,10 @@ final class WireClient implements AutoCloseable {
                 .put(header);
         ClientMessage message = ClientCodec.decode(
                 frame.put(socket.getInputStream().readNBytes(frame.remaining())).flip());
+        if (message instanceof ClientMessage.Group next) {
+            group = next.number();
+            return expect(type);
+        }
         boolean isReport = message instanceof ClientMessage.Founded || message instanceof ClientMessage.Leader;
         return isReport ? expect(type) : assertInstanceOf(type, message);
     }
@@ -51,5 +56,16 @@ final class WireClient implements AutoCloseable {
     @Override
     public void close() throws IOException {
         socket.close();
+    }
+
+    <M extends ClientMessage> M expect(int expectedGroup, Class<M> type) throws IOException {
+        M message = expect(type);
+        assertEquals(expectedGroup, group);
+        return message;
+    }
+
+    /** Returns the group of the last received message. */
+    int group() {
+        return group;
     }
 }

@@ -82,6 +82,14 @@ final class CommandIntake {
         return current;
     }
 
+    /** Removes and returns the refused batch, instead of a pause. */
+    List<Command> takeRefused() {
+        List<Command> commands = batch;
+        clear();
+        refused = false;
+        return commands;
+    }
+
     /** Ends the pause. */
     void endPause() {
         refused = false;

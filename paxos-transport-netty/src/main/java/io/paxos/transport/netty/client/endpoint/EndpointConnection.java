@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * any state ── refusal, timeout, protocol violation, unread answers ──▶ CLOSED
  * </pre>
  *
- * <p>{@link EndpointRequests} passes the requests to the node. The node's threads queue the answers, and one task of
+ * <p>{@link ConnectionRequests} passes the requests to the node. The node's threads queue the answers, and one task of
  * the event loop sends them all.
  *
  * <p>The connection stops reading if the node is overloaded. It also stops if the client has too much in flight or does
@@ -58,7 +58,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private MemoryAccount memory;
 
     @SuppressWarnings("NullAway.Init") // handlerAdded sets it
-    private EndpointRequests requests;
+    private ConnectionRequests requests;
 
     @SuppressWarnings("NullAway.Init") // handlerAdded sets it
     private EndpointLogin login;
@@ -92,7 +92,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         memory = endpoint.memory()
                 .open(ctx.channel(), new MemoryUse(), endpoint.limits().frameBytesMax());
         login = new EndpointLogin(endpoint, ctx.channel(), refusal -> refuseClient(ctx, refusal));
-        requests = new EndpointRequests(endpoint, this, ctx.channel(), memory);
+        requests = endpoint.newRequests(this, ctx.channel(), memory);
     }
 
     @Override
@@ -169,6 +169,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     public void sendClosing() {
         runOnLoop(ctx -> {
             if (state == State.SERVING) {
+                requests.beforeClosing();
                 refuse(ctx, Reason.CLOSING, "the endpoint is closing");
             } else {
                 close(ctx);
@@ -245,15 +246,16 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         handshake.end(ctx.channel());
         if (mustRedirect()) {
             redirect(ctx);
+        } else if (endpoint.hasGroups() && endpoint.gateway().founding().isNone()) {
+            // Without the id, the client could mix the routes of two clusters.
+            refuse(ctx, Reason.CLOSING, endpoint.gateway().node() + " has not founded or joined its cluster yet");
         } else if (!endpoint.admit(this)) {
             String text = "the node has reached connectionsMax, which is "
                     + endpoint.limits().connectionsMax();
             refuseClient(ctx, new ClientMessage.Refusal(Reason.TOO_MANY_CONNECTIONS, text));
         } else {
             state = State.SERVING;
-            if (version >= ClientCodec.VERSION_WITH_WATCHES) {
-                requests.allowWatches();
-            }
+            requests.onWelcome();
             clientFrameBytesMax = Math.max(hello.frameBytesMax(), ClientCodec.HELLO_BYTES_MAX);
             LOG.debug("{}: client '{}' is connected from {}", endpoint.name(), clientName, remote);
             FoundingId founding = endpoint.gateway().founding();
@@ -280,8 +282,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     }
 
     private void redirect(ChannelHandlerContext ctx) {
-        frames.add(new ClientMessage.Leader(
-                endpoint.leaderHint(endpoint.gateway().leader().orElse(null))));
+        frames.add(
+                0,
+                new ClientMessage.Leader(
+                        endpoint.leaderHint(endpoint.gateway().leader().orElse(null))));
         refuse(ctx, Reason.REMOVED, endpoint.gateway().node() + " was removed from the cluster");
     }
 
@@ -312,6 +316,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         return clientFrameBytesMax;
     }
 
+    long keptBytes() {
+        return requests.keptBytes();
+    }
+
     boolean isServing() {
         return state == State.SERVING;
     }
@@ -324,9 +332,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     }
 
     private void finishDecoding(ChannelHandlerContext ctx) {
-        requests.submitBatch();
-        requests.resumeWatches();
-        requests.resumeFetches();
+        requests.onDecoded();
         frames.flush(ctx.channel());
     }
 
@@ -398,10 +404,20 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         }
     }
 
+    /** Adds a message about the whole connection to the next flush. */
+    void send(ClientMessage message) {
+        frames.add(message);
+    }
+
+    /** Adds a message about a group to the next flush. */
+    void send(int group, ClientMessage message) {
+        frames.add(group, message);
+    }
+
     /** Writes a message. The callback runs once the socket has accepted it, or the connection has failed. */
-    void sendNow(ClientMessage message, Runnable onSent) {
+    void sendNow(int group, ClientMessage message, Runnable onSent) {
         try {
-            frames.add(message);
+            frames.add(group, message);
             frames.flush(context.channel());
         } catch (RuntimeException | OutOfMemoryError failed) {
             exceptionCaught(context, failed);
@@ -441,6 +457,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     private void flushAnswers(ChannelHandlerContext ctx, boolean hasResults) {
         if (mustRedirect()) {
+            requests.beforeClosing();
             redirect(ctx);
             return;
         }

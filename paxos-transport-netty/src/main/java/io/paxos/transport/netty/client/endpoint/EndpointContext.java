@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client.endpoint;
 
+import io.netty.channel.Channel;
 import io.paxos.ClientGateway;
+import io.paxos.HostGateway;
 import io.paxos.LogReader;
 import io.paxos.model.NodeId;
+import io.paxos.session.SessionTable;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.wire.ClientMessage.Welcome;
 import io.paxos.transport.netty.client.wire.FramePacker;
 import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.guard.MemoryAccount;
 import io.paxos.transport.netty.guard.MemoryBudget;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.UnidentifiedConnections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,15 +31,20 @@ public final class EndpointContext {
     private final Map<NodeId, Address> addresses;
     private final RateLimitedLog warnings;
     private final MemoryBudget memory;
-    private final @Nullable ServedLog log;
+    private final boolean logReads;
+    private final ServedNode node;
+    private final @Nullable ServedHost host;
     private final @Nullable EndpointGuard guard;
     private final UnidentifiedConnections unidentified;
     private final Set<EndpointConnection> admittedConnections = ConcurrentHashMap.newKeySet();
     private final AtomicLong queuedResultBytes = new AtomicLong();
     private final AtomicBoolean closed = new AtomicBoolean();
 
+    /** Guarded by this. All logs of the endpoint share it. */
+    private @Nullable PageBudget pages;
+
     /**
-     * Creates the state of an endpoint without connections.
+     * Creates the state of a node's endpoint without connections.
      *
      * @param addresses where clients reach each node; used if the replicated log has no such address for the node
      * @param logReads whether clients may read the log
@@ -47,19 +57,65 @@ public final class EndpointContext {
             RateLimitedLog warnings,
             boolean logReads,
             @Nullable EndpointGuard guard) {
+        this(gateway, null, limits, addresses, warnings, logReads, guard);
+    }
+
+    /**
+     * Creates the state of an endpoint.
+     *
+     * @param gateway the node, or the host's {@link HostGateway#placement}
+     * @param host null in a cluster with one log
+     */
+    public EndpointContext(
+            ClientGateway gateway,
+            @Nullable HostGateway host,
+            EndpointLimits limits,
+            Map<NodeId, Address> addresses,
+            RateLimitedLog warnings,
+            boolean logReads,
+            @Nullable EndpointGuard guard) {
         this.guard = guard;
         this.gateway = gateway;
         this.limits = limits;
         this.addresses = addresses;
         this.warnings = warnings;
         this.memory = new MemoryBudget(limits.bufferBytesMax());
-        LogReader reader = logReads ? gateway.logReader().orElse(null) : null;
-        this.log = reader == null
-                ? null
-                : new ServedLog(reader, new PageBudget(memory.bytesMax(), gateway.commandBytesMax()));
         this.unidentified = new UnidentifiedConnections(limits.unidentifiedMax());
+        this.logReads = logReads;
+        this.node = new ServedNode(gateway, host == null ? newLog(gateway) : null, newQuota(gateway)::reserve);
+        this.host = host == null ? null : new ServedHost(host, this);
     }
 
+    /** Returns the node's log, or null if the endpoint does not serve it. */
+    synchronized @Nullable ServedLog newLog(ClientGateway replica) {
+        LogReader reader = logReads ? replica.logReader().orElse(null) : null;
+        if (reader == null) {
+            return null;
+        }
+        if (pages == null) {
+            pages = new PageBudget(memory.bytesMax(), replica.commandBytesMax());
+        }
+        return new ServedLog(reader, pages);
+    }
+
+    SessionQuota newQuota(ClientGateway replica) {
+        int sessionsMax = guard == null ? SessionQuota.SESSIONS_DEFAULT : guard.userSessionsMax();
+        return new SessionQuota(
+                replica::sessionCensus, sessionsMax, SessionTable.CLIENT_SESSIONS_MAX, System::nanoTime);
+    }
+
+    ConnectionRequests newRequests(EndpointConnection connection, Channel channel, MemoryAccount account) {
+        return host == null
+                ? new EndpointRequests(
+                        this, new NodeChannel(connection, 0, node), channel, account, connection::keptBytes)
+                : new HostRequests(this, host, connection, channel, account);
+    }
+
+    boolean hasGroups() {
+        return host != null;
+    }
+
+    /** Returns the node, or group 0 of the host. */
     public ClientGateway gateway() {
         return gateway;
     }
@@ -75,12 +131,6 @@ public final class EndpointContext {
     /** Returns the size of the results in the {@link UpdateQueue}s of all connections. */
     AtomicLong queuedResultBytes() {
         return queuedResultBytes;
-    }
-
-    /** Returns the log, or null if the endpoint does not serve it. */
-    @Nullable
-    ServedLog log() {
-        return log;
     }
 
     /** Returns the guard, or null if the endpoint serves every client. */
@@ -149,11 +199,24 @@ public final class EndpointContext {
         if (leader == null) {
             return LeaderHint.NONE;
         }
-        Address address = gateway.clientAddress(leader)
-                .map(Address::parseOrNull)
-                .filter(inLog -> !inLog.isWildcard())
-                .orElse(addresses.get(leader));
+        Address address = addressOf(leader, host == null ? gateway.clientAddress(leader) : host.clientAddress(leader));
         return address == null ? new LeaderHint(leader, "", 0) : new LeaderHint(leader, address.host(), address.port());
+    }
+
+    /** Returns the address in the log if it is usable, or else the configured one, or null. */
+    @Nullable
+    Address addressOf(NodeId member, Optional<String> inLog) {
+        return inLog.map(Address::parseOrNull)
+                .filter(address -> !address.isWildcard())
+                .orElse(addresses.get(member));
+    }
+
+    int readsMax(ClientGateway replica) {
+        return Math.min(limits.readsMax(), replica.readsMax());
+    }
+
+    int commandBytesMax(ClientGateway replica) {
+        return Math.max(1, Math.min(replica.commandBytesMax(), FramePacker.commandBytesMax(limits.frameBytesMax())));
     }
 
     Welcome newWelcome(int version) {
@@ -164,8 +227,8 @@ public final class EndpointContext {
                 limits.frameBytesMax(),
                 limits.commandsMax(),
                 limits.commandBytesMax(),
-                Math.min(limits.readsMax(), gateway.readsMax()),
-                Math.max(1, Math.min(gateway.commandBytesMax(), FramePacker.commandBytesMax(limits.frameBytesMax()))),
+                readsMax(gateway),
+                commandBytesMax(gateway),
                 gateway.agreedTimeMillis(),
                 leaderHint(gateway.leader().orElse(null)));
     }

@@ -2,7 +2,6 @@
 package io.paxos.transport.netty.client.endpoint;
 
 import io.netty.channel.Channel;
-import io.paxos.ClientGateway;
 import io.paxos.LogPage;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
@@ -82,7 +81,7 @@ final class EndpointFetches {
     private final FoundingId logId;
     private final ServedLog log;
     private final PageBudget budget;
-    private final EndpointConnection connection;
+    private final NodeChannel node;
     private final Channel channel;
     private final MemoryAccount memory;
     private final AppliedSlotWatch applied;
@@ -94,19 +93,14 @@ final class EndpointFetches {
     private State state = State.IDLE;
     private @Nullable Future<?> progressCheck;
 
-    EndpointFetches(
-            ClientGateway gateway,
-            ServedLog log,
-            EndpointConnection connection,
-            Channel channel,
-            MemoryAccount memory) {
-        this.logId = gateway.founding();
+    EndpointFetches(ServedLog log, NodeChannel node, Channel channel, MemoryAccount memory) {
+        this.logId = node.gateway().founding();
         this.log = log;
         this.budget = log.pages();
-        this.connection = connection;
+        this.node = node;
         this.channel = channel;
         this.memory = memory;
-        this.applied = new AppliedSlotWatch(gateway, channel, this::resume);
+        this.applied = new AppliedSlotWatch(node.gateway(), channel, this::resume);
     }
 
     /** Adds a fetch for the next {@link #resume}. Returns false if too many are open. */
@@ -136,7 +130,7 @@ final class EndpointFetches {
 
     /** Reads the next page, if a fetch is due and the limits allow it. */
     void resume() {
-        if (fetches.isEmpty() || !connection.isServing()) {
+        if (fetches.isEmpty() || !node.isServing()) {
             return;
         }
         if (state == State.IDLE && channel.isWritable()) {
@@ -169,7 +163,7 @@ final class EndpointFetches {
     }
 
     private void onReserved() {
-        if (connection.isServing()) {
+        if (node.isServing()) {
             state = State.RESERVED;
             resume();
         } else {
@@ -200,7 +194,7 @@ final class EndpointFetches {
     private void onRead(OpenFetch fetch, boolean isLast, LogPage page, @Nullable Throwable thrown) {
         state = State.IDLE;
         memory.release(budget.reservationBytes());
-        if (!connection.isServing()) {
+        if (!node.isServing()) {
             budget.endRead(0);
             return;
         }
@@ -209,7 +203,7 @@ final class EndpointFetches {
             send(fetch, ServedLog.answerOf(fetch.id, thrown));
         } else if (isLast || !page.entries().isEmpty()) {
             applied.onPage(page);
-            send(fetch, LogFields.cut(fetch.id, page, connection.clientFrameBytesMax()));
+            send(fetch, LogFields.cut(fetch.id, page, node.connection().clientFrameBytesMax()));
         } else {
             applied.onPage(page);
             fetch.from = page.next();
@@ -217,7 +211,7 @@ final class EndpointFetches {
             budget.endRead(0);
         }
         resume();
-        connection.updateAutoRead();
+        node.connection().updateAutoRead();
     }
 
     private void send(OpenFetch fetch, Page page) {
@@ -228,7 +222,7 @@ final class EndpointFetches {
         long bytes = ClientCodec.encodedLength(page);
         budget.endRead(bytes);
         state = State.SENDING;
-        connection.sendNow(page.withLog(logId), () -> onSent(bytes));
+        node.sendNow(page.withLog(logId), () -> onSent(bytes));
         if (state == State.SENDING) {
             scheduleProgressCheck();
         }

@@ -2,7 +2,6 @@
 package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.ClientGateway;
-import io.paxos.session.SessionTable;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientLogin;
 import io.paxos.transport.netty.ClientRight;
@@ -16,22 +15,21 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Runs the application's {@link ClientGuard} outside the event loops, and holds the session quota. Thread-safe. */
+/** Runs the application's {@link ClientGuard} outside the event loops. Thread-safe. */
 public final class EndpointGuard {
 
     private static final int THREADS_MAX = 4;
     private static final int IDLE_SECONDS = 2;
 
     private final ClientGuard guard;
-    private final SessionQuota quota;
+    private final int userSessionsMax;
     private final ThreadPoolExecutor pool;
     private final AtomicLong generation = new AtomicLong();
 
     /** Creates no thread yet. */
     public EndpointGuard(ClientGuard guard, ClientGateway gateway, int userSessionsMax) {
         this.guard = guard;
-        this.quota = new SessionQuota(
-                gateway::sessionCensus, userSessionsMax, SessionTable.CLIENT_SESSIONS_MAX, System::nanoTime);
+        this.userSessionsMax = userSessionsMax;
         // A connection queues one task at a time, and closing it removes the task. That bounds the queue.
         this.pool = new ThreadPoolExecutor(
                 THREADS_MAX,
@@ -43,8 +41,8 @@ public final class EndpointGuard {
         pool.allowCoreThreadTimeOut(true);
     }
 
-    SessionQuota quota() {
-        return quota;
+    int userSessionsMax() {
+        return userSessionsMax;
     }
 
     /** Returns a number that changes whenever earlier verdicts may be out of date. */

@@ -77,6 +77,10 @@ final class EndpointHandshake {
             return new ClientMessage.Refusal(
                     Reason.OTHER_CLUSTER, "this is cluster " + cluster + ", not " + hello.cluster());
         }
+        if (endpoint.hasGroups() && version < ClientCodec.VERSION_WITH_GROUPS) {
+            return new ClientMessage.Refusal(
+                    Reason.VERSION, "this cluster has groups; upgrade the client, and call forKey or group");
+        }
         if (version < Math.max(hello.versionMin(), ClientCodec.VERSION_MIN)) {
             return new ClientMessage.Refusal(
                     Reason.VERSION,

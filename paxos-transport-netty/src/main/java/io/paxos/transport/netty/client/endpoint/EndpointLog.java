@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * {@link EndpointFetches}. Runs on the event loop.
  */
 final class EndpointLog {
-    private final EndpointContext endpoint;
-    private final EndpointConnection connection;
+    private final NodeChannel node;
     private final Channel channel;
     private final MemoryAccount memory;
 
@@ -33,9 +32,8 @@ final class EndpointLog {
     /** Null before the first fetch. */
     private @Nullable EndpointFetches fetches;
 
-    EndpointLog(EndpointContext endpoint, EndpointConnection connection, Channel channel, MemoryAccount memory) {
-        this.endpoint = endpoint;
-        this.connection = connection;
+    EndpointLog(NodeChannel node, Channel channel, MemoryAccount memory) {
+        this.node = node;
         this.channel = channel;
         this.memory = memory;
     }
@@ -47,7 +45,7 @@ final class EndpointLog {
             return;
         }
         if (fetches == null) {
-            fetches = new EndpointFetches(endpoint.gateway(), log, connection, channel, memory);
+            fetches = new EndpointFetches(log, node, channel, memory);
         }
         if (!fetches.add(fetch)) {
             refuseAsOverloaded(fetch.id(), "allows " + Fetch.OPEN_MAX + " open fetches per connection");
@@ -72,10 +70,10 @@ final class EndpointLog {
         if (log == null) {
             return;
         }
-        FoundingId logId = endpoint.gateway().founding();
+        FoundingId logId = node.gateway().founding();
         if (!expected.isNone() && !expected.equals(logId)) {
-            String text = endpoint.gateway().node() + " serves another log than " + expected;
-            connection.enqueue(Page.failed(id, LogStatus.FAILED, text).withLog(logId));
+            String text = node.gateway().node() + " serves another log than " + expected;
+            node.enqueue(Page.failed(id, LogStatus.FAILED, text).withLog(logId));
             return;
         }
         if (shortRequests.get() >= Fetch.OPEN_MAX || !log.shortRequests().tryAcquire()) {
@@ -86,30 +84,30 @@ final class EndpointLog {
         var unused = log.call(request).whenComplete((page, thrown) -> {
             shortRequests.decrementAndGet();
             log.shortRequests().release();
-            connection.enqueue((thrown == null ? page : ServedLog.answerOf(id, thrown)).withLog(logId));
+            node.enqueue((thrown == null ? page : ServedLog.answerOf(id, thrown)).withLog(logId));
         });
     }
 
     private @Nullable ServedLog logOrRefuse(long id) {
-        String denial = connection.login().denialOf("the log", ClientRight.ADMIN);
+        String denial = node.login().denialOf("the log", ClientRight.ADMIN);
         if (denial != null) {
-            connection.enqueue(Page.failed(id, LogStatus.DISABLED, denial));
+            node.enqueue(Page.failed(id, LogStatus.DISABLED, denial));
             return null;
         }
-        ServedLog log = endpoint.log();
+        ServedLog log = node.node().log();
         if (log == null) {
-            connection.enqueue(Page.disabled(id, endpoint.gateway().node()));
-        } else if (endpoint.gateway().founding().isNone()) { // the client could not check an answer without the id
-            String text = endpoint.gateway().node() + " belongs to no cluster yet";
-            connection.enqueue(Page.failed(id, LogStatus.NO_LEADER, text));
+            node.enqueue(Page.disabled(id, node.gateway().node()));
+        } else if (node.gateway().founding().isNone()) { // the client could not check an answer without the id
+            String text = node.gateway().node() + " belongs to no cluster yet";
+            node.enqueue(Page.failed(id, LogStatus.NO_LEADER, text));
             return null;
         }
         return log;
     }
 
     private void refuseAsOverloaded(long id, String limit) {
-        String text = endpoint.gateway().node() + " " + limit + "; wait for earlier answers";
-        connection.enqueue(Page.failed(id, LogStatus.OVERLOADED, text));
+        String text = node.gateway().node() + " " + limit + "; wait for earlier answers";
+        node.enqueue(Page.failed(id, LogStatus.OVERLOADED, text));
     }
 
     void resume() {

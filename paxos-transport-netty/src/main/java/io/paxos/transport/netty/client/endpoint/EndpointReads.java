@@ -40,7 +40,15 @@ final class EndpointReads {
      * @param skipped the reads that the node skipped, or whose answers did not fit
      * @param answeredBytes the estimated memory of the other reads, without their answers
      */
-    record GroupResult(List<ReadAnswer> answers, List<ReadRequest> skipped, long answeredBytes) {}
+    record GroupResult(List<ReadAnswer> answers, List<ReadRequest> skipped, long answeredBytes) {
+        void releaseAnswers(MemoryAccount memory) {
+            for (ReadAnswer answer : answers) {
+                if (answer.status() == ReadStatus.ANSWERED) {
+                    memory.release(answer.bytes().length);
+                }
+            }
+        }
+    }
 
     private final ClientGateway gateway;
     private final MemoryAccount memory;
@@ -90,11 +98,7 @@ final class EndpointReads {
     void onGroupResult(GroupResult group) {
         unansweredCount -= group.answers().size();
         unansweredBytes -= group.answeredBytes();
-        for (ReadAnswer answer : group.answers()) {
-            if (answer.status() == ReadStatus.ANSWERED) {
-                memory.release(answer.bytes().length);
-            }
-        }
+        group.releaseAnswers(memory);
         deferred.addAll(group.skipped());
         deferredGroupMax = group.skipped().isEmpty()
                 ? Math.min(GROUP_MAX, 2 * deferredGroupMax)

@@ -2,23 +2,28 @@
 package io.paxos.transport.netty.client.endpoint;
 
 import io.netty.channel.Channel;
+import io.paxos.ReadRefusal;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessageKind;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.MemoryAccount;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of one connection. Passes them to the node, and converts the node's reports into answers.
+ * The requests of one connection to one node. Passes them on, and converts the node's reports into answers.
  * Commands that arrive together go to the node as one batch. Runs on the event loop.
  */
-final class EndpointRequests {
+final class EndpointRequests implements ConnectionRequests {
     private final EndpointContext endpoint;
     private final EndpointConnection connection;
+    private final NodeChannel node;
     private final Channel channel;
+    private final LongSupplier allKeptBytes;
     private final MemoryAccount memory;
     private final CommandIntake intake;
     private final EndpointSessions sessions;
@@ -29,23 +34,34 @@ final class EndpointRequests {
     /** Null unless the protocol version has watches. */
     private @Nullable EndpointWatches watches;
 
-    EndpointRequests(EndpointContext endpoint, EndpointConnection connection, Channel channel, MemoryAccount memory) {
+    /** @param allKeptBytes returns the {@link #keptBytes} of the whole connection */
+    EndpointRequests(
+            EndpointContext endpoint,
+            NodeChannel node,
+            Channel channel,
+            MemoryAccount memory,
+            LongSupplier allKeptBytes) {
         this.endpoint = endpoint;
-        this.connection = connection;
+        this.connection = node.connection();
+        this.node = node;
         this.channel = channel;
         this.memory = memory;
-        this.intake = new CommandIntake(endpoint.gateway());
-        this.sessions = new EndpointSessions(endpoint, connection, intake);
-        this.reads = new EndpointReads(endpoint.gateway(), memory, connection::enqueue);
-        this.log = new EndpointLog(endpoint, connection, channel, memory);
+        this.allKeptBytes = allKeptBytes;
+        this.intake = new CommandIntake(node.gateway());
+        this.sessions = new EndpointSessions(endpoint, node, intake);
+        this.reads = new EndpointReads(node.gateway(), memory, node::enqueue);
+        this.log = new EndpointLog(node, channel, memory);
     }
 
-    void allowWatches() {
-        watches = new EndpointWatches(endpoint, channel, memory, connection::enqueue);
+    @Override
+    public void onWelcome() {
+        if (connection.version() >= ClientCodec.VERSION_WITH_WATCHES) {
+            watches = new EndpointWatches(endpoint, node, channel, memory, allKeptBytes);
+        }
     }
 
-    /** Drops all requests, after the connection has closed. */
-    void clear() {
+    @Override
+    public void clear() {
         if (retryTimer != null) {
             retryTimer.cancel(false);
         }
@@ -60,14 +76,15 @@ final class EndpointRequests {
 
     // ---- requests ---------------------------------------------------------------------------------------------------
 
-    void serve(ClientMessage message) {
+    @Override
+    public void serve(ClientMessage message) {
         if (message instanceof ClientMessage.Submit submit) {
             refuseIfViolation(sessions.submit(submit.commands()));
             if (intake.isFull()) {
                 submitBatch();
             }
         } else if (message instanceof ClientMessage.Reads request) {
-            reads.submit(request.reads());
+            submitReads(request.reads());
         } else if (message instanceof ClientMessage.Attach attach) {
             sessions.detach(attach.session());
             submitBatch(); // commands of other sessions need not wait until this one is attached
@@ -90,6 +107,19 @@ final class EndpointRequests {
         }
     }
 
+    /** A client repeats unanswered reads, so a stalled group would otherwise stop the shared connection. */
+    private void submitReads(List<ClientMessage.ReadRequest> requests) {
+        int free = node.isShared() ? endpoint.limits().readsMax() - reads.unansweredCount() : Integer.MAX_VALUE;
+        if (requests.size() <= free) {
+            reads.submit(requests);
+            return;
+        }
+        reads.submit(requests.subList(0, free));
+        for (ClientMessage.ReadRequest read : requests.subList(free, requests.size())) {
+            node.enqueue(EndpointReads.refusal(read.id(), ReadRefusal.OVERLOADED, "too many reads wait for the group"));
+        }
+    }
+
     private boolean hasLogMessages() {
         return connection.version() >= ClientCodec.VERSION_WITH_LOG;
     }
@@ -100,13 +130,28 @@ final class EndpointRequests {
         }
     }
 
-    /** Offers the collected commands to the node. If the node is overloaded, offers them again after a pause. */
-    void submitBatch() {
-        if (!intake.isReady() || !connection.isServing()) {
+    @Override
+    public void onDecoded() {
+        submitBatch();
+        resumeWatches();
+        log.resume();
+    }
+
+    /**
+     * Offers the collected commands to the node. If the node is overloaded, offers them again after a pause. A shared
+     * connection cannot pause, so it refuses them, and the client pauses instead.
+     */
+    private void submitBatch() {
+        if (!intake.isReady() || !node.isServing()) {
             return;
         }
         try {
-            if (!intake.offer(sessions)) {
+            if (intake.offer(sessions)) {
+                return;
+            }
+            if (node.isShared()) {
+                sessions.refuseAsOverloaded(intake.takeRefused());
+            } else {
                 retryTimer = channel.eventLoop().schedule(this::retry, intake.nextPauseMillis(), TimeUnit.MILLISECONDS);
                 connection.scheduleBusyPong();
             }
@@ -116,34 +161,39 @@ final class EndpointRequests {
     }
 
     private void retry() {
-        if (connection.isServing()) {
+        if (node.isServing()) {
             intake.endPause();
             submitBatch();
             connection.updateAutoRead();
         }
     }
 
-    /** Continues the deferred reads, watches and fetches, if the client can receive their answers. */
-    void resume() {
-        if (connection.isServing() && channel.isWritable()) {
+    @Override
+    public void resume() {
+        if (node.isServing() && channel.isWritable()) {
             reads.resume();
             resumeWatches();
         }
-        resumeFetches();
-    }
-
-    void resumeFetches() {
         log.resume();
     }
 
-    void resumeWatches() {
-        if (connection.isServing() && watches != null) {
+    private void resumeWatches() {
+        if (node.isServing() && watches != null) {
             watches.resume();
         }
     }
 
-    /** Converts an entry of the {@link UpdateQueue} into answers. */
-    void pack(Object update, ResponsePacker answers) {
+    /** Releases the memory of an update whose group is no longer joined. */
+    static void discard(Object update, MemoryAccount memory) {
+        if (update instanceof EndpointReads.GroupResult group) {
+            group.releaseAnswers(memory);
+        } else if (update instanceof EndpointWatches.Evaluated evaluated) {
+            evaluated.group().releaseAnswers(memory);
+        }
+    }
+
+    @Override
+    public void pack(Object update, ResponsePacker answers) {
         if (update instanceof EndpointReads.GroupResult group) {
             reads.onGroupResult(group);
             group.answers().forEach(answers::read);
@@ -164,7 +214,8 @@ final class EndpointRequests {
      * Returns whether the connection may accept more requests. It stops only above the limits, because a client that is
      * exactly at them must still be able to resend commands and to ping.
      */
-    boolean isWithinLimits() {
+    @Override
+    public boolean isWithinLimits() {
         return !intake.isRefused()
                 && sessions.load().commands() <= endpoint.limits().commandsMax()
                 && sessions.load().bytes() <= endpoint.limits().commandBytesMax()
@@ -172,23 +223,23 @@ final class EndpointRequests {
                 && channel.isWritable();
     }
 
-    /** Returns whether commands wait because the node is overloaded. */
-    boolean isRefused() {
+    @Override
+    public boolean isRefused() {
         return intake.isRefused();
     }
 
-    /** See {@link MemoryAccount.Connection#isBusy}. */
-    boolean isBusy() {
+    @Override
+    public boolean isBusy() {
         return intake.isRefused() || reads.isBusy() || log.isBusy() || (watches != null && watches.isBusy());
     }
 
-    /** See {@link MemoryAccount.Connection#heldBytes}. */
-    long heldBytes() {
+    @Override
+    public long heldBytes() {
         return intake.heldBytes() + reads.heldBytes() + keptBytes();
     }
 
-    /** See {@link MemoryAccount.Connection#keptBytes}. */
-    long keptBytes() {
+    @Override
+    public long keptBytes() {
         return watches == null ? 0 : watches.heldBytes();
     }
 }

@@ -9,6 +9,7 @@ import io.paxos.session.SessionResult;
 import io.paxos.session.SessionUser;
 import io.paxos.session.client.RejectionFence;
 import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.Refusal;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ final class EndpointSession implements SessionReceiver {
 
     private final SessionId id;
     private final SessionId idInLog;
-    private final EndpointConnection connection;
+    private final NodeChannel node;
     private final ArrayDeque<Run> inFlight = new ArrayDeque<>();
 
     /** The highest command sequence number that was counted as in flight. A command at or below it is a resend. */
@@ -71,10 +72,10 @@ final class EndpointSession implements SessionReceiver {
      */
     private ClientMessage.@Nullable Rejected deferredRejection;
 
-    EndpointSession(SessionId id, SessionId idInLog, EndpointConnection connection) {
+    EndpointSession(SessionId id, SessionId idInLog, NodeChannel node) {
         this.idInLog = idInLog;
         this.id = id;
-        this.connection = connection;
+        this.node = node;
     }
 
     /** Returns the id that the client has chosen. */
@@ -138,27 +139,27 @@ final class EndpointSession implements SessionReceiver {
 
     @Override
     public void attached(long nextSequence, List<SessionResult> cachedResults) {
-        connection.enqueue(new Update.Attached(this, nextSequence, cachedResults));
+        node.enqueue(new Update.Attached(this, nextSequence, cachedResults));
     }
 
     @Override
     public void results(List<SessionResult> results) {
-        connection.enqueue(new Update.Results(this, results));
+        node.enqueue(new Update.Results(this, results));
     }
 
     @Override
     public void gap(long nextSequence) {
-        connection.enqueue(new Update.Gap(this, nextSequence));
+        node.enqueue(new Update.Gap(this, nextSequence));
     }
 
     @Override
     public void refused(long firstSequence, Refusal reason) {
-        connection.enqueue(new Update.Refused(this, firstSequence, reason));
+        node.enqueue(new Update.Refused(this, firstSequence, reason));
     }
 
     @Override
     public void ended(String reason) {
-        connection.enqueue(new Update.Ended(this, reason));
+        node.enqueue(new Update.Ended(this, reason));
     }
 
     // ---- the event loop ---------------------------------------------------------------------------------------------
@@ -190,7 +191,7 @@ final class EndpointSession implements SessionReceiver {
 
     /** Rejects an invalid command, and blocks the later ones. */
     void reject(long sequence, String reason) {
-        connection.enqueue(
+        node.enqueue(
                 new Update.Rejected(this, new ClientMessage.Rejected(id, sequence, fence.block(sequence), reason)));
     }
 

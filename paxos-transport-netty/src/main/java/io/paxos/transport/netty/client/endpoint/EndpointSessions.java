@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client.endpoint;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionCensus;
+import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.ClientRight;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EndpointSessions {
     private final EndpointContext endpoint;
-    private final EndpointConnection connection;
+    private final NodeChannel node;
     private final CommandIntake intake;
 
     /** The sessions by the id that the client has chosen. */
@@ -41,12 +42,12 @@ final class EndpointSessions {
     /**
      * Creates an instance without sessions.
      *
-     * @param connection receives the node's reports, on the node's threads
+     * @param node receives the node's reports, on the node's threads
      * @param intake receives the commands
      */
-    EndpointSessions(EndpointContext endpoint, EndpointConnection connection, CommandIntake intake) {
+    EndpointSessions(EndpointContext endpoint, NodeChannel node, CommandIntake intake) {
         this.endpoint = endpoint;
-        this.connection = connection;
+        this.node = node;
         this.intake = intake;
     }
 
@@ -68,13 +69,12 @@ final class EndpointSessions {
         if (sessions.size() >= endpoint.limits().sessionsMax()) {
             return "more than " + endpoint.limits().sessionsMax() + " sessions";
         }
-        String denial = connection.login().denialOf("a command", ClientRight.WRITE);
+        String denial = node.login().denialOf("a command", ClientRight.WRITE);
         if (denial != null) {
-            connection.enqueue(new ClientMessage.Ended(id, denial));
+            node.enqueue(new ClientMessage.Ended(id, denial));
             return null;
         }
-        EndpointSession session =
-                new EndpointSession(id, connection.login().user().idInLog(id), connection);
+        EndpointSession session = new EndpointSession(id, node.login().user().idInLog(id), node);
         sessions.put(id, session);
         if (mustForbid(session)) {
             session.forbid();
@@ -82,7 +82,7 @@ final class EndpointSessions {
         }
         sessionsByIdInLog.put(session.idInLog(), session);
         try {
-            endpoint.gateway().attach(session.idInLog(), boot, session);
+            node.gateway().attach(session.idInLog(), boot, session);
         } catch (IllegalArgumentException refused) {
             return "session " + id + ", " + refused.getMessage();
         }
@@ -98,8 +98,8 @@ final class EndpointSessions {
         if (!mayCollide(session)) {
             return false;
         }
-        SessionUser user = connection.login().user();
-        SessionCensus census = endpoint.gateway().sessionCensus();
+        SessionUser user = node.login().user();
+        SessionCensus census = node.gateway().sessionCensus();
         return user.isDefault() ? !census.contains(user, session.idInLog()) : census.isForeign(user, session.idInLog());
     }
 
@@ -109,21 +109,17 @@ final class EndpointSessions {
 
     private boolean mayForward(EndpointSession session) {
         return !mayCollide(session)
-                || endpoint.gateway()
-                        .sessionCensus()
-                        .mayForward(connection.login().user(), session.idInLog());
+                || node.gateway().sessionCensus().mayForward(node.login().user(), session.idInLog());
     }
 
     /** Ends the attachment if another user has opened a session with its id in the meantime. */
     private boolean endIfForeign(EndpointSession session) {
         boolean isForeign = mayCollide(session)
                 && !session.isForbidden()
-                && endpoint.gateway()
-                        .sessionCensus()
-                        .isForeign(connection.login().user(), session.idInLog());
+                && node.gateway().sessionCensus().isForeign(node.login().user(), session.idInLog());
         if (isForeign) {
             detach(session.id());
-            connection.enqueue(new ClientMessage.Ended(session.id(), "the id of the session is taken"));
+            node.enqueue(new ClientMessage.Ended(session.id(), "the id of the session is taken"));
         }
         return isForeign;
     }
@@ -132,14 +128,14 @@ final class EndpointSessions {
         EndpointSession session = sessions.get(id);
         if (session != null) {
             forget(session);
-            endpoint.gateway().detach(session.idInLog(), session);
+            node.gateway().detach(session.idInLog(), session);
         }
     }
 
     /** Detaches all sessions, after the connection has closed. */
     void detachAll() {
         for (EndpointSession session : sessions.values()) {
-            endpoint.gateway().detach(session.idInLog(), session);
+            node.gateway().detach(session.idInLog(), session);
         }
         sessions.clear();
         sessionsByIdInLog.clear();
@@ -187,19 +183,19 @@ final class EndpointSessions {
                 if (!hasProbed) {
                     hasProbed = true;
                     intake.add(SessionCensus.probeOf(
-                            session.inLog(command, connection.login().user())));
+                            session.inLog(command, node.login().user())));
                 }
             } else {
                 session.countInFlight(command.sequence(), command.payload().length, !sameSession, load);
-                intake.add(session.inLog(command, connection.login().user()));
+                intake.add(session.inLog(command, node.login().user()));
             }
         }
         return null;
     }
 
     private boolean reserveOpening(EndpointSession session) {
-        EndpointGuard guard = endpoint.guard();
-        return guard == null || guard.quota().reserve(connection.login().user(), session.idInLog());
+        return endpoint.guard() == null
+                || node.node().quota().reserve(node.login().user(), session.idInLog());
     }
 
     /** Rejects the first invalid command of each session. Returns the commands that may still reach the log. */
@@ -211,7 +207,7 @@ final class EndpointSessions {
                 continue;
             }
             Optional<String> reason = command.kind() == Command.Kind.COMMAND
-                    ? endpoint.gateway().validate(command.payload())
+                    ? node.gateway().validate(command.payload())
                     : Optional.empty();
             if (reason.isPresent()) {
                 session.reject(command.sequence(), reason.get());
@@ -221,6 +217,18 @@ final class EndpointSessions {
             }
         }
         return valid;
+    }
+
+    /** Asks the client to send the commands again after a pause. */
+    void refuseAsOverloaded(List<Command> commands) {
+        Map<SessionId, Long> firstBySession = new LinkedHashMap<>();
+        commands.forEach(command -> firstBySession.merge(command.session(), command.sequence(), Math::min));
+        firstBySession.forEach((id, first) -> {
+            EndpointSession session = sessionsByIdInLog.get(id);
+            if (session != null) {
+                session.refused(first, SessionReceiver.Refusal.OVERLOADED);
+            }
+        });
     }
 
     /** Records that the node has accepted the commands. */
@@ -240,7 +248,7 @@ final class EndpointSessions {
     private boolean isAllowedFromClient(Command command) {
         return switch (command.kind()) {
             case COMMAND, SESSION_OPEN, SESSION_CLOSE ->
-                command.payload().length <= endpoint.gateway().commandBytesMax();
+                command.payload().length <= node.gateway().commandBytesMax();
             case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL, MEMBERSHIP_COMPLETE, NODE_ADDRESS -> false;
         };
     }
@@ -279,7 +287,7 @@ final class EndpointSessions {
             answers.message(new ClientMessage.Ended(session.id(), ended.why()));
         } else if (update instanceof EndpointSession.Update.Rejected rejected) {
             session.releaseAll(load);
-            if (connection.version() >= ClientCodec.VERSION_WITH_REJECTED) {
+            if (node.connection().version() >= ClientCodec.VERSION_WITH_REJECTED) {
                 answers.message(rejected.message());
             } else {
                 endpoint.warnings()

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +45,8 @@ final class EndpointWatches {
     private final Channel channel;
     private final MemoryAccount memory;
     private final EndpointReads reads;
-    private final Consumer<Object> updates;
+    private final NodeChannel node;
+    private final LongSupplier allKeptBytes;
     private final Map<Long, WatchedQuery> watches = new LinkedHashMap<>();
 
     /** The watches of the current round that have no result yet. */
@@ -60,13 +61,19 @@ final class EndpointWatches {
     private boolean paused;
     private long roundStartNanos;
 
-    /** @param updates queues an {@link Evaluated} or a {@link ReadAnswer} for the connection, on any thread */
-    EndpointWatches(EndpointContext endpoint, Channel channel, MemoryAccount memory, Consumer<Object> updates) {
+    /** @param allKeptBytes returns the memory of the connection's watches in all groups */
+    EndpointWatches(
+            EndpointContext endpoint,
+            NodeChannel node,
+            Channel channel,
+            MemoryAccount memory,
+            LongSupplier allKeptBytes) {
         this.endpoint = endpoint;
         this.channel = channel;
         this.memory = memory;
-        this.updates = updates;
-        this.reads = new EndpointReads(endpoint.gateway(), memory, group -> updates.accept(new Evaluated(group)));
+        this.node = node;
+        this.allKeptBytes = allKeptBytes;
+        this.reads = new EndpointReads(node.gateway(), memory, group -> node.enqueue(new Evaluated(group)));
     }
 
     /** Adds a watch for the next {@link #resume}, or refuses it. Replaces a watch with the same id. */
@@ -76,18 +83,18 @@ final class EndpointWatches {
         int bytesMax = endpoint.limits().frameBytesMax();
         if (watches.size() >= watchesMax || queryBytes + query.length > bytesMax) {
             String limit = "a connection may watch " + watchesMax + " queries of " + bytesMax + " bytes in total";
-            updates.accept(EndpointReads.refusal(id, ReadRefusal.TOO_LARGE, limit));
+            node.enqueue(EndpointReads.refusal(id, ReadRefusal.TOO_LARGE, limit));
             return;
         }
-        if (!memory.mayKeep(heldBytes() + query.length)) {
-            updates.accept(EndpointReads.refusal(id, ReadRefusal.OVERLOADED, "the memory for all clients is used up"));
+        if (!memory.mayKeep(allKeptBytes.getAsLong() + query.length)) {
+            node.enqueue(EndpointReads.refusal(id, ReadRefusal.OVERLOADED, "the memory for all clients is used up"));
             return;
         }
         watches.put(id, new WatchedQuery(query));
         queryBytes += query.length;
         hasNewWatch = true;
         if (stopObserving == null) {
-            stopObserving = endpoint.gateway().watchApplied(slot -> onApplied()).orElseGet(this::startPolling);
+            stopObserving = node.gateway().watchApplied(slot -> onApplied()).orElseGet(this::startPolling);
         }
     }
 

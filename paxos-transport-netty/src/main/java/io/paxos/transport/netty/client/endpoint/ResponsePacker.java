@@ -25,7 +25,8 @@ final class ResponsePacker {
     private final OutgoingFrames frames;
     private final int frameBytesMax;
     private final int bodyBytesMax;
-    private final long agreedTimeMillis;
+    private int group;
+    private long agreedTimeMillis;
     private List<ReadAnswer> reads = new ArrayList<>();
     private long readBytes;
 
@@ -36,8 +37,17 @@ final class ResponsePacker {
         this.agreedTimeMillis = agreedTimeMillis;
     }
 
+    /** Assigns the following answers to a group. */
+    void select(int nextGroup, long groupTimeMillis) {
+        if (nextGroup != group) {
+            finish();
+            group = nextGroup;
+        }
+        agreedTimeMillis = groupTimeMillis;
+    }
+
     void message(ClientMessage message) {
-        frames.add(message);
+        frames.add(group, message);
     }
 
     void results(SessionId session, List<SessionResult> results) {
@@ -45,7 +55,7 @@ final class ResponsePacker {
         for (SessionResult result : results) {
             fitting.add(replaceIfTooLarge(result));
         }
-        FramePacker.packResults(session, fitting, frameBytesMax, frames::add);
+        FramePacker.packResults(session, fitting, frameBytesMax, this::message);
     }
 
     private SessionResult replaceIfTooLarge(SessionResult result) {
@@ -62,7 +72,7 @@ final class ResponsePacker {
     /** Adds the stored results of the session, followed by {@link ClientMessage.Attached}. */
     void attached(SessionId session, long nextSequence, List<SessionResult> cached) {
         results(session, cached);
-        frames.add(new ClientMessage.Attached(session, nextSequence, agreedTimeMillis));
+        message(new ClientMessage.Attached(session, nextSequence, agreedTimeMillis));
     }
 
     void read(ReadAnswer answer) {
@@ -91,7 +101,7 @@ final class ResponsePacker {
     /** Packs the collected answers to reads into a frame. */
     void finish() {
         if (!reads.isEmpty()) {
-            frames.add(new ClientMessage.Answers(reads));
+            message(new ClientMessage.Answers(reads));
             reads = new ArrayList<>();
             readBytes = 0;
         }

@@ -8,6 +8,7 @@ import io.paxos.session.SessionUser;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -59,7 +60,12 @@ public final class SessionQuota {
      *
      * @param session the id in the log
      */
-    public synchronized boolean reserve(SessionUser user, SessionId session) {
+    public boolean reserve(SessionUser user, SessionId session) {
+        return reserve(user, session, () -> 0);
+    }
+
+    /** @param elsewhere counts the user's sessions in other groups, which share its limit */
+    synchronized boolean reserve(SessionUser user, SessionId session, IntSupplier elsewhere) {
         SessionCensus table = census.get();
         if (table.contains(user, session)) {
             return true;
@@ -72,7 +78,17 @@ public final class SessionQuota {
         }
         return openingsByUser
                 .computeIfAbsent(user, each -> new Openings(each, now))
-                .add(session, table, now);
+                .add(session, table, sessionsMax - elsewhere.getAsInt(), now);
+    }
+
+    /** Returns the number of the user's sessions, and of its openings in flight. */
+    synchronized int count(SessionUser user) {
+        SessionCensus table = census.get();
+        Openings openings = openingsByUser.get(user);
+        if (openings != null) {
+            openings.dropEnded(table, nanoTime.getAsLong());
+        }
+        return table.count(user) + (openings == null ? 0 : openings.startNanos.size());
     }
 
     /** The openings that one user has sent through this node. Applied and lost ones leave at the next scan. */
@@ -86,12 +102,12 @@ public final class SessionQuota {
             this.nextScanNanos = nowNanos;
         }
 
-        boolean add(SessionId session, SessionCensus table, long nowNanos) {
-            if (!startNanos.containsKey(session) && isFull(table)) {
+        boolean add(SessionId session, SessionCensus table, int allowed, long nowNanos) {
+            if (!startNanos.containsKey(session) && isFull(table, allowed)) {
                 if (startNanos.size() <= FEW_OPENINGS || nowNanos - nextScanNanos >= 0) {
                     dropEnded(table, nowNanos);
                 }
-                if (isFull(table)) {
+                if (isFull(table, allowed)) {
                     return false;
                 }
             }
@@ -99,11 +115,11 @@ public final class SessionQuota {
             return true;
         }
 
-        private boolean isFull(SessionCensus table) {
+        private boolean isFull(SessionCensus table, int allowed) {
             int own = table.count(user);
             long leftByOthers = (long) places - table.size() + own;
             long share = Math.max(leftByOthers / 2, leftByOthers * sessionsMax / SessionTable.CLIENT_SESSIONS_MAX);
-            long free = Math.min(sessionsMax, share) - own;
+            long free = Math.min(allowed, share) - own;
             return startNanos.size() >= Math.min(free, Math.max(OPENINGS_MIN, free / SHARES));
         }
 

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.session.SessionResult;
 import io.paxos.transport.netty.client.endpoint.EndpointSession.Update.Results;
+import io.paxos.transport.netty.client.endpoint.NodeChannel.GroupUpdate;
 import io.paxos.transport.netty.guard.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,11 @@ final class UpdateQueue {
 
     /** Queues an update, on any thread. Returns whether the caller must schedule {@link #drain}. */
     boolean add(Object update) {
-        updates.add(update instanceof Results results ? admit(results) : update);
+        if (update instanceof GroupUpdate ofGroup && ofGroup.update() instanceof Results results) {
+            updates.add(new GroupUpdate(ofGroup.channel(), admit(results)));
+        } else {
+            updates.add(update instanceof Results results ? admit(results) : update);
+        }
         return drainScheduled.compareAndSet(false, true);
     }
 
@@ -71,8 +76,9 @@ final class UpdateQueue {
         drainScheduled.set(false);
         boolean hasSessionUpdate = false;
         for (Object update = updates.poll(); update != null; update = updates.poll()) {
-            hasSessionUpdate |= update instanceof EndpointSession.Update;
-            drainedBytes += update instanceof Results results ? bytesOf(results) : 0;
+            Object content = update instanceof GroupUpdate ofGroup ? ofGroup.update() : update;
+            hasSessionUpdate |= content instanceof EndpointSession.Update;
+            drainedBytes += content instanceof Results results ? bytesOf(results) : 0;
             consumer.accept(update);
         }
         return hasSessionUpdate;

@@ -47,6 +47,9 @@ public final class ClientCodec {
     /** The first protocol version with {@link ClientMessage.Login}. */
     public static final int VERSION_WITH_LOGIN = 4;
 
+    /** The first protocol version with {@link ClientMessage.Group}. */
+    public static final int VERSION_WITH_GROUPS = 4;
+
     /** The newest protocol version. */
     public static final int VERSION_MAX = 4;
 
@@ -126,10 +129,11 @@ public final class ClientCodec {
         return length;
     }
 
-    /** Like {@link #lengthOf}, but accepts a longer {@link ClientMessage.Page}, because one entry must always fit. */
+    /** Like {@link #lengthOf}, but accepts longer pages and routes, because a node cannot split them. */
     public static int lengthOfAnswer(ByteBuffer in, int frameBytesMax) {
-        boolean isPage = in.getShort(in.position() + KIND_OFFSET) == ClientMessageKind.PAGE.code();
-        return lengthOf(in, isPage ? Math.max(frameBytesMax, ClientMessage.Page.FRAME_BYTES_MAX) : frameBytesMax);
+        int kind = in.getShort(in.position() + KIND_OFFSET);
+        boolean isLong = kind == ClientMessageKind.PAGE.code() || kind == ClientMessageKind.ROUTES.code();
+        return lengthOf(in, isLong ? Math.max(frameBytesMax, ClientMessage.Page.FRAME_BYTES_MAX) : frameBytesMax);
     }
 
     /**

@@ -124,6 +124,9 @@ public final class ClientFields {
         if (message instanceof ClientMessage.Ping || message instanceof ClientMessage.Unsubscribe) {
             return 8;
         }
+        if (GroupFields.handles(message)) {
+            return GroupFields.length(message);
+        }
         return LoginFields.handles(message) ? LoginFields.length(message) : LogFields.length(message);
     }
 
@@ -131,7 +134,7 @@ public final class ClientFields {
         return 2L + Math.min(text.length(), TEXT_LENGTH_MAX);
     }
 
-    private static long hintLength(LeaderHint hint) {
+    static long hintLength(LeaderHint hint) {
         return 4 + textLength(hint.host()) + 2;
     }
 
@@ -200,6 +203,8 @@ public final class ClientFields {
             out.putLong(ping.nonce());
         } else if (message instanceof ClientMessage.Pong pong) {
             out.putLong(pong.nonce()).putLong(pong.agreedTimeMillis());
+        } else if (GroupFields.handles(message)) {
+            GroupFields.write(message, out);
         } else if (LoginFields.handles(message)) {
             LoginFields.write(message, out);
         } else {
@@ -242,7 +247,7 @@ public final class ClientFields {
         out.putLong(position == null ? 0 : position.slot()).putInt(position == null ? 0 : position.index());
     }
 
-    private static void write(LeaderHint hint, ByteBuffer out) {
+    static void write(LeaderHint hint, ByteBuffer out) {
         out.putInt(hint.node().number());
         write(hint.host(), out);
         out.putShort((short) hint.port());
@@ -299,6 +304,12 @@ public final class ClientFields {
             case PAGE -> LogFields.readPage(in);
             case LOGIN -> new ClientMessage.Login(readText(in), readBytes(in));
             case LOGGED_IN -> LoginFields.readLoggedIn(in);
+            case GROUP -> GroupFields.readGroup(in);
+            case ROUTES_WANTED -> GroupFields.readRoutesWanted(in);
+            case ROUTES -> GroupFields.readRoutes(in);
+            case JOIN -> new ClientMessage.Join(GroupFields.readId(in));
+            case JOINED -> GroupFields.readJoined(in);
+            case NOT_HOSTED -> new ClientMessage.NotHosted(GroupFields.readId(in));
             case PING -> new ClientMessage.Ping(in.getLong());
             case PONG -> new ClientMessage.Pong(in.getLong(), requireNotNegative("agreed time", in.getLong()));
         };
@@ -413,7 +424,7 @@ public final class ClientFields {
         return new Position(slot, index);
     }
 
-    private static LeaderHint readHint(ByteBuffer in) {
+    static LeaderHint readHint(ByteBuffer in) {
         NodeId node = new NodeId(in.getInt());
         String host = readText(in);
         int port = Short.toUnsignedInt(in.getShort());
@@ -475,7 +486,7 @@ public final class ClientFields {
         return value;
     }
 
-    private static int requirePositive(String field, int value) {
+    static int requirePositive(String field, int value) {
         return (int) requirePositive(field, (long) value);
     }
 

@@ -257,6 +257,33 @@ public sealed interface ClientMessage {
         }
     }
 
+    /**
+     * Assigns the later messages in this direction to a group. A host sends number 0 before its {@link Welcome}. This
+     * and the five following messages require protocol version 4.
+     */
+    record Group(int number) implements ClientMessage {}
+
+    /**
+     * Requests the {@link Routes}.
+     *
+     * @param knownRevision the revision that the client has, or 0
+     * @param confirmation 0, or an id for a linearizable answer
+     */
+    record RoutesWanted(long knownRevision, long confirmation) implements ClientMessage {}
+
+    /** The hosts and groups of a cluster. Both lists are empty unless the host knows more than the client. */
+    record Routes(long revision, long confirmation, List<HostRoute> hosts, List<GroupRoute> groups)
+            implements ClientMessage {}
+
+    /** Asks the host to serve the current group on this connection, if its replica has this log. */
+    record Join(FoundingId founding) implements ClientMessage {}
+
+    /** Accepts a {@link Join}. The limits replace those of the {@link Welcome} for the group. */
+    record Joined(FoundingId founding, int readsMax, int commandBytesMax, NodeId leader) implements ClientMessage {}
+
+    /** Refuses or ends a {@link Join}. The host drops the group's requests until it accepts another one. */
+    record NotHosted(FoundingId founding) implements ClientMessage {}
+
     /** Answers to reads and watches. */
     record Answers(List<ReadAnswer> answers) implements ClientMessage {}
 

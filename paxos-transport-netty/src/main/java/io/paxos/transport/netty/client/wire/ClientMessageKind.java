@@ -30,7 +30,13 @@ public enum ClientMessageKind {
     HOLD(23, ClientMessage.Hold.class),
     PAGE(24, ClientMessage.Page.class),
     LOGIN(25, ClientMessage.Login.class),
-    LOGGED_IN(26, ClientMessage.LoggedIn.class);
+    LOGGED_IN(26, ClientMessage.LoggedIn.class),
+    GROUP(27, ClientMessage.Group.class),
+    ROUTES_WANTED(28, ClientMessage.RoutesWanted.class),
+    ROUTES(29, ClientMessage.Routes.class),
+    JOIN(30, ClientMessage.Join.class),
+    JOINED(31, ClientMessage.Joined.class),
+    NOT_HOSTED(32, ClientMessage.NotHosted.class);
 
     private static final ClientMessageKind[] ALL = values();
 

@@ -20,13 +20,25 @@ public final class OutgoingFrames {
     private long bytesWritten;
     private long bytesSent;
     private boolean writing;
+    private int currentGroup;
 
+    /** Adds a message about the whole connection. */
     public void add(ClientMessage message) {
         messages.add(message);
     }
 
-    /** Drops the collected messages. */
+    /** Adds a message about the log of a group. The only log of a cluster has the number 0. */
+    public void add(int group, ClientMessage message) {
+        if (group != currentGroup) {
+            currentGroup = group;
+            messages.add(new ClientMessage.Group(group));
+        }
+        messages.add(message);
+    }
+
+    /** Drops the collected messages, after the connection has ended. */
     public void clear() {
+        currentGroup = 0;
         messages.clear();
     }
 

@@ -93,7 +93,10 @@ public class ClientCodecTest {
     void invalidFieldsAreRefusedDespiteValidChecksums() {
         ClientMessage gap = new ClientMessage.Gap(new SessionId(0, 1), 1);
         assertMalformed(gap, 16, 0L, "due: 0 must be above zero");
-        assertMalformed(new ClientMessage.Ping(1), -14, 27L << 48, "kind: 27 is outside the allowed range 1..26");
+        assertMalformed(new ClientMessage.Ping(1), -14, 33L << 48, "kind: 33 is outside the allowed range 1..32");
+        ClientMessage routes = ClientSamples.goldens().get("routes");
+        assertMalformed(routes, 16, (long) Integer.MAX_VALUE << 32, "count of hosts: 2147483647");
+        assertMalformed(routes, 69, 0x0001_4000_0000_0002L, "hash slots: 16384");
         ClientMessage submit = ClientSamples.goldens().get("submit");
         assertMalformed(submit, 0, (long) Integer.MAX_VALUE << 32, "count of commands: 2147483647");
         assertMalformed(submit, 0, 0L, "count of commands: 0");

@@ -19,6 +19,7 @@ import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
 import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
+import io.paxos.transport.netty.connect.Address;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,23 @@ public final class ClientSamples {
                         List.of(new NodeId(2), new NodeId(5))));
         all.put("login", new ClientMessage.Login("billing", "s\u00e9same".getBytes(StandardCharsets.UTF_8)));
         all.put("logged_in", new ClientMessage.LoggedIn(ClientRight.WRITE));
+        FoundingId log = new FoundingId(3, -4);
+        all.put("group", new ClientMessage.Group(7));
+        all.put("routes_wanted", new ClientMessage.RoutesWanted(41, 2));
+        all.put(
+                "routes",
+                new ClientMessage.Routes(
+                        42,
+                        2,
+                        List.of(
+                                new HostRoute(new NodeId(2), new Address("b.example", 7400)),
+                                new HostRoute(new NodeId(5), null)),
+                        List.of(
+                                new GroupRoute(1, log, 0, 16_384, List.of(new NodeId(2), new NodeId(5))),
+                                new GroupRoute(7, FoundingId.NONE, 0, 0, List.of()))));
+        all.put("join", new ClientMessage.Join(log));
+        all.put("joined", new ClientMessage.Joined(log, 1_024, 1 << 20, new NodeId(2)));
+        all.put("not_hosted", new ClientMessage.NotHosted(log));
         return all;
     }
 }

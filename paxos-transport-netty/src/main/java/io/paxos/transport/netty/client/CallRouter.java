@@ -1,0 +1,358 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.model.NodeId;
+import io.paxos.session.client.PendingCommand;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.Routes;
+import io.paxos.transport.netty.client.wire.GroupRoute;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes each call to the {@link LogClient} of its log. A call is <em>parked</em> while its log is unknown: before the
+ * first connection, before the first routes, or if the routes lack its group. Parked calls keep their order.
+ *
+ * <p>A group may be newer than the routes. So a call fails as unknown only after a linearizable read of the routes,
+ * which began after the call. Runs on the event loop, unless a method states otherwise.
+ */
+final class CallRouter {
+    private static final String HAS_GROUPS = "this cluster has groups; call forKey or group";
+
+    private enum Mode {
+        UNKNOWN,
+        ONE_LOG,
+        GROUPS
+    }
+
+    /** @param lastConfirmation the latest request for routes that is older than the call */
+    private record Parked(RoutedCall call, long lastConfirmation) {}
+
+    private final ClientSettings settings;
+    private final HostConnections hosts;
+    private final FutureCompleter completer;
+    private final CallRefuser refuser;
+    private final InFlightLimiter rootLimiter;
+    private final LogClient root;
+    private final BooleanSupplier isRootReady;
+    private final RouteLoader routes;
+    private final Map<Integer, InFlightLimiter> limiters = new ConcurrentHashMap<>();
+    private final Map<Integer, GroupClient> groups = new ConcurrentHashMap<>();
+    private final ArrayDeque<GroupClient> changedGroups = new ArrayDeque<>();
+    private final ArrayDeque<Parked> parked = new ArrayDeque<>();
+    private volatile Mode mode = Mode.UNKNOWN;
+    private boolean haveConnectionsChanged;
+    private boolean isClosing;
+
+    CallRouter(ClientSettings settings, List<NodeConnection> links, HostConnections hosts, FutureCompleter completer) {
+        this.settings = settings;
+        this.hosts = hosts;
+        this.completer = completer;
+        this.refuser = new CallRefuser(completer);
+        this.rootLimiter = new InFlightLimiter(settings);
+        this.root = new LogClient(settings, links, rootLimiter, completer, hosts::describe);
+        this.routes = new RouteLoader(hosts, settings.nowMillis());
+        this.isRootReady = () -> hasGroups() ? routes.table() != null : root.isLeaderKnown();
+    }
+
+    /** Returns the client of the only log. In a cluster with groups, it just follows the leader of group 0. */
+    LogClient root() {
+        return root;
+    }
+
+    // ---- any thread -------------------------------------------------------------------------------------------------
+
+    boolean hasGroups() {
+        return mode == Mode.GROUPS;
+    }
+
+    /**
+     * Returns the limiter of the target's log. Each group has one, so a stalled group leaves the others their space.
+     */
+    InFlightLimiter limiter(CallTarget target) {
+        int group = groupOf(target);
+        return group == 0 ? rootLimiter : limiterOf(group);
+    }
+
+    private InFlightLimiter limiterOf(int group) {
+        InFlightLimiter known = limiters.get(group);
+        return known != null ? known : limiters.computeIfAbsent(group, number -> new InFlightLimiter(settings));
+    }
+
+    /** Returns the target's group, or 0 if it has none or it is unknown. */
+    private int groupOf(CallTarget target) {
+        if (target instanceof CallTarget.NumberedGroup group) {
+            return group.number();
+        }
+        RouteTable table = routes.table();
+        return table != null && target instanceof CallTarget.HashSlot slot ? table.ownerOf(slot.number()) : 0;
+    }
+
+    Optional<NodeId> leader(CallTarget target) {
+        int number = groupOf(target);
+        GroupClient group = groups.get(number);
+        if (group != null) {
+            return group.log().leader();
+        }
+        return number == 0 && !hasGroups() ? root.leader() : Optional.empty();
+    }
+
+    /** Fails a request of the queue. Other threads may call this once the event loop has ended. */
+    void refuseAsClosed(Object request) {
+        refuser.refuseAsClosed(asCall(request));
+    }
+
+    private RoutedCall asCall(Object request) {
+        return request instanceof RoutedCall call ? call : new RoutedCall(CallTarget.ONLY_LOG, rootLimiter, request);
+    }
+
+    // ---- calls ------------------------------------------------------------------------------------------------------
+
+    /** Accepts a {@link RoutedCall}, or a request for the only log. */
+    void offer(Object request) {
+        if (!(request instanceof RoutedCall) && parked.isEmpty()) {
+            root.offer(request);
+            return;
+        }
+        RoutedCall call = asCall(request);
+        if (isClosing && call.request() instanceof PendingCommand) {
+            refuser.refuseAsClosed(call);
+        } else if (!route(call)) {
+            parked.add(new Parked(call, routes.lastConfirmation()));
+        }
+    }
+
+    /** Passes the call on, or fails it. Returns false if it must wait. */
+    private boolean route(RoutedCall call) {
+        CallTarget target = call.target();
+        if (mode == Mode.UNKNOWN) {
+            return false;
+        }
+        if (mode == Mode.ONE_LOG && target instanceof CallTarget.NumberedGroup group) {
+            refuser.deny(call, "group " + group.number() + " does not exist, because this cluster has one log");
+        } else if (mode == Mode.ONE_LOG || target instanceof CallTarget.OnlyLog) {
+            root.offer(call);
+        } else {
+            return routeToGroup(call);
+        }
+        return true;
+    }
+
+    private boolean routeToGroup(RoutedCall call) {
+        RouteTable table = routes.table();
+        if (table == null) {
+            return false;
+        }
+        int number = groupOf(call.target());
+        if (number == 0) {
+            refuser.deny(call, "no group of this cluster owns keys; call group");
+            return true;
+        }
+        GroupClient group = groups.get(number);
+        if (group == null) {
+            GroupRoute route = table.group(number);
+            if (route == null) {
+                return false;
+            }
+            group = new GroupClient(route, settings, hosts, limiterOf(number), completer, routes::reloadSoon);
+            groups.put(number, group);
+        }
+        group.log().offer(call);
+        markChanged(group);
+        return true;
+    }
+
+    /** Removes the parked calls that the action ends or passes on. */
+    private void sweepParked(Predicate<Parked> action) {
+        for (int left = parked.size(); left > 0; left--) {
+            Parked next = parked.remove();
+            if (!action.test(next)) {
+                parked.add(next);
+            }
+        }
+    }
+
+    private void markChanged(GroupClient group) {
+        if (group.markChanged()) {
+            changedGroups.add(group);
+        }
+    }
+
+    // ---- iterations -------------------------------------------------------------------------------------------------
+
+    void tick(long nowMillis) {
+        root.tick(nowMillis);
+        if (!parked.isEmpty()) {
+            sweepParked(next -> refuseIfOver(next.call, nowMillis));
+        }
+        for (GroupClient group : groups.values()) {
+            group.log().tick(nowMillis);
+            markChanged(group);
+        }
+    }
+
+    private boolean refuseIfOver(RoutedCall call, long nowMillis) {
+        boolean isOver = call.isOver(nowMillis);
+        if (isOver) {
+            String problem = routes.table() != null
+                    ? "group " + groupOf(call.target()) + " is unknown, and group 0 did not confirm that in time: "
+                    : hasGroups() ? "the cluster has not planned its groups: " : "no node could be reached in time: ";
+            refuser.refuseAsLate(call, problem + hosts.describe());
+        }
+        return isOver;
+    }
+
+    /** Passes the due messages of all logs to the connections. */
+    void flush(Denials denials, long nowMillis) {
+        if (denials.ofLogin() != null) {
+            denyParked(denials.ofLogin());
+        }
+        if (isClosing && parked.stream().noneMatch(next -> next.call.request() instanceof PendingCommand)) {
+            root.close();
+            groups.values().forEach(group -> group.log().close());
+            groups.values().forEach(this::markChanged);
+        }
+        root.flush(hasGroups() ? denials.withLog(HAS_GROUPS) : denials, nowMillis);
+        root.completeReadyWaiters(denials, isRootReady, nowMillis);
+        if (haveConnectionsChanged && hasGroups()) {
+            haveConnectionsChanged = false;
+            hosts.update();
+        }
+        for (GroupClient group = changedGroups.poll(); group != null; group = changedGroups.poll()) {
+            group.flush(denials, nowMillis);
+        }
+        if (hasGroups()) {
+            routes.flush(!parked.isEmpty(), nowMillis);
+        }
+    }
+
+    private void denyParked(String loginRefusal) {
+        for (Parked next = parked.poll(); next != null; next = parked.poll()) {
+            if (next.call.request() instanceof ReadyWaiter waiter) {
+                waiter.onLoginRefused(loginRefusal);
+            } else {
+                refuser.deny(next.call, loginRefusal);
+            }
+        }
+    }
+
+    boolean isBusy() {
+        return root.isBusy() || !parked.isEmpty() || anyGroup(LogClient::isBusy);
+    }
+
+    boolean isAnyLeaderKnown() {
+        return root.isLeaderKnown() || anyGroup(LogClient::isLeaderKnown);
+    }
+
+    private boolean anyGroup(Predicate<LogClient> condition) {
+        return !groups.isEmpty()
+                && groups.values().stream().map(GroupClient::log).anyMatch(condition);
+    }
+
+    /** Refuses further commands, and closes the sessions after the submitted ones. */
+    void close() {
+        isClosing = true;
+    }
+
+    boolean isClosed() {
+        return root.isClosed() && !anyGroup(log -> !log.isClosed());
+    }
+
+    /** Ends all calls at once. */
+    void abandon() {
+        root.abandon();
+        groups.values().forEach(group -> group.log().abandon());
+        parked.forEach(next -> refuser.refuseAsClosed(next.call));
+        parked.clear();
+    }
+
+    // ---- events of the connections ----------------------------------------------------------------------------------
+
+    /** Returns whether a node is of the same kind as the earlier ones of the cluster. */
+    boolean fits(boolean isHost) {
+        return mode == Mode.UNKNOWN || isHost == hasGroups();
+    }
+
+    void onAdmitted(boolean isHost) {
+        haveConnectionsChanged = true;
+        if (mode == Mode.UNKNOWN) {
+            mode = isHost ? Mode.GROUPS : Mode.ONE_LOG;
+            if (!isHost) {
+                List.copyOf(groups.keySet()).forEach(this::delete);
+            }
+            sweepParked(next -> route(next.call));
+        }
+        groups.values().forEach(this::markChanged);
+    }
+
+    void onClusterReplaced(String change) {
+        mode = Mode.UNKNOWN;
+        routes.reset();
+        hosts.setHosts(List.of());
+        root.onLogReplaced(change);
+        groups.values().forEach(group -> group.onLogReplaced(change));
+    }
+
+    void onClosed(NodeConnection host) {
+        haveConnectionsChanged = true;
+        routes.reloadSoon();
+        for (GroupClient group : groups.values()) {
+            group.onClosed(host);
+            markChanged(group);
+        }
+    }
+
+    void onGroupMessage(NodeConnection host, int number, ClientMessage message) {
+        GroupClient group = groups.get(number);
+        if (group != null) {
+            group.onMessage(host, message);
+            markChanged(group);
+        }
+    }
+
+    void onRoutes(Routes answer) {
+        haveConnectionsChanged = true;
+        RouteTable next = routes.onRoutes(answer);
+        if (next != null) {
+            hosts.setHosts(next.hosts());
+            Map.copyOf(groups).forEach((number, group) -> follow(number, group, next.group(number)));
+            sweepParked(each -> route(each.call));
+        }
+        RouteTable table = routes.table();
+        if (answer.confirmation() != 0 && table != null && table.revision() >= answer.revision()) {
+            sweepParked(each -> denyIfOlder(each, answer.confirmation()));
+        }
+    }
+
+    private void follow(int number, GroupClient group, @Nullable GroupRoute route) {
+        if (route == null || !group.hasSameKeys(route)) {
+            delete(number);
+        } else {
+            group.follow(route);
+            markChanged(group);
+        }
+    }
+
+    private void delete(int number) {
+        GroupClient group = Objects.requireNonNull(groups.remove(number));
+        changedGroups.remove(group);
+        group.onDeleted("group " + number + " was deleted");
+    }
+
+    private boolean denyIfOlder(Parked each, long confirmation) {
+        boolean isOlder = each.lastConfirmation < confirmation;
+        if (isOlder) {
+            refuser.deny(
+                    each.call,
+                    "group " + groupOf(each.call.target()) + " does not exist; it was deleted, or never created");
+        }
+        return isOlder;
+    }
+}

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.Joined;
+import io.paxos.transport.netty.client.wire.ClientMessage.NotHosted;
+import io.paxos.transport.netty.client.wire.GroupRoute;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Links a {@link LogClient} to the voters of one group. A move only changes the links, so the session continues. Only a
+ * new founding id ends it. Runs on the event loop.
+ */
+final class GroupClient {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupClient.class);
+
+    private final ClientSettings settings;
+    private final HostConnections hosts;
+    private final Runnable reloadRoutes;
+
+    /** One link for each host that has been a voter. */
+    private final List<ReplicaLink> links = new ArrayList<>();
+
+    private final LogClient log;
+    private GroupRoute route;
+
+    /** The log of the session. It stays set while the group is stopped. */
+    private FoundingId founding = FoundingId.NONE;
+
+    private boolean isChanged;
+
+    GroupClient(
+            GroupRoute route,
+            ClientSettings settings,
+            HostConnections hosts,
+            InFlightLimiter limiter,
+            FutureCompleter completer,
+            Runnable reloadRoutes) {
+        this.route = route;
+        this.settings = settings;
+        this.hosts = hosts;
+        this.reloadRoutes = reloadRoutes;
+        this.log = new LogClient(settings, links, limiter, completer, this::describe);
+        follow(route);
+    }
+
+    LogClient log() {
+        return log;
+    }
+
+    /** Records that the group needs a {@link #flush}. Returns false if that was known. */
+    boolean markChanged() {
+        boolean isNew = !isChanged;
+        isChanged = true;
+        return isNew;
+    }
+
+    private String describe() {
+        return route.founding().isNone()
+                ? "group " + route.number() + " waits for its first start, or for a restore"
+                : "group " + route.number() + " is on " + LogClient.describe(links);
+    }
+
+    // ---- routes -----------------------------------------------------------------------------------------------------
+
+    /** Returns whether the group owns the same keys in the new route. It may not in another cluster. */
+    boolean hasSameKeys(GroupRoute next) {
+        return next.firstHashSlot() == route.firstHashSlot() && next.hashSlotCount() == route.hashSlotCount();
+    }
+
+    void follow(GroupRoute next) {
+        route = next;
+        if (!next.founding().isNone() && !founding.isNone() && !next.founding().equals(founding)) {
+            String change = "group " + next.number() + " was restored";
+            LOG.warn("{}: starting a new session, because {}", settings.name(), change);
+            onLogReplaced(change);
+        }
+        if (!next.founding().isNone()) {
+            founding = next.founding();
+        }
+        for (NodeId voter : next.voters()) {
+            if (links.stream().noneMatch(link -> link.node().equals(voter))) {
+                links.add(new ReplicaLink(next.number(), voter, hosts, settings));
+                log.addNode();
+            }
+        }
+        for (int index = 0; index < links.size(); index++) {
+            if (next.voters().contains(links.get(index).node())) {
+                links.get(index).activate();
+            } else {
+                close(index);
+            }
+        }
+    }
+
+    /** Ends the session, and uses no host until the next {@link #follow}. */
+    void onLogReplaced(String change) {
+        closeLinks();
+        founding = FoundingId.NONE;
+        log.onLogReplaced(change);
+    }
+
+    void onDeleted(String text) {
+        closeLinks();
+        log.onLogDeleted(text, settings.nowMillis());
+    }
+
+    private void closeLinks() {
+        for (int index = 0; index < links.size(); index++) {
+            close(index);
+        }
+    }
+
+    private void close(int index) {
+        if (links.get(index).isOpen()) {
+            log.onClosed(index); // the link is still open, so the host ends the watches
+        }
+        links.get(index).close(settings.nowMillis());
+    }
+
+    // ---- connections ------------------------------------------------------------------------------------------------
+
+    void flush(Denials denials, long nowMillis) {
+        isChanged = false;
+        for (int index = 0; index < links.size(); index++) {
+            links.get(index).join(founding, nowMillis);
+        }
+        log.flush(denials, nowMillis);
+        log.completeReadyWaiters(denials, log::isLeaderKnown, nowMillis);
+    }
+
+    void onMessage(NodeConnection host, ClientMessage message) {
+        int index = indexOf(host);
+        if (index == NodeSelector.NONE) {
+            return;
+        }
+        ReplicaLink link = links.get(index);
+        if (message instanceof Joined joined) {
+            if (joined.founding().equals(founding) && !link.isOpen()) {
+                link.onJoined(joined, host.limits());
+                log.onOpened(index);
+                checkLeader(joined.leader());
+            }
+        } else if (message instanceof NotHosted notHosted) {
+            if (notHosted.founding().equals(founding)) {
+                onLost(index);
+                reloadRoutes.run();
+            }
+        } else if (link.isOpen()) {
+            if (message instanceof ClientMessage.Leader report) {
+                link.onLeaderReported(report.leader());
+                checkLeader(report.leader().node());
+            }
+            log.onMessage(index, message);
+        }
+    }
+
+    private void checkLeader(NodeId leader) {
+        if (!leader.isNone() && !route.voters().contains(leader)) {
+            reloadRoutes.run();
+        }
+    }
+
+    void onClosed(NodeConnection host) {
+        int index = indexOf(host);
+        if (index != NodeSelector.NONE) {
+            onLost(index);
+        }
+    }
+
+    private void onLost(int index) {
+        boolean wasOpen = links.get(index).isOpen();
+        links.get(index).onLost(settings.nowMillis());
+        if (wasOpen) {
+            log.onClosed(index);
+        }
+    }
+
+    private int indexOf(NodeConnection host) {
+        for (int index = 0; index < links.size(); index++) {
+            if (links.get(index).uses(host)) {
+                return index;
+            }
+        }
+        return NodeSelector.NONE;
+    }
+}

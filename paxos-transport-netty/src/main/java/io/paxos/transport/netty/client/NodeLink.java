@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.model.NodeId;
+import io.paxos.session.client.NodeLimits;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
+
+/** A client's way to one node of a log: a {@link NodeConnection}, or a {@link ReplicaLink}. Runs on the event loop. */
+interface NodeLink {
+    boolean isOpen();
+
+    /** Returns whether the client no longer uses the link. */
+    boolean isClosed();
+
+    /** Returns whether the first attempt to connect is still in progress. */
+    boolean isInFirstAttempt();
+
+    /** Returns when the link was last open, or else when it was created. */
+    long lastOpenMillis();
+
+    /** Returns the node, or {@link NodeId#NONE} before it is known. */
+    NodeId node();
+
+    NodeLimits limits();
+
+    LeaderHint reportedLeader();
+
+    /**
+     * Returns whether the node supports {@linkplain PaxosClient#watch watches}. The same protocol version introduced
+     * {@code ReadLevel.notOlderThan}.
+     */
+    boolean supportsWatches();
+
+    boolean supportsLog();
+
+    void send(ClientMessage message);
+
+    /** Records that the node could not serve the session. */
+    void onSessionLeft(String reason);
+
+    void onSessionArrived();
+
+    /** Describes the link, and its state or last failure, for an error message. */
+    String describe();
+}

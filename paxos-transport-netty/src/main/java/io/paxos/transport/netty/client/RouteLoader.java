@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.transport.netty.client.wire.ClientMessage.Routes;
+import io.paxos.transport.netty.client.wire.ClientMessage.RoutesWanted;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the connected hosts in turn for newer routes. Runs on the event loop. */
+final class RouteLoader {
+    private static final int POLL_MILLIS = 500;
+    private static final int PAUSE_MILLIS_MIN = 20;
+
+    private final HostConnections hosts;
+    private volatile @Nullable RouteTable table;
+    private long lastAskedMillis;
+    private boolean isUrgent;
+
+    /** The id of the latest request for a linearizable answer. */
+    private long lastConfirmation;
+
+    private long confirmationDueMillis = Long.MIN_VALUE;
+
+    RouteLoader(HostConnections hosts, long nowMillis) {
+        this.hosts = hosts;
+        this.lastAskedMillis = nowMillis - POLL_MILLIS;
+    }
+
+    /** Returns the routes, or null before the first ones. Any thread may call this. */
+    @Nullable
+    RouteTable table() {
+        return table;
+    }
+
+    /** Forgets the routes, because another cluster counts its revisions separately. */
+    void reset() {
+        table = null;
+    }
+
+    void reloadSoon() {
+        isUrgent = true;
+    }
+
+    long lastConfirmation() {
+        return lastConfirmation;
+    }
+
+    /**
+     * Sends the requests that are due.
+     *
+     * @param needsConfirmation whether a call addresses a group that the routes lack
+     */
+    void flush(boolean needsConfirmation, long nowMillis) {
+        RouteTable known = table;
+        int pauseMillis = isUrgent || known == null ? PAUSE_MILLIS_MIN : POLL_MILLIS;
+        boolean isPollDue = nowMillis - lastAskedMillis >= pauseMillis;
+        boolean isConfirmationDue = needsConfirmation && known != null && nowMillis >= confirmationDueMillis;
+        NodeConnection host = isPollDue || isConfirmationDue ? hosts.nextOpen() : null;
+        if (host == null) {
+            return;
+        }
+        long revision = known == null ? 0 : known.revision();
+        if (isPollDue) {
+            isUrgent = false;
+            lastAskedMillis = nowMillis;
+            host.send(new RoutesWanted(revision, 0));
+        }
+        if (isConfirmationDue) {
+            confirmationDueMillis = nowMillis + POLL_MILLIS;
+            host.send(new RoutesWanted(revision, ++lastConfirmation));
+        }
+    }
+
+    /** Returns the new table, or null if the routes are not newer. */
+    @Nullable
+    RouteTable onRoutes(Routes routes) {
+        if (routes.confirmation() == lastConfirmation) {
+            confirmationDueMillis = Long.MIN_VALUE;
+        }
+        RouteTable known = table;
+        if (routes.hosts().isEmpty() || (known != null && routes.revision() <= known.revision())) {
+            return null;
+        }
+        table = new RouteTable(routes);
+        return table;
+    }
+}

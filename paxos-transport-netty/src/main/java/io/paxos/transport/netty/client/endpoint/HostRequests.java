@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import io.netty.channel.Channel;
+import io.paxos.ClientGateway;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.Group;
+import io.paxos.transport.netty.client.wire.ClientMessage.Join;
+import io.paxos.transport.netty.client.wire.ClientMessage.Joined;
+import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.client.wire.ClientMessage.NotHosted;
+import io.paxos.transport.netty.client.wire.ClientMessage.RoutesWanted;
+import io.paxos.transport.netty.client.wire.ClientMessageKind;
+import io.paxos.transport.netty.guard.MemoryAccount;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of one connection to a host. Each group that the client has joined has its own {@link EndpointRequests}.
+ * <pre>
+ * not joined ── Join, and a replica with that founding runs here ──▶ joined
+ * joined ── the replica ends, or is removed from its group ──▶ not joined; the client gets NotHosted
+ * </pre>
+ *
+ * <p>Requests of a group that is not joined are dropped, because they may cross the {@link NotHosted}. So a command
+ * reaches only the log that its client has named. Runs on the event loop.
+ */
+final class HostRequests implements ConnectionRequests {
+    /** An update that only makes {@link #pack} check the replica. */
+    private static final Object REPLICA_ENDED = new Object();
+
+    private static final class JoinedGroup {
+        private final NodeChannel node;
+        private final EndpointRequests requests;
+        private final FoundingId founding;
+        private final List<Runnable> stopWatching;
+        private boolean hasNewRequests;
+
+        JoinedGroup(NodeChannel node, EndpointRequests requests, FoundingId founding) {
+            this.node = node;
+            this.requests = requests;
+            this.founding = founding;
+            this.stopWatching = List.of(
+                    node.gateway().watchLeader(this::onLeader),
+                    node.node().watchEnd(() -> node.enqueue(REPLICA_ENDED)));
+        }
+
+        private void onLeader(Optional<NodeId> leader) {
+            node.enqueue(new ClientMessage.Leader(new LeaderHint(leader.orElse(NodeId.NONE), "", 0)));
+        }
+    }
+
+    private final EndpointContext endpoint;
+    private final ServedHost host;
+    private final EndpointConnection connection;
+    private final Channel channel;
+    private final MemoryAccount memory;
+    private final RouteRequests routes;
+    private final Map<Integer, JoinedGroup> groups = new LinkedHashMap<>();
+    private final ArrayDeque<JoinedGroup> withNewRequests = new ArrayDeque<>();
+    private int currentNumber;
+    private @Nullable JoinedGroup current;
+
+    HostRequests(
+            EndpointContext endpoint,
+            ServedHost host,
+            EndpointConnection connection,
+            Channel channel,
+            MemoryAccount memory) {
+        this.endpoint = endpoint;
+        this.host = host;
+        this.connection = connection;
+        this.channel = channel;
+        this.memory = memory;
+        this.routes = new RouteRequests(host, connection);
+    }
+
+    @Override
+    public void onWelcome() {
+        connection.send(new Group(0));
+    }
+
+    @Override
+    public void serve(ClientMessage message) {
+        JoinedGroup group = current;
+        if (message instanceof Group next) {
+            currentNumber = next.number();
+            current = groups.get(currentNumber);
+        } else if (message instanceof RoutesWanted wanted) {
+            routes.add(wanted);
+        } else if (currentNumber == 0) {
+            connection.onViolation(ClientMessageKind.of(message) + " without a group, but this cluster has groups");
+        } else if (message instanceof Join join) {
+            join(join.founding());
+        } else if (group != null) {
+            if (!group.hasNewRequests) {
+                group.hasNewRequests = true;
+                withNewRequests.add(group);
+            }
+            group.requests.serve(message);
+        }
+    }
+
+    private void join(FoundingId founding) {
+        ServedNode replica = host.replica(currentNumber);
+        JoinedGroup group = current;
+        if (group != null && (group.node.node() != replica || !group.founding.equals(founding))) {
+            drop(group);
+            group = null;
+        }
+        if (replica == null
+                || founding.isNone()
+                || !founding.equals(replica.gateway().founding())) {
+            connection.send(currentNumber, new NotHosted(founding));
+            return;
+        }
+        if (group == null) {
+            NodeChannel node = new NodeChannel(connection, currentNumber, replica);
+            group = new JoinedGroup(
+                    node, new EndpointRequests(endpoint, node, channel, memory, this::keptBytes), founding);
+            group.requests.onWelcome();
+            groups.put(currentNumber, group);
+            current = group;
+        }
+        if (!endIfNotServing(group)) {
+            ClientGateway gateway = replica.gateway();
+            connection.send(
+                    currentNumber,
+                    new Joined(
+                            founding,
+                            endpoint.readsMax(gateway),
+                            endpoint.commandBytesMax(gateway),
+                            gateway.leader().orElse(NodeId.NONE)));
+        }
+    }
+
+    private boolean endIfNotServing(JoinedGroup group) {
+        boolean hasEnded = !group.node.node().isServing();
+        if (hasEnded) {
+            drop(group);
+            connection.send(group.node.group(), new NotHosted(group.founding));
+        }
+        return hasEnded;
+    }
+
+    private void drop(JoinedGroup group) {
+        groups.remove(group.node.group());
+        current = groups.get(currentNumber);
+        group.node.close();
+        group.stopWatching.forEach(Runnable::run);
+        group.requests.clear();
+    }
+
+    @Override
+    public void onDecoded() {
+        for (JoinedGroup group = withNewRequests.poll(); group != null; group = withNewRequests.poll()) {
+            group.hasNewRequests = false;
+            group.requests.onDecoded();
+        }
+        if (connection.isServing()) {
+            routes.answer();
+        }
+    }
+
+    @Override
+    public void pack(Object update, ResponsePacker answers) {
+        if (update instanceof NodeChannel.GroupUpdate ofGroup) {
+            packOfGroup(ofGroup.channel(), ofGroup.update(), answers);
+        } else if (update instanceof RouteRequests.Confirmation confirmation) {
+            routes.onConfirmation(confirmation);
+        } else {
+            answers.select(0, 0);
+            answers.message((ClientMessage) update);
+        }
+    }
+
+    private void packOfGroup(NodeChannel node, Object update, ResponsePacker answers) {
+        JoinedGroup group = groups.get(node.group());
+        if (group == null || group.node != node || endIfNotServing(group)) {
+            EndpointRequests.discard(update, memory);
+        } else {
+            answers.select(node.group(), node.gateway().agreedTimeMillis());
+            group.requests.pack(update, answers);
+        }
+    }
+
+    @Override
+    public void resume() {
+        groups.values().forEach(group -> group.requests.resume());
+    }
+
+    @Override
+    public void beforeClosing() {
+        routes.beforeClosing();
+    }
+
+    @Override
+    public void clear() {
+        List.copyOf(groups.values()).forEach(this::drop);
+        withNewRequests.clear();
+    }
+
+    /** Checks only the current group, because a client cannot leave a group that is above a limit. */
+    @Override
+    public boolean isWithinLimits() {
+        return current == null ? channel.isWritable() : current.requests.isWithinLimits();
+    }
+
+    @Override
+    public boolean isRefused() {
+        return false;
+    }
+
+    @Override
+    public boolean isBusy() {
+        return groups.values().stream().anyMatch(group -> group.requests.isBusy());
+    }
+
+    @Override
+    public long heldBytes() {
+        long bytes = 0;
+        for (JoinedGroup group : groups.values()) {
+            bytes += group.requests.heldBytes();
+        }
+        return bytes;
+    }
+
+    @Override
+    public long keptBytes() {
+        long bytes = 0;
+        for (JoinedGroup group : groups.values()) {
+            bytes += group.requests.keptBytes();
+        }
+        return bytes;
+    }
+}

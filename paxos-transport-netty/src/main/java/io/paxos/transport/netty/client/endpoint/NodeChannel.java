@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import io.paxos.ClientGateway;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+
+/**
+ * The part of a connection that serves one node. A connection to a host has one for each joined group. It marks all
+ * answers with its group, so no answer can reach another one. Runs on the event loop.
+ */
+final class NodeChannel {
+    /** An update of a group above 0, in the {@link UpdateQueue}. */
+    record GroupUpdate(NodeChannel channel, Object update) {}
+
+    private final EndpointConnection connection;
+    private final int group;
+    private final ServedNode node;
+    private boolean isClosed;
+
+    /** @param group 0 in a cluster with one log */
+    NodeChannel(EndpointConnection connection, int group, ServedNode node) {
+        this.connection = connection;
+        this.group = group;
+        this.node = node;
+    }
+
+    EndpointConnection connection() {
+        return connection;
+    }
+
+    int group() {
+        return group;
+    }
+
+    /** Returns whether other groups use the same connection, which therefore must not wait for this node. */
+    boolean isShared() {
+        return group != 0;
+    }
+
+    ServedNode node() {
+        return node;
+    }
+
+    ClientGateway gateway() {
+        return node.gateway();
+    }
+
+    EndpointLogin login() {
+        return connection.login();
+    }
+
+    boolean isServing() {
+        return !isClosed && connection.isServing();
+    }
+
+    void close() {
+        isClosed = true;
+    }
+
+    /** Queues an update for the client. Any thread may call this. */
+    void enqueue(Object update) {
+        connection.enqueue(isShared() ? new GroupUpdate(this, update) : update);
+    }
+
+    /** See {@link EndpointConnection#sendNow}. */
+    void sendNow(ClientMessage message, Runnable onSent) {
+        connection.sendNow(group, message, onSent);
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import io.paxos.ClientGateway;
+import io.paxos.ClusterLayout;
+import io.paxos.GroupLayout;
+import io.paxos.HostGateway;
+import io.paxos.HostLayout;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionUser;
+import io.paxos.transport.netty.client.wire.ClientMessage.Routes;
+import io.paxos.transport.netty.client.wire.GroupRoute;
+import io.paxos.transport.netty.client.wire.HostRoute;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The replicas and routes of a host, for all connections of its endpoint. Thread-safe. */
+final class ServedHost {
+    private record Replica(ServedNode node, SessionQuota quota) {}
+
+    private record CachedRoutes(ClusterLayout layout, List<HostRoute> hosts, List<GroupRoute> groups) {}
+
+    private final HostGateway host;
+    private final EndpointContext endpoint;
+    private volatile @Nullable CachedRoutes cachedRoutes;
+
+    /** Guarded by this. */
+    private final Map<Integer, Replica> replicas = new HashMap<>();
+
+    ServedHost(HostGateway host, EndpointContext endpoint) {
+        this.host = host;
+        this.endpoint = endpoint;
+    }
+
+    /** Returns the group's running replica, or null. */
+    synchronized @Nullable ServedNode replica(int group) {
+        ClientGateway gateway = host.group(group).orElse(null);
+        if (gateway == null) {
+            return null;
+        }
+        Replica known = replicas.get(group);
+        if (known != null && known.node.gateway() == gateway) {
+            return known.node;
+        }
+        SessionQuota quota = endpoint.newQuota(gateway);
+        ServedNode node = new ServedNode(
+                gateway, endpoint.newLog(gateway), (user, session) -> reserve(group, quota, user, session));
+        Replica replica = new Replica(node, quota);
+        replicas.put(group, replica);
+        host.runAtEnd(group, gateway, () -> onEnded(group, replica));
+        return node;
+    }
+
+    private void onEnded(int group, Replica replica) {
+        synchronized (this) {
+            replicas.remove(group, replica);
+        }
+        replica.node.onEnded();
+    }
+
+    private synchronized boolean reserve(int group, SessionQuota quota, SessionUser user, SessionId session) {
+        return quota.reserve(user, session, () -> sessionsOutside(group, user));
+    }
+
+    /** Counts the user's sessions and openings in the other replicas of this host. */
+    private int sessionsOutside(int group, SessionUser user) {
+        int sessions = 0;
+        for (GroupLayout other : host.layout().groups()) {
+            Replica replica =
+                    other.number() == group || replica(other.number()) == null ? null : replicas.get(other.number());
+            sessions += replica == null ? 0 : replica.quota.count(user);
+        }
+        return sessions;
+    }
+
+    Optional<String> clientAddress(NodeId node) {
+        return host.layout().host(node).map(layout -> layout.addresses().get(HostGateway.CLIENT_SERVICE));
+    }
+
+    /** Returns the routes for a client that has the given revision. */
+    Routes routes(long knownRevision, long confirmation) {
+        ClusterLayout layout = host.layout();
+        if (layout.revision() <= knownRevision) {
+            return new Routes(layout.revision(), confirmation, List.of(), List.of());
+        }
+        CachedRoutes cached = cachedRoutes;
+        if (cached == null || cached.layout != layout) {
+            cached = new CachedRoutes(
+                    layout,
+                    layout.hosts().stream().map(this::routeOf).toList(),
+                    layout.groups().stream().map(ServedHost::routeOf).toList());
+            cachedRoutes = cached;
+        }
+        return new Routes(layout.revision(), confirmation, cached.hosts, cached.groups);
+    }
+
+    private HostRoute routeOf(HostLayout layout) {
+        Optional<String> advertised = Optional.ofNullable(layout.addresses().get(HostGateway.CLIENT_SERVICE));
+        return new HostRoute(layout.node(), endpoint.addressOf(layout.node(), advertised));
+    }
+
+    private static GroupRoute routeOf(GroupLayout group) {
+        return new GroupRoute(
+                group.number(), group.founding(), group.firstHashSlot(), group.hashSlotCount(), group.voters());
+    }
+
+    /** Completes once {@link #routes} contains all changes that were complete before the call. */
+    CompletableFuture<?> confirmRoutes() {
+        return host.confirmedLayout();
+    }
+}

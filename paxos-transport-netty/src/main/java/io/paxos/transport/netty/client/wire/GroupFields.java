@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.wire;
+
+import io.paxos.message.MalformedFrameException;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.client.wire.ClientMessage.Group;
+import io.paxos.transport.netty.client.wire.ClientMessage.Join;
+import io.paxos.transport.netty.client.wire.ClientMessage.Joined;
+import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.client.wire.ClientMessage.NotHosted;
+import io.paxos.transport.netty.client.wire.ClientMessage.Routes;
+import io.paxos.transport.netty.client.wire.ClientMessage.RoutesWanted;
+import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.SettingRange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** Encodes and decodes the bodies of the messages about groups. */
+final class GroupFields {
+    private static final int ID_BYTES = 16;
+    private static final int HOST_BYTES_MIN = 4 + 2 + 2;
+    private static final int GROUP_BYTES_MIN = 4 + ID_BYTES + 2 + 2 + 4;
+
+    private GroupFields() {}
+
+    static boolean handles(ClientMessage message) {
+        return message instanceof Group
+                || message instanceof RoutesWanted
+                || message instanceof Routes
+                || message instanceof Join
+                || message instanceof Joined
+                || message instanceof NotHosted;
+    }
+
+    static long length(ClientMessage message) {
+        if (message instanceof Group) {
+            return 4;
+        }
+        if (message instanceof Routes routes) {
+            long length = 8 + 8 + 4 + 4;
+            for (HostRoute host : routes.hosts()) {
+                length += ClientFields.hintLength(hintOf(host));
+            }
+            for (GroupRoute group : routes.groups()) {
+                length += GROUP_BYTES_MIN + 4L * group.voters().size();
+            }
+            return length;
+        }
+        return message instanceof Joined ? ID_BYTES + 4 + 4 + 4 : ID_BYTES; // RoutesWanted is two longs, like an id
+    }
+
+    /** A host has the encoding of a leader. */
+    private static LeaderHint hintOf(HostRoute host) {
+        Address address = host.address();
+        return address == null
+                ? new LeaderHint(host.node(), "", 0)
+                : new LeaderHint(host.node(), address.host(), address.port());
+    }
+
+    static void write(ClientMessage message, ByteBuffer out) {
+        if (message instanceof Group group) {
+            out.putInt(group.number());
+        } else if (message instanceof RoutesWanted wanted) {
+            out.putLong(wanted.knownRevision()).putLong(wanted.confirmation());
+        } else if (message instanceof Routes routes) {
+            out.putLong(routes.revision()).putLong(routes.confirmation());
+            out.putInt(routes.hosts().size());
+            routes.hosts().forEach(host -> ClientFields.write(hintOf(host), out));
+            out.putInt(routes.groups().size());
+            routes.groups().forEach(group -> write(group, out));
+        } else if (message instanceof Join join) {
+            write(join.founding(), out);
+        } else if (message instanceof Joined joined) {
+            write(joined.founding(), out);
+            out.putInt(joined.readsMax()).putInt(joined.commandBytesMax());
+            out.putInt(joined.leader().number());
+        } else {
+            write(((NotHosted) message).founding(), out);
+        }
+    }
+
+    private static void write(GroupRoute group, ByteBuffer out) {
+        out.putInt(group.number());
+        write(group.founding(), out);
+        out.putShort((short) group.firstHashSlot()).putShort((short) group.hashSlotCount());
+        out.putInt(group.voters().size());
+        group.voters().forEach(voter -> out.putInt(voter.number()));
+    }
+
+    private static void write(FoundingId id, ByteBuffer out) {
+        out.putLong(id.high()).putLong(id.low());
+    }
+
+    static Group readGroup(ByteBuffer in) {
+        int number = in.getInt();
+        SettingRange.require("group", number, 0, GroupRoute.NUMBER_MAX);
+        return new Group(number);
+    }
+
+    static RoutesWanted readRoutesWanted(ByteBuffer in) {
+        return new RoutesWanted(ClientFields.requireNotNegative("revision", in.getLong()), in.getLong());
+    }
+
+    static Routes readRoutes(ByteBuffer in) {
+        return new Routes(
+                ClientFields.requireNotNegative("revision", in.getLong()),
+                in.getLong(),
+                readList("hosts", in, HOST_BYTES_MIN, GroupFields::readHost),
+                readList("groups", in, GROUP_BYTES_MIN, GroupFields::readGroupRoute));
+    }
+
+    private static HostRoute readHost(ByteBuffer in) {
+        LeaderHint host = ClientFields.readHint(in);
+        return new HostRoute(host.node(), host.host().isEmpty() ? null : new Address(host.host(), host.port()));
+    }
+
+    private static GroupRoute readGroupRoute(ByteBuffer in) {
+        return new GroupRoute(
+                in.getInt(),
+                readId(in),
+                Short.toUnsignedInt(in.getShort()),
+                Short.toUnsignedInt(in.getShort()),
+                readList("voters", in, 4, bytes -> new NodeId(bytes.getInt())));
+    }
+
+    static Joined readJoined(ByteBuffer in) {
+        return new Joined(
+                readId(in),
+                ClientFields.requirePositive("readsMax", in.getInt()),
+                ClientFields.requirePositive("commandBytesMax", in.getInt()),
+                new NodeId(in.getInt()));
+    }
+
+    static FoundingId readId(ByteBuffer in) {
+        return new FoundingId(in.getLong(), in.getLong());
+    }
+
+    /** Reads a list that may be empty. */
+    private static <T> List<T> readList(
+            String name, ByteBuffer in, int elementBytesMin, Function<ByteBuffer, T> element) {
+        int count = in.getInt();
+        if (count < 0 || (long) count * elementBytesMin > in.remaining()) {
+            throw new MalformedFrameException(
+                    "count of " + name + ": " + count + " with " + in.remaining() + " bytes remaining");
+        }
+        List<T> list = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            list.add(element.apply(in));
+        }
+        return list;
+    }
+}
