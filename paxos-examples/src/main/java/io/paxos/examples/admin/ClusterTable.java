@@ -20,12 +20,19 @@ final class ClusterTable {
     private static final int EXIT_CODE_NO_LEADER = 4;
     private static final int EXIT_CODE_NOT_RESTARTABLE = 5;
     private static final List<String> HEADINGS = List.of("node", "role", "ready", "applied", "lag", "tls", "reasons");
-    private static final Set<String> RIGHT_ALIGNED = Set.of("applied", "lag");
+    private static final List<String> HOST_HEADINGS =
+            List.of("host", "state", "zone", "ready", "groups", "leads", "tls", "reasons");
+    private static final Set<String> RIGHT_ALIGNED = Set.of("applied", "lag", "groups", "leads");
 
     private final List<InfoAnswer> answers;
     private final List<InfoFields> nodes;
     /** The answer with the newest membership. */
     private final InfoFields newest;
+
+    /** The answer with the newest layout. It has no fields unless the cluster has groups. */
+    private final InfoFields layout;
+
+    private final GroupProblems groups;
 
     ClusterTable(List<InfoAnswer> answers) {
         this.answers = answers;
@@ -37,10 +44,18 @@ final class ClusterTable {
                 .max(Comparator.comparingLong(
                         node -> node.number("membership_version").orElse(0)))
                 .orElse(new InfoFields(Map.of()));
+        this.layout = nodes.stream()
+                .filter(node -> node.has("layout_revision"))
+                .max(Comparator.comparingLong(
+                        node -> node.number("layout_revision").orElse(0)))
+                .orElse(new InfoFields(Map.of()));
+        this.groups = new GroupProblems(nodes);
     }
 
     int exitCode() {
-        if (nodes.stream().noneMatch(node -> node.has("leader"))) {
+        if (hasGroups()
+                ? layout.number("layout_revision").orElse(0) == 0 || groups.lacksLeader()
+                : nodes.stream().noneMatch(node -> node.has("leader"))) {
             return EXIT_CODE_NO_LEADER;
         }
         if (!answers.stream().allMatch(answer -> answer.info().isYes("ready"))) {
@@ -71,7 +86,57 @@ final class ClusterTable {
         return names.distinct().count() > 1 || foundings.distinct().count() > 1;
     }
 
+    private boolean hasGroups() {
+        return layout.has("layout_revision");
+    }
+
     List<String> lines() {
+        List<String> lines = hasGroups() ? hostLines() : nodeLines();
+        if (exitCode() == EXIT_CODE_NOT_RESTARTABLE) {
+            lines.add("restart no node now: " + String.join("; ", restartObstacles()));
+        }
+        return lines.stream().map(line -> line.replaceAll("\\p{Cc}", "?")).toList();
+    }
+
+    /** Has a line for each host of the cluster, also for those that were not asked. */
+    private List<String> hostLines() {
+        List<String> missing = layout.values().keySet().stream()
+                .filter(name -> name.matches("host_n\\d+"))
+                .map(name -> name.substring("host_".length()))
+                .collect(Collectors.toCollection(ArrayList::new));
+        nodes.forEach(node -> missing.remove(node.text("node")));
+        String failedHost = missing.size() == 1 && answers.size() == nodes.size() + 1 ? missing.remove(0) : "?";
+        List<List<String>> rows = new ArrayList<>(List.of(HOST_HEADINGS));
+        for (InfoAnswer answer : answers) {
+            InfoFields host = answer.info();
+            rows.add(
+                    answer.isAnswered()
+                            ? hostRow(host.text("node"), host.isYes("ready") ? "yes" : "no", host.tls(), host.reasons())
+                            : hostRow(failedHost, "no", "-", answer.failure()));
+        }
+        for (String id : missing) {
+            boolean isReached = layout.parts("host_" + id).isYes("reachable");
+            rows.add(hostRow(id, "-", "-", (isReached ? "reachable" : "unreachable") + " from " + layout.text("node")));
+        }
+        List<String> lines = align(rows);
+        lines.addAll(groups.lines());
+        return lines;
+    }
+
+    private List<String> hostRow(String id, String ready, String tls, String reasons) {
+        InfoFields host = layout.parts("host_" + id);
+        return List.of(
+                id,
+                host.text("state"),
+                layout.text("zone_" + id),
+                ready,
+                host.text("replicas"),
+                host.text("leads"),
+                tls,
+                reasons);
+    }
+
+    private List<String> nodeLines() {
         List<String> missing = new ArrayList<>(newest.members());
         nodes.forEach(node -> missing.remove(node.text("node")));
         // If the list has one address per member and only one fails, that address belongs to the missing member.
@@ -90,10 +155,7 @@ final class ClusterTable {
                             .map(id -> id + (newest.reaches(id) ? " reachable" : " unreachable"))
                             .collect(Collectors.joining(", ")));
         }
-        if (exitCode() == EXIT_CODE_NOT_RESTARTABLE) {
-            lines.add("restart no node now: " + String.join("; ", restartObstacles()));
-        }
-        return lines.stream().map(line -> line.replaceAll("\\p{Cc}", "?")).toList();
+        return lines;
     }
 
     private List<String> row(InfoFields node) {
@@ -123,8 +185,8 @@ final class ClusterTable {
 
     private static List<String> align(List<List<String>> rows) {
         StringJoiner format = new StringJoiner("  ");
-        for (String heading : HEADINGS) {
-            int column = HEADINGS.indexOf(heading);
+        for (String heading : rows.get(0)) {
+            int column = rows.get(0).indexOf(heading);
             int width = rows.stream()
                     .mapToInt(row -> row.get(column).length())
                     .max()

@@ -26,20 +26,20 @@ import picocli.CommandLine.Spec;
 /** The {@code status} command asks several nodes at the same time, and prints one line for each. */
 @Command(
         name = "status",
-        description = "Shows role, readiness, lag and TLS of each node.",
+        description = "Shows role, readiness, lag and TLS of each node, or the hosts and their groups.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:All listed nodes are ready.",
             "1:The nodes belong to different clusters.",
             "2:The arguments are invalid.",
             "3:Some nodes are not ready or do not answer.",
-            "4:No node reports a leader.",
-            "5:All are ready, but restart none: a node has no vote, a membership change is incomplete, or a listed"
-                    + " node cannot reach a listed voter."
+            "4:No node reports a leader, or a group has none.",
+            "5:All are ready, but restart none: a node has no vote, a membership change is incomplete, a listed"
+                    + " node cannot reach a listed voter, or a group moves or lacks a voter."
         },
         footer = {"", "Example:", "  paxos-kv status 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001"})
 public final class StatusCommand implements Callable<Integer> {
-    private static final int NODES_MAX = 64;
+    private static final int NODES_MAX = 100;
     private static final int TIMEOUT_MILLIS_MAX = 600_000;
 
     @Parameters(

@@ -8,7 +8,9 @@ import io.paxos.examples.admin.SecretOption;
 import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.journal.HostFiles;
 import io.paxos.examples.login.LoginOptions;
+import io.paxos.examples.login.ServerLogin;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -30,19 +32,19 @@ import picocli.CommandLine.Spec;
         name = "backup",
         sortOptions = false,
         subcommands = BackupVerifyCommand.class,
-        description = "Copies the data of a running or stopped node into one file.")
+        description = "Copies the data of a running or stopped node into one file, or one for each group.")
 public final class BackupCommand implements Callable<Integer> {
     private static final int WAIT_SECONDS_MAX = 86_400;
 
     // --data and --to are not marked as required, because picocli would then require them for "backup verify" too.
-    @Option(names = "--data", paramLabel = "DIR", description = "The node's directory. Required.")
+    @Option(names = "--data", paramLabel = "DIR", description = "The directory of the node or host. Required.")
     private @Nullable Path data;
 
     @Option(
             names = "--to",
-            paramLabel = "FILE",
+            paramLabel = "FILE|DIR",
             description = "The file to write, or - for standard output. A newer backup, or one of another cluster,"
-                    + " is never replaced. Required.")
+                    + " is never replaced. With groups, a directory, which all hosts may share. Required.")
     private @Nullable Path target;
 
     @Option(
@@ -88,6 +90,11 @@ public final class BackupCommand implements Callable<Integer> {
         BackupConsole console = new BackupConsole(spec, System::nanoTime);
         BackupOption[] options = allowsStale ? new BackupOption[] {BackupOption.ALLOW_STALE} : new BackupOption[0];
         try {
+            HostFiles host = HostFiles.of(data).orElse(null);
+            if (host != null) {
+                writeGroups(host, target, console);
+                return 0;
+            }
             if (server != null) {
                 new FreshSnapshot(
                                 addressOf(server),
@@ -109,6 +116,22 @@ public final class BackupCommand implements Callable<Integer> {
         } catch (IOException failed) {
             return console.fail(failed);
         }
+    }
+
+    private void writeGroups(HostFiles host, Path directory, BackupConsole console) throws IOException {
+        if (directory.toString().equals("-")) {
+            throw new ParameterException(spec.commandLine(), "--to: a host with groups needs a directory");
+        }
+        GroupSnapshots snapshots = null;
+        if (server != null) {
+            ServerAddress address = addressOf(server);
+            String adminSecret = read(secret::value);
+            ServerLogin serverLogin = read(login::read);
+            Duration timeout = Duration.ofSeconds(waitSeconds);
+            new FreshSnapshot(address, adminSecret, serverLogin, timeout, console).requireOwner(host.placement());
+            snapshots = new GroupSnapshots(address, adminSecret, serverLogin, timeout);
+        }
+        new HostBackup(host, snapshots, allowsStale, console).writeTo(directory);
     }
 
     private <T> T read(Supplier<T> option) {

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.util.List;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import picocli.CommandLine.Model.CommandSpec;
@@ -17,12 +19,36 @@ final class BackupConsole implements BackupListener {
 
     private final CommandSpec spec;
     private final LongSupplier nanoClock;
+    private final String prefix;
     private long lastProgressNanos;
 
     BackupConsole(CommandSpec spec, LongSupplier nanoClock) {
+        this(spec, nanoClock, spec.qualifiedName());
+    }
+
+    private BackupConsole(CommandSpec spec, LongSupplier nanoClock, String prefix) {
+        this.prefix = prefix;
         this.spec = spec;
         this.nanoClock = nanoClock;
         this.lastProgressNanos = nanoClock.getAsLong();
+    }
+
+    /** Returns a console whose notes name this subject. */
+    BackupConsole about(String subject) {
+        return new BackupConsole(spec, nanoClock, prefix + ": " + subject);
+    }
+
+    /** Returns {@code group 1} or {@code groups 1-3, 7}, for ascending numbers. */
+    static String describe(List<Integer> groups) {
+        StringJoiner ranges = new StringJoiner(", ", groups.size() == 1 ? "group " : "groups ", "");
+        int first = 0;
+        for (int i = 0; i < groups.size(); i++) {
+            if (i + 1 == groups.size() || groups.get(i + 1) != groups.get(i) + 1) {
+                ranges.add(groups.get(first) + (i == first ? "" : "-" + groups.get(i)));
+                first = i + 1;
+            }
+        }
+        return ranges.toString();
     }
 
     static String describe(BackupInfo info) {
@@ -57,7 +83,7 @@ final class BackupConsole implements BackupListener {
     }
 
     void printNote(String text) {
-        print(spec.commandLine().getErr(), spec.qualifiedName() + ": " + text);
+        print(spec.commandLine().getErr(), prefix + ": " + text);
     }
 
     void printResult(String text) {

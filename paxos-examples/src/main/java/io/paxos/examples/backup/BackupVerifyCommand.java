@@ -5,6 +5,7 @@ import io.paxos.Backup;
 import io.paxos.BackupDetails;
 import io.paxos.examples.cli.HelpOption;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code backup verify}. */
 @Command(name = "verify", description = "Verifies every checksum of a backup, and shows its cluster and date.")
 final class BackupVerifyCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", description = "The backup.")
+    @Parameters(paramLabel = "FILE|DIR", description = "The backup, or a directory with the backups of all groups.")
     private Path file = Path.of("");
 
     @Mixin
@@ -32,6 +33,10 @@ final class BackupVerifyCommand implements Callable<Integer> {
     public Integer call() {
         BackupConsole console = new BackupConsole(spec, System::nanoTime);
         try {
+            if (Files.isDirectory(file)) {
+                new CollectionCheck(file, console).run();
+                return 0;
+            }
             BackupDetails details = Backup.inspect(file, console);
             console.printResult(file + " is intact. It holds " + BackupConsole.describe(details.info()) + ".");
             Instant writtenAt = details.writtenAt();

@@ -44,7 +44,7 @@ final class FreshSnapshot {
      * @param allowsStale whether to continue if the server cannot confirm that it is up to date
      */
     void requestAndAwait(Path directory, boolean allowsStale) throws IOException, InterruptedException {
-        requireOwner(server.info(), directory);
+        requireOwner(directory);
         Optional<String> obstacle = server.catchUp();
         if (obstacle.isPresent()) {
             String doubt = name + " cannot confirm that it is up to date";
@@ -94,7 +94,9 @@ final class FreshSnapshot {
         }
     }
 
-    private void requireOwner(Map<String, String> info, Path directory) throws IOException {
+    /** Throws unless the server runs on this log. */
+    void requireOwner(Path directory) throws IOException {
+        Map<String, String> info = server.info();
         String node = field(info, "node") + " of cluster " + field(info, "cluster");
         JournalInspection journal = JournalInspection.of(directory);
         JournalInspection.Owner owner = journal.owner();

@@ -3,11 +3,20 @@ package io.paxos.examples.backup;
 
 import io.paxos.Backup;
 import io.paxos.RestoreReport;
+import io.paxos.backup.BackupFile;
 import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.journal.HostFiles;
+import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
+import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
+import io.paxos.snapshot.SnapshotSource;
+import io.paxos.storage.FileStorage;
+import io.paxos.transport.netty.admin.member.BackupCollection;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,6 +69,7 @@ public final class RestoreCommand implements Callable<Integer> {
         BackupConsole console = new BackupConsole(spec, System::nanoTime);
         RestoreReport report;
         try {
+            requireOneLog();
             report = Backup.restore(source, target, new ClusterId(clusterName), NodeId.parse(id), console);
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(spec.commandLine(), String.valueOf(invalid.getMessage()), invalid);
@@ -74,9 +84,36 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         console.printResult("Commands after slot " + report.lastSlot() + " are lost. New positions begin at slot "
                 + report.firstNewSlot() + ".");
+        groupOfSource()
+                .ifPresent(name -> console.printResult("The new cluster has one log, with only group " + name.group()
+                        + " of " + name.cluster() + ". To return that group to its cluster, use 'group restore'."));
         console.printResult("Restore only once: each restore makes a separate cluster.");
         console.printResult("Start the other nodes empty with --join, and add them with 'member add'.");
         return 0;
+    }
+
+    private void requireOneLog() throws IOException {
+        if (BackupCollection.isIn(source) || HostFiles.of(source).isPresent()) {
+            throw new IOException(
+                    source + " holds groups. Restore one with 'group restore N --from DIR'. For all of them,"
+                            + " start a new cluster with --groups and --restoring,"
+                            + " and run 'group restore all --from DIR'");
+        }
+    }
+
+    /** Reads only the header or the identity. */
+    private Optional<GroupName> groupOfSource() {
+        try {
+            if (Files.isDirectory(source)) {
+                return GroupName.parse(
+                        SurvivingLog.ownerOf(new FileStorage(source, false)).cluster());
+            }
+            try (SnapshotSource backup = BackupFile.open(source)) {
+                return Optional.ofNullable(backup.meta().cluster()).flatMap(GroupName::parse);
+            }
+        } catch (IOException unreadable) {
+            return Optional.empty(); // The restore has succeeded, and the source was only needed for a note.
+        }
     }
 
     private static String describeVotes(long slots) {

@@ -3,6 +3,7 @@ package io.paxos.examples.journal;
 
 import io.paxos.journal.JournalInspection;
 import io.paxos.snapshot.SnapshotInspection;
+import io.paxos.transport.netty.admin.member.BackupCollection;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,9 +56,22 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
     @Nullable
     JournalInspection readJournal(JournalInspection.Listener listener) {
         if (!Files.isDirectory(directory)) {
-            return fail(Files.exists(directory) ? "is not a directory" : "does not exist");
+            return fail(
+                    Files.exists(directory)
+                            ? "is not a directory; check a backup with 'backup verify'"
+                            : "does not exist");
         }
         try {
+            HostFiles host = HostFiles.of(directory).orElse(null);
+            if (host != null) {
+                return fail("holds the groups of " + host.host() + "; name one of its logs:"
+                        + host.logs().stream()
+                                .map(log -> System.lineSeparator() + "  " + log)
+                                .collect(Collectors.joining()));
+            }
+            if (BackupCollection.isIn(directory)) {
+                return fail("holds backups; check them with 'backup verify'");
+            }
             return JournalInspection.of(directory, System::nanoTime, listener);
         } catch (AccessDeniedException denied) {
             return fail("cannot be read: permission denied for " + denied.getFile());

@@ -3,6 +3,8 @@ package io.paxos.examples.journal;
 
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.journal.JournalInspection;
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -23,7 +25,8 @@ import picocli.CommandLine.Spec;
             "Exit code: 0 sound (an unacknowledged torn tail is no damage);",
             "           1 damage that a start repairs, from the other members if necessary;",
             "           2 a start would be refused;",
-            "           3 not judged: a node runs on it, there is no journal, or a flag is wrong."
+            "           3 not judged: a node runs on it, there is no journal, or a flag is wrong.",
+            "For a host, it is the highest code of its logs."
         })
 final class VerifyCommand implements Callable<Integer> {
 
@@ -31,7 +34,7 @@ final class VerifyCommand implements Callable<Integer> {
     private static final int DAMAGED = 1;
     private static final int REFUSED = 2;
 
-    @Parameters(paramLabel = "DIR", description = "The node's directory.")
+    @Parameters(paramLabel = "DIR", description = "The directory of a node, or of a host with groups.")
     private Path directory = Path.of("");
 
     @Mixin
@@ -41,9 +44,30 @@ final class VerifyCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
+        HostFiles host = HostFiles.of(directory).orElse(null);
+        if (host == null) {
+            return verify(directory);
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        int worst = SOUND;
+        int unsound = 0;
+        for (Path log : host.logs()) {
+            out.println(log + ":");
+            out.flush();
+            int verdict = verify(log);
+            worst = Math.max(worst, verdict);
+            unsound += verdict == SOUND ? 0 : 1;
+        }
+        out.println((host.logs().size() - unsound) + " of the " + host.logs().size() + " logs of " + host.host()
+                + " are sound.");
+        out.flush();
+        return worst;
+    }
+
+    private int verify(Path log) {
         DirectoryInspection inspection = new DirectoryInspection(
-                directory, spec.commandLine().getOut(), spec.commandLine().getErr(), spec.qualifiedName());
+                log, spec.commandLine().getOut(), spec.commandLine().getErr(), spec.qualifiedName());
         JournalInspection result = inspection.readJournal(new DirectoryInspection.Progress(inspection));
         if (result == null) {
             return DirectoryInspection.EXIT_NO_VERDICT;

@@ -14,6 +14,7 @@ final class CommandRights {
     /** The commands that a client may send before it logs in. */
     private static final Set<String> BEFORE_LOGIN = Set.of("AUTH", "HELLO", "QUIT");
 
+    private static final Set<String> LISTINGS = Set.of("MEMBER", "HOST", "GROUP");
     private static final Map<String, ClientRight> RIGHTS = new HashMap<>();
 
     static {
@@ -23,7 +24,7 @@ final class CommandRights {
         define(ClientRight.WRITE, "SET SETNX SETEX PSETEX MSET MSETNX GETSET GETDEL GETEX APPEND CAS");
         define(ClientRight.WRITE, "INCR DECR INCRBY DECRBY DEL UNLINK EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST");
         define(ClientRight.WRITE, "WATCH ONCE");
-        define(ClientRight.ADMIN, "BGSAVE FAILOVER MEMBER");
+        define(ClientRight.ADMIN, "BGSAVE FAILOVER MEMBER HOST GROUP");
     }
 
     private CommandRights() {}
@@ -42,7 +43,7 @@ final class CommandRights {
 
     /** Returns the right for a request whose command exists. The name is in upper case. */
     static ClientRight of(String name, List<byte[]> call) {
-        boolean listsMembers = name.equals("MEMBER")
+        boolean listsMembers = LISTINGS.contains(name)
                 && call.size() > 1
                 && OptionParser.keyword(call.get(1)).equals("LIST");
         return listsMembers ? ClientRight.READ : RIGHTS.getOrDefault(name, ClientRight.ADMIN);

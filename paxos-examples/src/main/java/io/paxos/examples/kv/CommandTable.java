@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import static io.paxos.examples.kv.OptionParser.keyword;
 import static io.paxos.examples.kv.OptionParser.text;
 
+import io.netty.channel.Channel;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.CommandDefinition.ActionParser;
 import io.paxos.examples.kv.KvCommand.Operation;
@@ -22,7 +23,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +60,9 @@ final class CommandTable {
 
         /** Requests a membership change. */
         record ChangeMembers(MemberRequest request) implements Action {}
+
+        /** Lists or changes the hosts and groups. */
+        record UseLayout(BiFunction<RedisLayout, Channel, CompletableFuture<byte[]>> command) implements Action {}
 
         /** Replies at once, and then closes the connection if {@code close} is set. */
         @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -140,6 +146,8 @@ final class CommandTable {
         define("READONLY", 0, 2, CommandTable::parseReadOnly);
         define("READWRITE", 0, 0, a -> new Action.SetReadLevel(ReadLevel.LINEARIZABLE));
         define("MEMBER", 1, UNLIMITED, CommandTable::parseMember);
+        define("HOST", 1, UNLIMITED, a -> RedisLayout.parseHost(texts(a)));
+        define("GROUP", 1, UNLIMITED, a -> RedisLayout.parseGroup(texts(a)));
         define("FAILOVER", 0, 2, CommandTable::parseFailover);
         define("BGSAVE", 0, UNLIMITED, a -> parseBgsave(a, saves));
         define("LASTSAVE", 0, 0, a -> new Action.Describe(client -> saves.answerLastsave()));

@@ -10,6 +10,7 @@ import io.paxos.NodeHealth;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosHost;
 import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.admin.member.LayoutService;
 import io.paxos.transport.netty.admin.report.HostFields;
 import io.paxos.transport.netty.admin.report.InfoWriter;
 import io.paxos.transport.netty.admin.report.LayoutReport;
@@ -33,6 +34,7 @@ final class HostBackend implements KvBackend {
     private final ClusterRoutes routes;
     private final ReadCounts reads = new ReadCounts();
     private volatile @Nullable KvReplicas replicas;
+    private volatile @Nullable RedisLayout layout;
     private volatile boolean loaded;
 
     HostBackend(KvServer.Settings settings, GroupOptions.Settings groups, KvStores stores, NettyTransport transport) {
@@ -52,7 +54,7 @@ final class HostBackend implements KvBackend {
 
     @Override
     public KvLog log() {
-        return new HostLog();
+        return new HostLog(() -> layout);
     }
 
     @Override
@@ -87,6 +89,7 @@ final class HostBackend implements KvBackend {
         groups.zones().forEach(builder::zone);
         PaxosHost<KvStateMachine> host = builder.start();
         KvReplicas started = new KvReplicas(host, settings, security, reads);
+        layout = new RedisLayout(new LayoutService(host, settings.cluster().addressTexts()), settings.memberAccess());
         replicas = started;
         routes.start(started);
         Thread watcher = new Thread(() -> reportFailure(host, onFailure), "kv-host-end");

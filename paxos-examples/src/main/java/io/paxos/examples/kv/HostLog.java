@@ -6,10 +6,17 @@ import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the requests that need a single log on a host, which has many. {@link ClusterRequests} takes all keys. */
 final class HostLog implements KvLog {
+    private final Supplier<@Nullable RedisLayout> layout;
+
+    /** @param layout returns null until the host has started */
+    HostLog(Supplier<@Nullable RedisLayout> layout) {
+        this.layout = layout;
+    }
 
     @Override
     public CompletableFuture<byte[]> submit(KvCommand command) {
@@ -34,6 +41,12 @@ final class HostLog implements KvLog {
     @Override
     public CompletableFuture<byte[]> withMembers(Function<RedisMembers, CompletableFuture<byte[]>> command) {
         return error("ERR INVALID this cluster has groups; use 'paxos-kv host' instead of member");
+    }
+
+    @Override
+    public CompletableFuture<byte[]> withLayout(Function<RedisLayout, CompletableFuture<byte[]>> command) {
+        RedisLayout started = layout.get();
+        return started == null ? CompletableFuture.completedFuture(LogErrors.LOADING) : command.apply(started);
     }
 
     private static CompletableFuture<byte[]> error(String text) {

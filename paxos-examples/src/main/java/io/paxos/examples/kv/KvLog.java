@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.admin.member.MemberReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -65,5 +66,10 @@ interface KvLog {
     /** Runs a {@code MEMBER} command, or replies {@code LOADING} if the node is still starting. */
     default CompletableFuture<byte[]> withMembers(Function<RedisMembers, CompletableFuture<byte[]>> command) {
         return CompletableFuture.completedFuture(LogErrors.LOADING);
+    }
+
+    /** Runs a {@code HOST} or {@code GROUP} command. */
+    default CompletableFuture<byte[]> withLayout(Function<RedisLayout, CompletableFuture<byte[]>> command) {
+        return CompletableFuture.completedFuture(RedisMembers.encode(MemberReply.HAS_ONE_LOG));
     }
 }

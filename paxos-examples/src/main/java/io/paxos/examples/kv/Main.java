@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.admin.GroupCommand;
+import io.paxos.examples.admin.HostCommand;
 import io.paxos.examples.admin.StatusCommand;
 import io.paxos.examples.admin.TransferCommand;
 import io.paxos.examples.backup.BackupCommand;
@@ -44,6 +46,8 @@ public final class Main implements Runnable {
             ServerCommand.class,
             StatusCommand.class,
             MemberCommand.class,
+            HostCommand.class,
+            GroupCommand.class,
             TransferCommand.class,
             UserCommand.class,
             BackupCommand.class,

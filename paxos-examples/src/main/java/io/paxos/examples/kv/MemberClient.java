@@ -1,24 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.admin.AdminClient;
+import io.paxos.examples.admin.CommandPorts;
 import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.login.ServerLogin;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,71 +49,28 @@ final class MemberClient {
     private static final Set<String> BLOCKING_REASONS =
             Set.of("NO_QUORUM", "UPGRADE_REQUIRED", "ALREADY_REMOVED", "STALE_VERSION");
 
-    /** Begins the reply if a request has certainly not reached its server. */
-    private static final String NOT_ADMITTED = "-not admitted: ";
-
-    private static final String NOT_CONNECTED = "-cannot connect: ";
-
     private static final int BLOCKED_ATTEMPTS_MAX = 3;
     private static final Duration WAIT_DEFAULT = Duration.ofMinutes(10);
     private static final int ATTEMPT_MILLIS = 1_000;
-    private static final int REPLY_TIMEOUT_MILLIS = 10_000;
     private static final long RETRY_MILLIS = 100;
 
-    /** The nodes to ask. The first one is in use. */
-    private final List<ServerAddress> servers;
-
-    private final String secret;
-    private final ServerLogin login;
+    private final CommandPorts ports;
 
     /** @param secret for admin ports; may be empty */
     MemberClient(List<ServerAddress> servers, String secret, ServerLogin login) {
-        this.login = login;
-        this.secret = secret;
-        this.servers = new ArrayList<>(servers);
+        this.ports = new CommandPorts("MEMBER", servers, secret, login);
     }
 
-    /**
-     * Asks the nodes in order for the members. Returns the first listing that a quorum has confirmed as current. If
-     * there is none, returns the listing with the highest version.
-     *
-     * @throws IOException if no node provides a listing
-     */
+    /** See {@link CommandPorts#list}. */
     MemberListing list() throws IOException {
-        MemberListing newest = null;
-        ServerAddress source = servers.get(0);
-        StringJoiner failures = new StringJoiner("; ");
-        boolean reachedMember = false;
-        for (ServerAddress server : servers) {
-            String reply = ask(server, null);
-            MemberListing listing = listingOf(server, reply).orElse(null);
-            if (listing == null) {
-                failures.add(describeFailure(server, reply));
-                reachedMember |= reply.startsWith(NOT_ADMITTED);
-            } else if (newest == null || listing.isConfirmed() || listing.version() > newest.version()) {
-                newest = listing;
-                source = server;
-                if (listing.isConfirmed()) {
-                    break;
-                }
-            }
-        }
-        if (newest == null) {
-            throw new IOException(failures
-                    + (reachedMember
-                            ? ""
-                            : "; --server must name the Redis port of a member, or its admin port as"
-                                    + " http://HOST:PORT"));
-        }
-        Collections.rotate(servers, -servers.indexOf(source));
-        return newest;
+        return ports.list();
     }
 
     /** Returns the holds of each node that answers, as a list of names. The text is empty if the node has none. */
     Map<String, String> holdsByNode() {
         Map<String, String> holds = new HashMap<>();
-        for (ServerAddress server : servers) {
-            listingOf(server, ask(server, null))
+        for (ServerAddress server : ports.servers()) {
+            CommandPorts.listingOf(server, ports.ask(server, null))
                     .map(MemberListing::summary)
                     .ifPresent(summary ->
                             holds.put(summary.getOrDefault("seen_by", ""), summary.getOrDefault("holds", "")));
@@ -144,7 +94,7 @@ final class MemberClient {
         String lastDecline = "";
         boolean mayBeSubmitted = false;
         while (true) {
-            String reply = ask(servers.get(0), request + " WAIT " + ATTEMPT_MILLIS);
+            String reply = ports.ask(ports.current(), request + " WAIT " + ATTEMPT_MILLIS);
             if (reply.startsWith("+version ")) {
                 return new ChangeReport(ChangeEnd.DONE, reply.substring(1));
             }
@@ -154,22 +104,24 @@ final class MemberClient {
             }
             Matcher unknownOutcome = UNKNOWN_OUTCOME.matcher(reply);
             String reason = unknownOutcome.matches() ? unknownOutcome.group(1) : "";
-            String obstacle = reason.isEmpty() ? describeFailure(servers.get(0), reply) : unknownOutcome.group(2);
+            String obstacle =
+                    reason.isEmpty() ? ports.describeFailure(ports.current(), reply) : unknownOutcome.group(2);
             blockedAttempts = BLOCKING_REASONS.contains(reason) ? blockedAttempts + 1 : 0;
-            boolean declined =
-                    reply.startsWith("-NOPERM") || reply.startsWith("-CLOSING") || reply.startsWith(NOT_ADMITTED);
-            boolean isDown = reply.startsWith(NOT_CONNECTED);
+            boolean declined = reply.startsWith("-NOPERM")
+                    || reply.startsWith("-CLOSING")
+                    || reply.startsWith(CommandPorts.NOT_ADMITTED);
+            boolean isDown = reply.startsWith(CommandPorts.NOT_CONNECTED);
             mayBeSubmitted |= !declined && !isDown;
             if (declined || reason.equals("NODE_REMOVED")) {
                 lastDecline = obstacle;
             }
             if (declined || isDown || reason.equals("NODE_REMOVED")) {
-                unusableServers.add(servers.get(0));
+                unusableServers.add(ports.current());
             } else {
                 unusableServers.clear();
             }
             // If all servers are down, one may be restarting.
-            if (unusableServers.size() == servers.size() && !lastDecline.isEmpty()) {
+            if (unusableServers.size() == ports.servers().size() && !lastDecline.isEmpty()) {
                 return new ChangeReport(mayBeSubmitted ? ChangeEnd.OPEN : ChangeEnd.NOT_SENT, lastDecline);
             }
             if (System.nanoTime() - deadline >= 0 || (wait == null && blockedAttempts == BLOCKED_ATTEMPTS_MAX)) {
@@ -181,59 +133,9 @@ final class MemberClient {
                 progress.accept(obstacle);
             }
             if (blockedAttempts == 0 && !reason.equals("NOT_CAUGHT_UP")) {
-                Collections.rotate(servers, -1); // try the next node, because this one may be partitioned
+                ports.rotate(); // try the next node, because this one may be partitioned
             }
             Thread.sleep(RETRY_MILLIS);
         }
-    }
-
-    /** Returns empty for any other reply, and for a truncated one. */
-    private static Optional<MemberListing> listingOf(ServerAddress server, String reply) {
-        if (server.isHttp()) {
-            return MemberListing.parse(reply.substring(1).lines().toList());
-        }
-        List<String> lines = reply.lines()
-                .filter(line -> line.startsWith("+"))
-                .map(line -> line.substring(1))
-                .toList();
-        return reply.startsWith("*" + lines.size() + "\r\n") ? MemberListing.parse(lines) : Optional.empty();
-    }
-
-    /**
-     * Returns the reply in the form of the Redis protocol, without its line end. A network failure results in an error.
-     *
-     * @param change the arguments of a change, or null for the listing
-     */
-    private String ask(ServerAddress server, @Nullable String change) {
-        try {
-            if (server.isHttp()) {
-                AdminClient client = new AdminClient(server, REPLY_TIMEOUT_MILLIS);
-                var reply = change == null ? client.get("/members") : client.post("/members", change, secret);
-                return (reply.isSuccess() ? "+" : "-") + reply.text();
-            }
-            String command = "MEMBER " + Objects.requireNonNullElse(change, "LIST");
-            String reply = login.exchange(server.resolve(), command, REPLY_TIMEOUT_MILLIS);
-            return reply.endsWith("\r\n")
-                    ? reply.replaceAll("[\\p{Cc}&&[^\r\n]]", "?").strip()
-                    : "-no Redis reply";
-        } catch (ServerLogin.NotAdmittedException e) {
-            return NOT_ADMITTED + e.getMessage();
-        } catch (UnknownHostException e) {
-            return NOT_CONNECTED + "unknown host";
-        } catch (ConnectException e) {
-            return NOT_CONNECTED + e.getMessage();
-        } catch (IOException e) {
-            return "-" + e.getMessage();
-        }
-    }
-
-    private static String describeFailure(ServerAddress server, String reply) {
-        if (reply.startsWith("-ERR unknown command")) {
-            return server + " runs a version without membership changes: upgrade it first";
-        }
-        return server + ": "
-                + (reply.startsWith("-")
-                        ? reply.substring(1).lines().findFirst().orElse("")
-                        : "unexpected reply");
     }
 }

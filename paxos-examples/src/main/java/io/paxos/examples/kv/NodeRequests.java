@@ -68,7 +68,10 @@ final class NodeRequests {
         }
         KvCommand command = commandOf(action);
         Operation operation = command == null ? Operation.TRANSACTION : command.operation();
-        if (operation == Operation.WATCH || action instanceof Action.ChangeMembers || log.mayDelay(operation)) {
+        if (operation == Operation.WATCH
+                || action instanceof Action.ChangeMembers
+                || action instanceof Action.UseLayout
+                || log.mayDelay(operation)) {
             return new Object();
         }
         return action instanceof Action.Once once ? new OnceLane(once.command().client()) : WRITE_LANE;
@@ -92,6 +95,8 @@ final class NodeRequests {
             return writes.submit(commit.command().get(), channel.eventLoop());
         } else if (action instanceof Action.TransferLeadership transfer) {
             return log.transferLeadership(transfer.target());
+        } else if (action instanceof Action.UseLayout use) {
+            return log.withLayout(layout -> use.command().apply(layout, channel));
         } else if (action instanceof Action.ListMembers) {
             return log.withMembers(RedisMembers::list);
         } else if (action instanceof Action.ChangeMembers change) {

@@ -3,19 +3,25 @@ package io.paxos.examples.kv;
 
 import io.netty.channel.Channel;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.transport.netty.admin.member.MemberListing;
 import io.paxos.transport.netty.admin.member.MemberReply;
 import io.paxos.transport.netty.admin.member.MemberRequest;
 import io.paxos.transport.netty.admin.member.MemberService;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers the {@code MEMBER} commands of all connections. Thread-safe; no method blocks. */
 record RedisMembers(MemberService service, MemberAccess access) {
 
-    /** Answers with one simple string for each line of the listing. */
     CompletableFuture<byte[]> list() {
-        return service.list().thenApply(listing -> listing.map(found -> RespReply.array(
+        return service.list().thenApply(RedisMembers::encodeListing);
+    }
+
+    /** Answers with one simple string for each line of the listing. */
+    static byte[] encodeListing(Optional<MemberListing> listing) {
+        return listing.map(found -> RespReply.array(
                         found.lines().stream().map(RespReply::status).toList()))
-                .orElseGet(() -> encode(MemberReply.NOT_A_MEMBER)));
+                .orElseGet(() -> encode(MemberReply.NOT_A_MEMBER));
     }
 
     /** Requests a change for the client of this connection. */
@@ -27,7 +33,7 @@ record RedisMembers(MemberService service, MemberAccess access) {
                 .thenApply(RedisMembers::encode);
     }
 
-    private static byte[] encode(MemberReply reply) {
+    static byte[] encode(MemberReply reply) {
         return reply.kind() == MemberReply.Kind.DONE ? RespReply.status(reply.text()) : RespReply.error(reply.text());
     }
 }

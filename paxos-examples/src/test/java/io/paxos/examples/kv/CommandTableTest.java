@@ -37,7 +37,7 @@ class CommandTableTest {
             INFO server         | $8 the page
             COMMAND             | *0
             COMMAND DOCS get    | *0
-            COMMAND COUNT       | :55
+            COMMAND COUNT       | :57
             LASTSAVE            | :0
             LASTSAVE x          | -ERR wrong number of arguments for 'lastsave' command
             BGSAVE              | -LOADING not applied: this node is reading its log, try again

@@ -45,10 +45,16 @@ class RedisRightsTest {
 
     /** A valid request of every command, by the right that it needs. */
     private static final Map<ClientRight, String> REQUESTS = Map.of(
-            ClientRight.ADMIN, "BGSAVE; FAILOVER; MEMBER REMOVE n2", ClientRight.READ, """
+            ClientRight.ADMIN,
+            "BGSAVE; FAILOVER; MEMBER REMOVE n2; HOST DRAIN n2; GROUP RESTORE 1 /backups",
+            ClientRight.READ,
+            """
             GET k; MGET k; STRLEN k; EXISTS k; TYPE k; DBSIZE; KEYS *; SCAN 0; TTL k; PTTL k; MULTI; EXEC; DISCARD
             UNWATCH; PING; ECHO a; SELECT 0; CLIENT ID; CONFIG GET save; COMMAND; INFO; READONLY; READWRITE; LASTSAVE
-            ACL WHOAMI; MEMBER LIST; AUTH a b; HELLO 2 AUTH a b; QUIT; CLUSTER SLOTS; ASKING""", ClientRight.WRITE, """
+            ACL WHOAMI; MEMBER LIST; HOST LIST; GROUP LIST
+            AUTH a b; HELLO 2 AUTH a b; QUIT; CLUSTER SLOTS; ASKING""",
+            ClientRight.WRITE,
+            """
             SET k v; SETNX k v; SETEX k 9 v; PSETEX k 9 v; MSET k v; MSETNX k v; GETSET k v; GETDEL k; GETEX k EX 9
             APPEND k v; CAS k a b; INCR k; DECR k; INCRBY k 1; DECRBY k 1; DEL k; UNLINK k; EXPIRE k 9; PEXPIRE k 9
             EXPIREAT k 9; PEXPIREAT k 9; PERSIST k; WATCH k; ONCE c 1 SET k v""");

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdminRoutes implements HttpConnection.Routes {
 
-    private static final String PATHS =
-            "the paths are /, /live, /ready, /admitted, /restartable, /info, /members, /metrics and /status";
+    private static final String PATHS = "the paths are /, /live, /ready, /admitted, /restartable, /info,"
+            + " /members, /hosts, /groups, /metrics and /status";
 
     private final AdminSettings settings;
     private final ChangeRoutes changes;
@@ -61,7 +61,7 @@ final class AdminRoutes implements HttpConnection.Routes {
     public CompletableFuture<HttpReply> answer(HttpRequest request, String client) {
         AdminSubject current = attached.get();
         boolean reads = request.method().equals("GET") || request.method().equals("HEAD");
-        if (ChangeRoutes.serves(request.path()) && !(reads && request.path().equals("/members"))) {
+        if (ChangeRoutes.serves(request.path()) && !(reads && ChangeRoutes.lists(request.path()))) {
             return changes.answer(request, client, current).thenApply(HttpReply::allowingPost);
         }
         return reads
@@ -81,7 +81,7 @@ final class AdminRoutes implements HttpConnection.Routes {
             case "/metrics" -> render("text/plain; version=0.0.4", () -> PrometheusText.of(current, settings));
             case "/status" -> render("application/json", () -> info(current).json() + "\n");
             case "/info" -> render("text/plain", () -> info(current).text());
-            case "/members" -> listings.begin(() -> ChangeRoutes.listMembers(current));
+            case "/members", "/hosts", "/groups" -> listings.begin(() -> ChangeRoutes.list(path, current));
             default ->
                 path.equals("/") || (current instanceof AttachedHost && GroupGrid.isPathOfRange(path))
                         ? render("text/html", () -> page(path, current))

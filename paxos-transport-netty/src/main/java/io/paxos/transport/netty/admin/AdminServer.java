@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any client may read the probes {@code /live} and {@code /ready}, {@code /metrics} and the status page {@code /}.
  * Changes of the members or the leader need a {@linkplain AdminServerBuilder#secret secret}. The commands
- * {@code status}, {@code member}, {@code transfer} and {@code backup} of {@code paxos-kv} accept the address
- * {@code http://host:port}. {@code docs/monitoring.md} lists all paths.
+ * {@code status}, {@code member}, {@code host}, {@code group}, {@code transfer} and {@code backup} of {@code paxos-kv}
+ * accept the address {@code http://host:port}. {@code docs/monitoring.md} lists all paths.
  *
  * <p>A node with a large state takes long to start. Open the server first, so that {@code /live} answers meanwhile, and
  * {@link #attach} the node afterwards. Close the server after the node.

@@ -7,11 +7,13 @@ import io.paxos.NodeStatus;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.TimerMetric;
+import io.paxos.transport.netty.admin.member.LayoutService;
 import io.paxos.transport.netty.admin.report.HostFields;
 import io.paxos.transport.netty.admin.report.InfoWriter;
 import io.paxos.transport.netty.admin.report.ServerHealth;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,7 +21,8 @@ import java.util.Optional;
  *
  * @param stopTimers ends the measurements of {@code timers}
  */
-record AttachedHost(PaxosHost<?> host, ActivityHistory history, TimerHistograms timers, Runnable stopTimers)
+record AttachedHost(
+        PaxosHost<?> host, LayoutService layout, ActivityHistory history, TimerHistograms timers, Runnable stopTimers)
         implements AdminSubject {
 
     /** @param needsTimers false if the application's registry measures the durations */
@@ -27,7 +30,7 @@ record AttachedHost(PaxosHost<?> host, ActivityHistory history, TimerHistograms 
         HostMetrics metrics = host.metrics();
         TimerHistograms timers = new TimerHistograms();
         Runnable stopTimers = needsTimers ? metrics.observe(TimerMetric.observer(timers::record)) : () -> {};
-        return new AttachedHost(host, new ActivityHistory(), timers, stopTimers);
+        return new AttachedHost(host, new LayoutService(host, Map.of()), new ActivityHistory(), timers, stopTimers);
     }
 
     @Override

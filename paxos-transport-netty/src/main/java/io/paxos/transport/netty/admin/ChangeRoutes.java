@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
+import io.paxos.HostedGroup;
+import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.admin.member.LayoutRequest;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import io.paxos.transport.netty.admin.member.MemberReply;
 import io.paxos.transport.netty.admin.member.MemberRequest;
@@ -16,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the requests that change the members or the leader, or take a snapshot. No method blocks.
+ * Answers the requests that change the members, the layout or the leader, or take a snapshot. No method blocks.
  *
  * <p>A web page cannot make a browser send {@code Authorization} to another origin, because the preflight fails here.
  * A page can become the same origin through DNS rebinding. It still lacks the secret, and requests with an
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class ChangeRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
-    private static final Set<String> PATHS = Set.of("/members", "/leader", "/snapshot");
+    private static final Set<String> LISTINGS = Set.of("/members", "/hosts", "/groups");
     private static final Pattern SPACES = Pattern.compile("\\s+");
 
     private final @Nullable AdminSecret secret;
@@ -35,7 +38,12 @@ final class ChangeRoutes {
     }
 
     static boolean serves(String path) {
-        return PATHS.contains(path);
+        return lists(path) || path.equals("/leader") || path.equals("/snapshot");
+    }
+
+    /** Returns whether the path also answers {@code GET}. */
+    static boolean lists(String path) {
+        return LISTINGS.contains(path);
     }
 
     CompletableFuture<HttpReply> answer(HttpRequest request, String client, @Nullable AdminSubject subject) {
@@ -43,24 +51,45 @@ final class ChangeRoutes {
         if (refusal != null) {
             return refusal.now();
         }
-        if (!(subject instanceof AttachedNode current)) {
-            return replyOf(subject == null ? MemberReply.NOT_A_MEMBER : MemberReply.HAS_GROUPS)
-                    .now();
+        if (subject == null) {
+            return replyOf(MemberReply.NOT_A_MEMBER).now();
         }
         List<String> words = SPACES.splitAsStream(request.body().strip())
                 .filter(word -> !word.isEmpty())
                 .toList();
         try {
-            return switch (request.path()) {
-                case "/members" ->
-                    current.members().change(MemberRequest.parse(words), client).thenApply(ChangeRoutes::replyOf);
-                case "/leader" -> transfer(current.node(), words, client);
-                default -> snapshot(current.node(), client).now();
-            };
+            return subject instanceof AttachedHost host
+                    ? change(host, request.path(), words, client)
+                    : change((AttachedNode) subject, request.path(), words, client);
         } catch (IllegalArgumentException invalid) {
             return HttpReply.text("400 Bad Request", "ERR INVALID " + invalid.getMessage())
                     .now();
         }
+    }
+
+    private static CompletableFuture<HttpReply> change(
+            AttachedNode node, String path, List<String> words, String client) {
+        return switch (path) {
+            case "/members" ->
+                node.members().change(MemberRequest.parse(words), client).thenApply(ChangeRoutes::replyOf);
+            case "/leader" -> transfer(node.node(), words, client);
+            case "/snapshot" ->
+                snapshot(node.node().configuration().node(), List.of(node.node()), client)
+                        .now();
+            default -> replyOf(MemberReply.HAS_ONE_LOG).now();
+        };
+    }
+
+    private static CompletableFuture<HttpReply> change(
+            AttachedHost host, String path, List<String> words, String client) {
+        return switch (path) {
+            case "/hosts" ->
+                host.layout().change(LayoutRequest.parseHost(words), client).thenApply(ChangeRoutes::replyOf);
+            case "/groups" ->
+                host.layout().change(LayoutRequest.parseGroup(words), client).thenApply(ChangeRoutes::replyOf);
+            case "/snapshot" -> snapshotAll(host.host(), client).now();
+            default -> replyOf(MemberReply.HAS_GROUPS).now();
+        };
     }
 
     private @Nullable HttpReply refusalOf(HttpRequest request) {
@@ -78,14 +107,21 @@ final class ChangeRoutes {
                 : HttpReply.text("401 Unauthorized", "NOPERM the secret is missing or wrong");
     }
 
-    /** Lists the members. Any client may do that. */
-    static CompletableFuture<HttpReply> listMembers(@Nullable AdminSubject subject) {
-        if (!(subject instanceof AttachedNode current)) {
-            return replyOf(subject == null ? MemberReply.NOT_A_MEMBER : MemberReply.HAS_GROUPS)
-                    .allowingPost()
-                    .now();
+    /** Lists the members, the hosts or the groups. Any client may do that. */
+    static CompletableFuture<HttpReply> list(String path, @Nullable AdminSubject subject) {
+        CompletableFuture<Optional<MemberListing>> listing;
+        if (subject == null) {
+            listing = CompletableFuture.completedFuture(Optional.empty());
+        } else if (subject instanceof AttachedNode node && path.equals("/members")) {
+            listing = node.members().list();
+        } else if (subject instanceof AttachedHost host && !path.equals("/members")) {
+            listing = path.equals("/hosts")
+                    ? host.layout().listHosts()
+                    : host.layout().listGroups();
+        } else {
+            MemberReply refusal = subject instanceof AttachedHost ? MemberReply.HAS_GROUPS : MemberReply.HAS_ONE_LOG;
+            return replyOf(refusal).allowingPost().now();
         }
-        CompletableFuture<Optional<MemberListing>> listing = current.members().list();
         return listing.thenApply(found -> found.map(each -> HttpReply.text("200 OK", String.join("\n", each.lines())))
                 .orElseGet(() -> replyOf(MemberReply.NOT_A_MEMBER))
                 .allowingPost());
@@ -132,18 +168,27 @@ final class ChangeRoutes {
                 });
     }
 
+    private static HttpReply snapshotAll(PaxosHost<?> host, String client) {
+        return snapshot(
+                host.node(), host.groups().stream().map(HostedGroup::node).toList(), client);
+    }
+
     /** Does not wait, because a large snapshot takes minutes. The field {@code snapshot_slot} shows the result. */
-    private static HttpReply snapshot(PaxosNode node, String client) {
-        NodeId self = node.configuration().node();
-        if (!node.health().isLive() || node.status().applied() == 0) {
+    private static HttpReply snapshot(NodeId self, List<PaxosNode> nodes, String client) {
+        List<PaxosNode> able = nodes.stream()
+                .filter(node -> node.health().isLive() && node.status().applied() > 0)
+                .toList();
+        if (able.isEmpty()) {
             return HttpReply.unavailable("TRYAGAIN this node has stopped, or has applied nothing yet");
         }
         LOG.info("{}: {} requests a snapshot", self, client);
-        var unused = node.snapshot().whenComplete((slot, failure) -> {
-            if (failure != null) {
-                LOG.warn("{}: the requested snapshot failed: {}", self, failure.toString());
-            }
-        });
+        for (PaxosNode node : able) {
+            var unused = node.snapshot().whenComplete((slot, failure) -> {
+                if (failure != null) {
+                    LOG.warn("{}: the requested snapshot failed: {}", self, failure.toString());
+                }
+            });
+        }
         return HttpReply.text("202 Accepted", "the snapshot has started");
     }
 }

@@ -20,14 +20,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The members as text. As in Redis's {@code CLIENT LIST}, each line consists of {@code name=value} fields.
+ * The members, the hosts or the groups as text. As in Redis's {@code CLIENT LIST}, each line consists of {@code
+ * name=value} fields.
  *
  * @param summary the first line, which describes the membership
  * @param members the other lines, one for each member
  */
 public record MemberListing(Map<String, String> summary, List<Map<String, String>> members) {
 
-    private static final String ABSENT = "-";
+    static final String ABSENT = "-";
     private static final String LOST = "lost";
     private static final int HOLDS_SHOWN_MAX = 16;
 
@@ -86,7 +87,7 @@ public record MemberListing(Map<String, String> summary, List<Map<String, String
         return fields;
     }
 
-    private static String yesOrNo(boolean value) {
+    static String yesOrNo(boolean value) {
         return value ? "yes" : "no";
     }
 
@@ -148,6 +149,19 @@ public record MemberListing(Map<String, String> summary, List<Map<String, String
         out.println("version " + version() + ("yes".equals(summary.get("complete")) ? "" : " (not complete)")
                 + ", quorums " + summary.get("quorums") + ", leader " + summary.get("leader") + ", as seen by "
                 + summary.get("seen_by") + (isConfirmed() ? "" : " (may be out of date: no quorum has confirmed it)"));
+        printTable(out);
+        for (Map<String, String> member : members) {
+            if (LOST.equals(member.get("vote"))) {
+                String node = member.get("node");
+                out.println(node + " has lost its vote, because it runs on a new directory: start it with --rejoin"
+                        + " or rejoin(true), and run `member replace " + node + "`");
+            }
+        }
+        out.flush();
+    }
+
+    /** Prints the lines after the summary, with a heading. */
+    public void printTable(PrintWriter out) {
         List<StringBuilder> rows =
                 Stream.generate(StringBuilder::new).limit(members.size() + 1L).toList();
         for (String name : members.get(0).keySet()) {
@@ -161,13 +175,5 @@ public record MemberListing(Map<String, String> summary, List<Map<String, String
             }
         }
         rows.forEach(row -> out.println(row.toString().stripTrailing()));
-        for (Map<String, String> member : members) {
-            if (LOST.equals(member.get("vote"))) {
-                String node = member.get("node");
-                out.println(node + " has lost its vote, because it runs on a new directory: start it with --rejoin"
-                        + " or rejoin(true), and run `member replace " + node + "`");
-            }
-        }
-        out.flush();
     }
 }

@@ -6,13 +6,10 @@ import io.paxos.MembershipStatus;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
-import io.paxos.transport.netty.admin.report.InfoParser;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.AddressList;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,17 +22,16 @@ import org.jspecify.annotations.Nullable;
 /** The arguments of a command that changes the membership. Servers and the command line use this parser. */
 public final class MemberRequest {
 
-    private static final long WAIT_MILLIS_MAX = 86_400_000;
     private static final long VERSION_MAX = 999_999_999_999_999_999L;
     private static final Pattern SIZES = Pattern.compile("(\\d{1,9})[,/](\\d{1,9})");
 
-    private final Deque<String> words;
+    private final RequestWords words;
     private final List<UnaryOperator<MembershipChange>> edits = new ArrayList<>();
     private long baseVersion;
     private @Nullable Duration timeout;
 
     private MemberRequest(List<String> words) {
-        this.words = new ArrayDeque<>(words);
+        this.words = new RequestWords(words);
     }
 
     /**
@@ -46,7 +42,7 @@ public final class MemberRequest {
     public static MemberRequest parse(List<String> words) {
         MemberRequest request = new MemberRequest(words);
         request.edits.add(request.parseEdit());
-        while (!request.words.isEmpty()) {
+        while (request.words.hasNext()) {
             request.parseOption();
         }
         return request;
@@ -82,7 +78,7 @@ public final class MemberRequest {
     }
 
     private UnaryOperator<MembershipChange> parseEdit() {
-        String name = next("a subcommand");
+        String name = words.next("a subcommand");
         return switch (name.toUpperCase(Locale.ROOT)) {
             case "ADD" -> parseAdd();
             case "REMOVE" -> parseEditOfNode(MembershipChange::remove);
@@ -99,32 +95,31 @@ public final class MemberRequest {
 
     private UnaryOperator<MembershipChange> parseEditOfNode(
             BiFunction<MembershipChange, NodeId, MembershipChange> edit) {
-        NodeId node = nextNode();
+        NodeId node = words.nextNode();
         return change -> edit.apply(change, node);
     }
 
     private UnaryOperator<MembershipChange> parseAdd() {
-        NodeId node = nextNode();
-        String address = nextAddress(node);
-        if ("LEARNER".equalsIgnoreCase(words.peek())) {
-            words.remove();
+        NodeId node = words.nextNode();
+        String address = words.nextAddress(node);
+        if (words.accept("LEARNER")) {
             return change -> change.addLearner(node, address);
         }
         return change -> change.add(node, address);
     }
 
     private UnaryOperator<MembershipChange> parseReplace() {
-        NodeId node = nextNode();
-        if (words.isEmpty() || words.element().matches("(?i)QUORUMS|BASE|FORCE|WAIT")) {
+        NodeId node = words.nextNode();
+        if (!words.hasArgumentBefore("QUORUMS|BASE|FORCE|WAIT")) {
             return change -> change.replace(node);
         }
-        NodeId successor = nextNode();
-        String address = nextAddress(successor);
+        NodeId successor = words.nextNode();
+        String address = words.nextAddress(successor);
         return change -> change.replace(node, successor, address);
     }
 
     private UnaryOperator<MembershipChange> parseSet() {
-        Map<NodeId, Address> voters = AddressList.parseByNode("cluster", next("the list of voters"));
+        Map<NodeId, Address> voters = AddressList.parseByNode("cluster", words.next("the list of voters"));
         if (voters.size() > Membership.VOTERS_MAX) {
             throw new IllegalArgumentException(
                     "cluster: " + voters.size() + " members are outside the allowed range 1.." + Membership.VOTERS_MAX);
@@ -134,47 +129,18 @@ public final class MemberRequest {
     }
 
     private UnaryOperator<MembershipChange> parseQuorums() {
-        QuorumSystem quorums = quorumsOf(next("the quorum system"));
+        QuorumSystem quorums = quorumsOf(words.next("the quorum system"));
         return change -> change.quorums(quorums);
     }
 
     private void parseOption() {
-        String name = words.remove();
+        String name = words.next("an option");
         switch (name.toUpperCase(Locale.ROOT)) {
             case "QUORUMS" -> edits.add(parseQuorums());
             case "FORCE" -> edits.add(MembershipChange::force);
-            case "BASE" -> baseVersion = nextNumber("the base version", VERSION_MAX);
-            case "WAIT" -> timeout = Duration.ofMillis(nextNumber("the time to wait", WAIT_MILLIS_MAX));
+            case "BASE" -> baseVersion = words.nextNumber("the base version", VERSION_MAX);
+            case "WAIT" -> timeout = words.nextWait();
             default -> throw new IllegalArgumentException("'" + name + "' is none of QUORUMS, BASE, FORCE, WAIT");
         }
-    }
-
-    private NodeId nextNode() {
-        return NodeId.parse(next("a node id"));
-    }
-
-    private String nextAddress(NodeId node) {
-        String text = next("the address of " + node);
-        Address address = Address.parseOrNull(text.strip());
-        if (address == null) {
-            throw new IllegalArgumentException("'" + text + "' is not of the form host:port with a port in 1..65535");
-        }
-        return address.toString();
-    }
-
-    private long nextNumber(String meaning, long max) {
-        String word = next(meaning);
-        long number = InfoParser.number(word).orElse(0);
-        if (number < 1 || number > max) {
-            throw new IllegalArgumentException(meaning + " '" + word + "' is not an integer in 1.." + max);
-        }
-        return number;
-    }
-
-    private String next(String meaning) {
-        if (words.isEmpty()) {
-            throw new IllegalArgumentException(meaning + " is missing");
-        }
-        return words.remove();
     }
 }

@@ -64,7 +64,7 @@ public final class HostFields {
             parts.put("leader", report.leaderOf(group));
             parts.put("voters", group.voters().stream().map(NodeId::toString).collect(Collectors.joining(" ")));
             parts.put("problems", String.join("; ", report.problemsOf(group)));
-            page.parts("group_" + group.number(), parts);
+            page.parts("impaired_" + group.number(), parts);
         }
     }
 

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import io.paxos.transport.netty.admin.member.LayoutRequest;
+import java.io.File;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+
+/** The {@code group} commands. */
+@Command(
+        name = "group",
+        scope = ScopeType.INHERIT,
+        sortOptions = false,
+        description = "Lists, moves or restores the groups of a cluster.",
+        footer = {"", LayoutOptions.EXIT_CODES})
+public final class GroupCommand implements Runnable {
+    @Mixin
+    LayoutOptions options = new LayoutOptions();
+
+    @Override
+    public void run() {
+        throw options.usageError("a command is missing: list, move, unpin or restore");
+    }
+
+    @Command(name = "list", description = "Prints the hash slots, the leader and the hosts of each group.")
+    void list() throws IOException {
+        options.list();
+    }
+
+    @Command(name = "move", description = "Moves a group to these hosts, and pins it there. The first one leads.")
+    int move(
+            @Parameters(paramLabel = "GROUP", description = "The group's number.") String group,
+            @Parameters(paramLabel = "HOSTS", description = "One host for each replica, such as n4,n5,n1.")
+                    String hosts,
+            @Mixin LayoutOptions.WaitOption wait)
+            throws IOException, InterruptedException {
+        return options.change(List.of("move", group, hosts), LayoutRequest::parseGroup, wait);
+    }
+
+    @Command(name = "unpin", description = "Lets the cluster place a group again.")
+    int unpin(
+            @Parameters(paramLabel = "GROUP", description = "The group's number.") String group,
+            @Mixin LayoutOptions.WaitOption wait)
+            throws IOException, InterruptedException {
+        return options.change(List.of("unpin", group), LayoutRequest::parseGroup, wait);
+    }
+
+    @Command(name = "restore", description = "Replaces a group's data. Its writes since the backup are lost.")
+    int restore(
+            @Parameters(paramLabel = "GROUP", description = "The group's number, or all for every stopped group.")
+                    String group,
+            @Option(
+                            names = "--from",
+                            required = true,
+                            paramLabel = "FILE|DIR",
+                            description = "A path on the host of --server: a backup, a directory of backups, or the"
+                                    + " directory of a replica or a host.")
+                    String source,
+            @Mixin LayoutOptions.WaitOption wait)
+            throws IOException, InterruptedException {
+        if (source.isEmpty()) {
+            throw options.usageError("--from: the path is empty");
+        }
+        String path = new File(source).getAbsolutePath();
+        return options.change(List.of("restore", group, LayoutRequest.encode(path)), LayoutRequest::parseGroup, wait);
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.backup;
+
+import io.paxos.transport.netty.admin.member.BackupCollection;
+import io.paxos.transport.netty.admin.member.BackupCollection.GroupBackup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.stream.IntStream;
+
+/** Verifies a directory with the backups of groups, and checks that it covers all keys of its cluster. */
+record CollectionCheck(Path directory, BackupConsole console) {
+    /** Returns normally only if every file is intact, and no group is missing. */
+    void run() throws IOException {
+        BackupCollection collection = BackupCollection.in(directory);
+        if (collection.files().isEmpty()) {
+            boolean holdsLogs = Files.exists(directory.resolve("identity"));
+            throw new IOException(directory + " is not a regular file, and holds no backups of groups"
+                    + (holdsLogs ? "; check a node or a host with 'journal verify'" : ""));
+        }
+        List<GroupBackup> intact = new ArrayList<>();
+        List<Integer> unusable = new ArrayList<>();
+        for (int group : collection.files().keySet()) {
+            BackupConsole ofGroup = console.about("group " + group);
+            try {
+                GroupBackup newest = collection.newestOf(group, ofGroup);
+                console.printResult("Group " + group + ": " + newest.file() + " holds "
+                        + BackupConsole.describe(newest.details().info()) + ". Written: " + writtenAt(newest) + ".");
+                intact.add(newest);
+            } catch (IOException failed) {
+                var unused = ofGroup.fail(failed);
+                unusable.add(group);
+            }
+        }
+        for (GroupBackup backup : intact) {
+            BackupCollection.requireSameCluster(intact.get(0), backup);
+        }
+        requireComplete(collection, intact, unusable);
+        List<Instant> times =
+                intact.stream().map(CollectionCheck::writtenAt).sorted().toList();
+        console.printResult(directory + " is intact, and holds all "
+                + intact.get(0).name().hashSlotGroups()
+                + " groups of cluster " + intact.get(0).name().cluster() + ". Written between " + times.get(0) + " and "
+                + times.get(times.size() - 1) + ".");
+    }
+
+    private void requireComplete(BackupCollection collection, List<GroupBackup> intact, List<Integer> unusable)
+            throws IOException {
+        int count = intact.isEmpty() ? 0 : intact.get(0).name().hashSlotGroups();
+        List<Integer> missing = IntStream.rangeClosed(1, count)
+                .boxed()
+                .filter(group -> !collection.files().containsKey(group))
+                .toList();
+        StringJoiner problems = new StringJoiner(", and ", directory + " ", "");
+        if (!missing.isEmpty()) {
+            problems.add("lacks " + BackupConsole.describe(missing) + " of " + count);
+        }
+        if (!unusable.isEmpty()) {
+            problems.add("has unusable files of " + BackupConsole.describe(unusable) + "; delete or replace those");
+        }
+        if (!missing.isEmpty() || !unusable.isEmpty()) {
+            throw new IOException(problems.toString());
+        }
+    }
+
+    /** Every backup of a group records its time. */
+    private static Instant writtenAt(GroupBackup backup) {
+        return Objects.requireNonNullElse(backup.details().writtenAt(), Instant.EPOCH)
+                .truncatedTo(ChronoUnit.SECONDS);
+    }
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.backup;
+
+import io.paxos.examples.admin.CommandPorts;
+import io.paxos.examples.admin.ServerAddress;
+import io.paxos.examples.login.ServerLogin;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.admin.report.InfoParser;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/** Asks a running host for snapshots that include all earlier writes of their group. */
+final class GroupSnapshots {
+    /** The host does not serve this client, so the other groups would fail too. */
+    static final class SilentServerException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        SilentServerException(String message) {
+            super(message);
+        }
+    }
+
+    private static final String STALE = "-STALE ";
+    private static final String FAILED = "-ERR FAILED ";
+
+    private final CommandPorts port;
+    private final Duration timeout;
+
+    /** @param timeout bounds the wait for each snapshot */
+    GroupSnapshots(ServerAddress address, String secret, ServerLogin login, Duration timeout) {
+        this.port = new CommandPorts("GROUP", List.of(address), secret, login);
+        this.timeout = timeout;
+    }
+
+    /** Returns the groups in which the host votes. */
+    List<Integer> groupsOf(NodeId host) throws IOException {
+        return port.list().members().stream()
+                .filter(row ->
+                        List.of(row.getOrDefault("voters", "").split(",")).contains(host.toString()))
+                .flatMap(row -> InfoParser.number(row.getOrDefault("group", "")).stream()
+                        .boxed())
+                .map(Long::intValue)
+                .toList();
+    }
+
+    /**
+     * Returns false if the host is no voter of the group.
+     *
+     * @param allowsStale whether to continue if the replica cannot confirm that it is up to date
+     */
+    boolean requestAndAwait(int group, boolean allowsStale, BackupConsole console) throws IOException {
+        String reply = await("SNAPSHOT " + group, console);
+        if (reply.startsWith(STALE)) {
+            String doubt =
+                    port.current() + " cannot confirm that it is up to date (" + reply.substring(STALE.length()) + ")";
+            if (!allowsStale) {
+                throw new IOException(doubt + "; back up another host, or use --allow-stale if the majority is lost");
+            }
+            console.warning(doubt + "; the backup may lack recent writes");
+            reply = await("SNAPSHOT " + group + " STALE", console);
+        }
+        if (reply.startsWith(FAILED)) {
+            throw new IOException(reply.substring(FAILED.length()));
+        }
+        if (reply.startsWith("-NOTVOTER ")) {
+            return false;
+        }
+        if (!reply.startsWith("+") && !reply.startsWith(STALE)) {
+            throw new SilentServerException(port.describeFailure(port.current(), reply));
+        }
+        return true;
+    }
+
+    private String await(String request, BackupConsole console) throws IOException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        String reply = port.ask(port.current(), request + " WAIT 1000");
+        while (reply.startsWith("-PENDING ")) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new IOException(port.current() + " took no snapshot within " + timeout.toSeconds()
+                        + " s; raise --wait-seconds");
+            }
+            console.printNote("waiting for a snapshot");
+            reply = port.ask(port.current(), request + " CHECK WAIT 5000");
+        }
+        return reply;
+    }
+}

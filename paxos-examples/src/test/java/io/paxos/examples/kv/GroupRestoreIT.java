@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.build.Release;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Backups of groups, and the last release, with real processes. */
+@Tag("thorough")
+class GroupRestoreIT {
+    @TempDir
+    Path home;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"memory", "disk"})
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void aRestoreOfOneGroupAndOfAllReturnsTheStateOfTheBackups(String store) throws IOException {
+        try (KvCluster cluster = KvCluster.start(home, List.of("--groups=4", "--store=" + store))) {
+            GroupOperator operator = new GroupOperator(cluster, home);
+            operator.write(0, "older");
+            operator.run("backup --data ~/n1 --to ~/all --server @1").assertSucceeded();
+            operator.write(0, "saved");
+            operator.run("backup --data ~/n2 --to ~/all --server @2").assertSucceeded();
+            operator.run("backup verify ~/all").assertSucceeded();
+            operator.write(0, "lost");
+
+            operator.run("group restore 3 --from ~/all --server @1").assertSucceeded();
+            cluster.kill(0);
+            operator.assertValues(1, 4, group -> group == 3 ? "saved" : "lost");
+        }
+        Path second = Files.createDirectory(home.resolve("second"));
+        List<String> options = List.of("--groups=4", "--store=" + store, "--restoring", "--cluster-name=second");
+        try (KvCluster cluster = KvCluster.start(second, options)) {
+            GroupOperator operator = new GroupOperator(cluster, home);
+            assertTrue(operator.await("status @1,@2,@3", 4).contains("group 4: stopped until group restore"));
+            Path part = Files.createDirectory(home.resolve("part"));
+            Files.copy(home.resolve("all/group-2-n2.backup"), part.resolve("group-2-n2.backup"));
+            operator.run("group restore all --from ~/part --server @2").assertFailed(1, "lacks groups 1, 3, 4");
+            assertEquals(
+                    "restored groups 1, 3, 4",
+                    operator.run("group restore all --from ~/all --server @3")
+                            .assertSucceeded()
+                            .strip());
+            operator.await("status @1,@2,@3", 0);
+            cluster.kill(2);
+            operator.assertValues(0, 4, group -> "saved");
+            operator.write(1, "newer");
+            operator.assertValues(0, 4, group -> "newer");
+        }
+    }
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void theLastReleaseRefusesTheDirectoryAndTheHelloOfAHost() throws IOException {
+        List<String> released = ReleasedServer.program(Release.SECOND);
+        try (KvCluster cluster = KvCluster.start(home, List.of("--groups=4"))) {
+            GroupOperator operator = new GroupOperator(cluster, home);
+            operator.write(0, "kept");
+            cluster.stop(2);
+            Map<Path, Long> files = sizesIn(home.resolve("n3"));
+            cluster.start(2, released, List.of());
+            KvCluster.await("end of the release", () -> !cluster.isAlive(2));
+            assertNotEquals(0, cluster.exitCode(2));
+            assertTrue(cluster.logText(2).contains("format version 2"), cluster.logText(2));
+            assertEquals(files, sizesIn(home.resolve("n3")));
+
+            Files.move(home.resolve("n3"), home.resolve("host"));
+            cluster.start(2, released, List.of());
+            KvCluster.await("refusal of the hello", () -> cluster.logText(2).contains("group " + Integer.MAX_VALUE));
+            assertEquals("no", cluster.info(2, "ready"));
+            assertTrue(cluster.info(0, "host_n3").contains("reachable=no"));
+            operator.run("host list --server @3").assertFailed(1, "runs a version without groups");
+            cluster.stop(2);
+
+            Files.move(home.resolve("n3"), home.resolve("release"));
+            Files.move(home.resolve("host"), home.resolve("n3"));
+            cluster.start(2, List.of("--groups=4"));
+            operator.await("status @1,@2,@3", 0);
+            operator.assertValues(2, 4, group -> "kept");
+        }
+    }
+
+    private static Map<Path, Long> sizesIn(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.collect(
+                    Collectors.toMap(file -> file, file -> file.toFile().length()));
+        }
+    }
+}

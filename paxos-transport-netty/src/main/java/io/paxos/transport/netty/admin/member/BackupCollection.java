@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin.member;
+
+import io.paxos.Backup;
+import io.paxos.BackupDetails;
+import io.paxos.BackupListener;
+import io.paxos.model.GroupName;
+import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The backups of groups in a directory and its direct subdirectories. Each host writes its own file for a group, so the
+ * hosts can share a directory.
+ *
+ * @param files the files by group, as their names state it
+ */
+public record BackupCollection(SortedMap<Integer, List<Path>> files) {
+    private static final Pattern FILE_NAME = Pattern.compile("group-([1-9]\\d{0,6})-n\\d+\\.backup");
+
+    /** A verified file. */
+    public record GroupBackup(Path file, GroupName name, BackupDetails details) {}
+
+    public static String fileName(int group, NodeId host) {
+        return "group-" + group + "-" + host + ".backup";
+    }
+
+    public static BackupCollection in(Path directory) throws IOException {
+        SortedMap<Integer, List<Path>> files = new TreeMap<>();
+        for (Path entry : entriesOf(directory)) {
+            boolean isSearched = Files.isDirectory(entry) && !entry.endsWith("lost+found");
+            for (Path file : isSearched ? entriesOf(entry) : List.of(entry)) {
+                Matcher name = FILE_NAME.matcher(String.valueOf(file.getFileName()));
+                if (name.matches()) {
+                    files.computeIfAbsent(Integer.valueOf(name.group(1)), group -> new ArrayList<>())
+                            .add(file);
+                }
+            }
+        }
+        return new BackupCollection(files);
+    }
+
+    /** Returns whether the path is a readable directory with backups of groups, and belongs to no node or host. */
+    public static boolean isIn(Path path) {
+        try {
+            return !Files.exists(path.resolve("identity")) && !in(path).files.isEmpty();
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    static List<Path> entriesOf(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.sorted().toList();
+        }
+    }
+
+    /**
+     * Verifies all files of a group, and returns the one with the highest slot.
+     *
+     * @throws IOException if the group has no file, or any of them is unusable. The others could be much older
+     */
+    public GroupBackup newestOf(int group, BackupListener listener) throws IOException {
+        GroupBackup newest = null;
+        for (Path file : files.getOrDefault(group, List.of())) {
+            GroupBackup backup = verify(file, group, listener);
+            if (newest != null) {
+                requireSameCluster(newest, backup);
+            }
+            if (newest == null
+                    || backup.details.info().slot() > newest.details.info().slot()) {
+                newest = backup;
+            }
+        }
+        if (newest == null) {
+            throw new IOException("the directory holds no backup of group " + group);
+        }
+        return newest;
+    }
+
+    /** Throws unless both backups have the same cluster name, and the same number of groups. */
+    public static void requireSameCluster(GroupBackup first, GroupBackup second) throws IOException {
+        if (!first.name.cluster().equals(second.name.cluster())
+                || first.name.hashSlotGroups() != second.name.hashSlotGroups()) {
+            throw new IOException("the directory mixes clusters: " + first.file + " holds " + first.name + ", but "
+                    + second.file + " holds " + second.name);
+        }
+    }
+
+    private static GroupBackup verify(Path file, int group, BackupListener listener) throws IOException {
+        BackupDetails details = Backup.inspect(file, listener);
+        GroupName name = Optional.ofNullable(details.cluster())
+                .flatMap(GroupName::parse)
+                .filter(found -> found.group() == group)
+                .orElseThrow(() -> new IOException(file + " holds " + details.cluster() + ", and not group " + group));
+        return new GroupBackup(file, name, details);
+    }
+}

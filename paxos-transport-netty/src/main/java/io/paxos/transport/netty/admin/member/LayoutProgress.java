@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin.member;
+
+import io.paxos.GroupLayout;
+import io.paxos.HostLayout;
+import io.paxos.MemberStatus;
+import io.paxos.MembershipStatus;
+import io.paxos.PaxosHost;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.admin.report.LayoutReport;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Judges how far the cluster has come towards a goal. Only the groups that the goal concerns count, so an unrelated
+ * group that is stuck delays nothing.
+ *
+ * @param members the members of group 0 whose admission is complete
+ */
+record LayoutProgress(LayoutReport report, Set<NodeId> members) {
+    private static final int GROUPS_NAMED_MAX = 10;
+
+    static LayoutProgress of(PaxosHost<?> host) {
+        MembershipStatus membership = host.placementNode().status().membership();
+        Set<NodeId> members = membership.complete()
+                ? membership.members().stream().map(MemberStatus::node).collect(Collectors.toSet())
+                : Set.of();
+        return new LayoutProgress(LayoutReport.of(host), members);
+    }
+
+    /** Returns {@code group 1} or {@code groups 1, 2, 3}. */
+    static String name(Collection<Integer> groups) {
+        String named =
+                groups.stream().limit(GROUPS_NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "));
+        int more = groups.size() - GROUPS_NAMED_MAX;
+        return (groups.size() == 1 ? "group " : "groups ") + named + (more > 0 ? " and " + more + " more" : "");
+    }
+
+    /** @param option the option with which an empty host must start */
+    MemberReply ofServing(NodeId node, String option) {
+        HostLayout host = report.host(node).orElse(null);
+        if (host == null || host.state() == HostLayout.State.DRAINING) {
+            return cancelled();
+        }
+        if (report.unreachable().contains(node)) {
+            return MemberReply.pending(node + " is unreachable; check its address, and start it with " + option);
+        }
+        List<GroupLayout> own = groupsWhere(group -> group.target().contains(node));
+        List<GroupLayout> lost =
+                own.stream().filter(group -> group.lostVotes().contains(node)).toList();
+        if (host.state() == HostLayout.State.REPLACING) {
+            return obstacleOf(lost)
+                    .orElse(MemberReply.pending(
+                            node + " gets its votes" + (lost.isEmpty() ? "" : " in " + nameAll(lost))));
+        }
+        if (!lost.isEmpty()) {
+            return MemberReply.blocked(node + " has lost its vote in " + nameAll(lost) + "; run host replace " + node);
+        }
+        List<GroupLayout> running = own.stream()
+                .filter(group -> group.state() != GroupLayout.State.STOPPED)
+                .toList();
+        return waitFor(running)
+                .orElse(
+                        members.contains(node)
+                                ? MemberReply.done(node + " votes in " + running.size() + " of "
+                                        + report.groups().size() + " groups")
+                                : MemberReply.pending(node + " joins group 0, which stores the placement"));
+    }
+
+    MemberReply ofLeaving(NodeId node) {
+        HostLayout host = report.host(node).orElse(null);
+        if (host == null) {
+            return MemberReply.done(
+                    node + " is no host of this cluster. If it was one, stop it and delete its directory");
+        }
+        if (host.state() != HostLayout.State.DRAINING) {
+            return cancelled();
+        }
+        return waitFor(groupsWhere(group -> group.replicas().contains(node)))
+                .orElse(MemberReply.pending(node + " leaves group 0, which stores the placement"));
+    }
+
+    MemberReply ofPinned(int number, List<NodeId> hosts) {
+        GroupLayout group = report.group(number).orElse(null);
+        if (group == null || !group.isPinned() || !group.target().equals(hosts)) {
+            return cancelled();
+        }
+        NodeId first = hosts.get(0);
+        return waitFor(List.of(group))
+                .orElse(
+                        report.leaderOf(group).equals(Optional.of(first))
+                                ? MemberReply.done(
+                                        "group " + number + " is pinned to " + hosts + ", and " + first + " leads it")
+                                : MemberReply.pending(first + " takes the lead of group " + number
+                                        + " once it is up to date, and has been reachable for a while"));
+    }
+
+    MemberReply ofUnpinned(int number) {
+        GroupLayout group = report.group(number).orElse(null);
+        if (group == null || group.isPinned()) {
+            return cancelled();
+        }
+        return waitFor(List.of(group))
+                .orElse(MemberReply.done("group " + number + " is not pinned, and runs on " + group.voters()));
+    }
+
+    /** Returns why one of these groups lacks its hosts or a leader, or empty. */
+    Optional<MemberReply> waitForService(Set<Integer> numbers) {
+        List<GroupLayout> groups = groupsWhere(group -> numbers.contains(group.number()));
+        List<GroupLayout> leaderless = groups.stream()
+                .filter(group -> report.leaderOf(group).isEmpty())
+                .toList();
+        return waitFor(groups)
+                .or(() -> leaderless.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(MemberReply.pending("no leader yet in " + nameAll(leaderless))));
+    }
+
+    /** Returns why one of these groups does not run on its target, or empty. */
+    private Optional<MemberReply> waitFor(List<GroupLayout> groups) {
+        List<GroupLayout> open = groups.stream()
+                .filter(group -> group.state() != GroupLayout.State.RUNNING)
+                .toList();
+        if (open.isEmpty()) {
+            return Optional.empty();
+        }
+        List<NodeId> silent = open.stream()
+                .flatMap(group -> group.target().stream())
+                .filter(report.unreachable()::contains)
+                .distinct()
+                .sorted()
+                .toList();
+        MemberReply moving = MemberReply.pending(nameAll(open) + (open.size() == 1 ? " is" : " are") + " moving"
+                + (silent.isEmpty() ? "" : ", but " + silent + " cannot be reached; start them, or run host drain"));
+        return obstacleOf(open).or(() -> Optional.of(moving));
+    }
+
+    /** Returns why one of these groups cannot change its voters, or empty. */
+    private Optional<MemberReply> obstacleOf(List<GroupLayout> groups) {
+        List<GroupLayout> stopped = groups.stream()
+                .filter(group -> group.state() == GroupLayout.State.STOPPED)
+                .toList();
+        if (!stopped.isEmpty()) {
+            return Optional.of(MemberReply.blocked("stopped: " + nameAll(stopped) + "; run group restore"));
+        }
+        List<GroupLayout> stuck = groups.stream()
+                .filter(group -> !group.voters().isEmpty() && !report.hasMajority(group))
+                .toList();
+        return stuck.isEmpty()
+                ? Optional.empty()
+                : Optional.of(MemberReply.blocked(
+                        "no majority in " + nameAll(stuck) + "; start the missing voters, or run group restore"));
+    }
+
+    private List<GroupLayout> groupsWhere(Predicate<GroupLayout> condition) {
+        return report.groups().stream().filter(condition).toList();
+    }
+
+    private static String nameAll(List<GroupLayout> groups) {
+        return name(groups.stream().map(GroupLayout::number).toList());
+    }
+
+    private static MemberReply cancelled() {
+        return MemberReply.failed("this is not the cluster's goal; another command may have replaced it");
+    }
+}

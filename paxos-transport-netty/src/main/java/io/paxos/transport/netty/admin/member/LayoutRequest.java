@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin.member;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paxos.model.NodeId;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command that changes hosts or groups. Servers and the command line use this parser.
+ *
+ * <pre>
+ * HOST ADD id address [ZONE zone]      GROUP MOVE number id,id,id
+ * HOST DRAIN id [FORCE]                GROUP UNPIN number
+ * HOST REPLACE id                      GROUP RESTORE number|ALL path
+ * HOST REPLACE id id address [ZONE z]  GROUP SNAPSHOT number [STALE]
+ * </pre>
+ *
+ * <p>{@code WAIT millis} may follow, and {@code CHECK}, which only reports the progress of an earlier request.
+ */
+public final class LayoutRequest {
+    private static final int GROUP_MAX = 1_000_000;
+    private static final Pattern ZONE = Pattern.compile("[!-~]{1,64}");
+
+    private final LayoutGoal goal;
+    private boolean isCheck;
+    private @Nullable Duration timeout;
+
+    private LayoutRequest(LayoutGoal goal) {
+        this.goal = goal;
+    }
+
+    /**
+     * Parses the arguments of {@code HOST}.
+     *
+     * @throws IllegalArgumentException with a message that names the invalid word
+     */
+    public static LayoutRequest parseHost(List<String> arguments) {
+        RequestWords words = new RequestWords(arguments);
+        String name = words.next("a subcommand");
+        LayoutGoal goal =
+                switch (name.toUpperCase(Locale.ROOT)) {
+                    case "ADD" -> parseNewHost(words);
+                    case "DRAIN" -> new LayoutGoal.DrainHost(words.nextNode(), words.accept("FORCE"));
+                    case "REPLACE" -> parseReplace(words);
+                    default ->
+                        throw new IllegalArgumentException("'" + name + "' is none of LIST, ADD, DRAIN, REPLACE");
+                };
+        return withOptions(goal, words);
+    }
+
+    /** Like {@link #parseHost}, for {@code GROUP}. */
+    public static LayoutRequest parseGroup(List<String> arguments) {
+        RequestWords words = new RequestWords(arguments);
+        String name = words.next("a subcommand");
+        LayoutGoal goal =
+                switch (name.toUpperCase(Locale.ROOT)) {
+                    case "MOVE" ->
+                        new LayoutGoal.MoveGroup(parseNumber(words), parseHosts(words.next("the list of hosts")));
+                    case "UNPIN" -> new LayoutGoal.UnpinGroup(parseNumber(words));
+                    case "RESTORE" ->
+                        new LayoutGoal.RestoreGroups(
+                                words.accept("ALL") ? OptionalInt.empty() : OptionalInt.of(parseNumber(words)),
+                                parsePath(words.next("the path")));
+                    case "SNAPSHOT" -> new LayoutGoal.SnapshotGroup(parseNumber(words), words.accept("STALE"));
+                    default ->
+                        throw new IllegalArgumentException(
+                                "'" + name + "' is none of LIST, MOVE, UNPIN, RESTORE, SNAPSHOT");
+                };
+        return withOptions(goal, words);
+    }
+
+    /** Returns a path or a zone as one word. Spaces, quotes and other signs are percent-encoded, as in a URL. */
+    public static String encode(String text) {
+        return URLEncoder.encode(text, UTF_8).replace("+", "%20").replace("%2F", "/");
+    }
+
+    private static String decode(String word) {
+        try {
+            return URLDecoder.decode(word.replace("+", "%2B"), UTF_8);
+        } catch (IllegalArgumentException malformed) {
+            throw new IllegalArgumentException("'" + word + "' has an invalid escape; write % as %25", malformed);
+        }
+    }
+
+    private static LayoutRequest withOptions(LayoutGoal goal, RequestWords words) {
+        LayoutRequest request = new LayoutRequest(goal);
+        while (words.hasNext()) {
+            if (words.accept("WAIT")) {
+                request.timeout = words.nextWait();
+            } else if (words.accept("CHECK")) {
+                request.isCheck = true;
+            } else {
+                throw new IllegalArgumentException("'" + words.next("an option") + "' is none of WAIT, CHECK");
+            }
+        }
+        return request;
+    }
+
+    private static LayoutGoal.AddHost parseNewHost(RequestWords words) {
+        NodeId node = words.nextNode();
+        String address = words.nextAddress(node);
+        if (!words.accept("ZONE")) {
+            return new LayoutGoal.AddHost(node, address, "");
+        }
+        String zone = decode(words.next("the zone"));
+        if (!ZONE.matcher(zone).matches()) {
+            throw new IllegalArgumentException("zone: use 1 to 64 printable ASCII characters, without spaces");
+        }
+        return new LayoutGoal.AddHost(node, address, zone);
+    }
+
+    private static LayoutGoal parseReplace(RequestWords words) {
+        NodeId node = words.nextNode();
+        if (!words.hasArgumentBefore("WAIT|CHECK")) {
+            return new LayoutGoal.ReturnVotes(node);
+        }
+        LayoutGoal.AddHost successor = parseNewHost(words);
+        if (successor.node().equals(node)) {
+            throw new IllegalArgumentException(
+                    node + " cannot succeed itself; name it once, and change its address with host add");
+        }
+        return new LayoutGoal.ReplaceHost(node, successor);
+    }
+
+    private static int parseNumber(RequestWords words) {
+        return (int) words.nextNumber("the group", GROUP_MAX);
+    }
+
+    private static List<NodeId> parseHosts(String list) {
+        return Stream.of(list.split(",", -1)).map(NodeId::parse).toList();
+    }
+
+    private static Path parsePath(String word) {
+        Path path = Path.of(decode(word));
+        if (!path.isAbsolute()) {
+            throw new IllegalArgumentException("'" + word + "' is not an absolute path");
+        }
+        return path;
+    }
+
+    /** Returns false if the request only takes a snapshot, as {@code BGSAVE} does. */
+    public boolean changesCluster() {
+        return !(goal instanceof LayoutGoal.SnapshotGroup);
+    }
+
+    /** Returns whether a second execution is harmless. A second restore would discard the writes since the first. */
+    public boolean isRepeatable() {
+        return !(goal instanceof LayoutGoal.RestoreGroups);
+    }
+
+    LayoutGoal goal() {
+        return goal;
+    }
+
+    boolean isCheck() {
+        return isCheck;
+    }
+
+    Duration timeoutOr(Duration fallback) {
+        return timeout == null ? fallback : timeout;
+    }
+}

@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin.member;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.paxos.BackupListener;
+import io.paxos.GroupLayout;
+import io.paxos.PaxosException;
+import io.paxos.PaxosHost;
+import io.paxos.RestoreReport;
+import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs one restore at a time on its own thread, so that it outlasts its client. Thread-safe. */
+final class RestoreJobs {
+    private static final Logger LOG = LoggerFactory.getLogger(LayoutService.class);
+
+    /** Bounds each wait for the other hosts. */
+    private static final Duration HOSTS_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final int NOTES_MAX = 8;
+
+    private final PaxosHost<?> host;
+    private @Nullable RestoreJob last;
+
+    RestoreJobs(PaxosHost<?> host) {
+        this.host = host;
+    }
+
+    /** Starts a restore, or follows the same one if it is in progress. Returns the source of its replies. */
+    synchronized Supplier<MemberReply> start(LayoutGoal.RestoreGroups goal) {
+        RestoreJob known = last;
+        if (known != null && known.outcome == null) {
+            return known.goal.equals(goal)
+                    ? known::progress
+                    : () -> MemberReply.invalid(
+                            host.node() + " runs another restore; wait for it, or use another host");
+        }
+        RestoreJob job = new RestoreJob(goal);
+        new DefaultThreadFactory("paxos-restore", true).newThread(job::run).start();
+        last = job;
+        return job::progress;
+    }
+
+    synchronized Supplier<MemberReply> find(LayoutGoal.RestoreGroups goal) {
+        return last != null && last.goal.equals(goal)
+                ? last::progress
+                : () -> MemberReply.of(
+                        MemberReply.Kind.OPEN,
+                        "UNKNOWN " + host.node() + " knows no such restore; it may have restarted");
+    }
+
+    private final class RestoreJob implements BackupListener {
+        final LayoutGoal.RestoreGroups goal;
+        volatile @Nullable MemberReply outcome;
+
+        private final Set<Integer> restored = new ConcurrentSkipListSet<>();
+        private final Set<String> notes = new LinkedHashSet<>();
+        private volatile int group;
+        private volatile String reading = "";
+
+        RestoreJob(LayoutGoal.RestoreGroups goal) {
+            this.goal = goal;
+        }
+
+        void run() {
+            MemberReply result = MemberReply.failed("the restore ended with an error; see the log of " + host.node());
+            try {
+                result = restore();
+            } catch (IllegalArgumentException invalid) {
+                result = restored.isEmpty()
+                        ? MemberReply.invalid(String.valueOf(invalid.getMessage()))
+                        : failure(invalid);
+            } catch (IOException | InterruptedException | PaxosException | IllegalStateException failed) {
+                result = failure(failed);
+            } finally {
+                outcome = result;
+                LOG.info("{}: {}: {}", host.node(), goal, result.text());
+            }
+        }
+
+        private MemberReply failure(Exception failed) {
+            // The message of a file system exception may be only a path.
+            String reason = failed instanceof FileSystemException ? failed.toString() : failed.getMessage();
+            return MemberReply.failed((restored.isEmpty() ? "" : "restored " + LayoutProgress.name(restored) + ", but ")
+                    + (group == 0 ? "" : "group " + group + ": ")
+                    + reason);
+        }
+
+        private MemberReply restore() throws IOException, InterruptedException {
+            if (Files.notExists(goal.source())) {
+                return MemberReply.invalid(goal.source() + " does not exist on " + host.node() + ", which reads it");
+            }
+            RestoreSource source = new RestoreSource(goal.source());
+            if (goal.group().isEmpty()) {
+                return restoreAll(source);
+            }
+            RestoreReport report = restoreOne(goal.group().getAsInt(), source);
+            return done("group " + group + " is restored. Commands after slot " + report.lastSlot() + " are lost");
+        }
+
+        /** Leaves running groups alone, so that a second attempt continues the first. */
+        private MemberReply restoreAll(RestoreSource source) throws IOException, InterruptedException {
+            if (stoppedGroups().isEmpty()) {
+                return MemberReply.invalid(
+                        "no group is stopped; name one group, or start a new cluster with --restoring");
+            }
+            if (source.groups().isEmpty()) {
+                return MemberReply.invalid(goal.source() + " is no directory with backups of groups");
+            }
+            List<Integer> unknown = new ArrayList<>();
+            for (int number : source.groups()) {
+                GroupLayout known = host.layout().group(number).orElse(null);
+                if (known == null) {
+                    unknown.add(number);
+                } else if (known.state() == GroupLayout.State.STOPPED) {
+                    var unused = restoreOne(number, source);
+                }
+            }
+            String summary = "restored " + (restored.isEmpty() ? "no group" : LayoutProgress.name(restored));
+            List<Integer> lacking = stoppedGroups();
+            if (!lacking.isEmpty()) {
+                return MemberReply.failed(
+                        summary + ", but " + goal.source() + " lacks " + LayoutProgress.name(lacking));
+            }
+            return unknown.isEmpty()
+                    ? done(summary)
+                    : MemberReply.failed(summary + ", but this cluster lacks " + LayoutProgress.name(unknown)
+                            + "; call createGroup and restore each");
+        }
+
+        private List<Integer> stoppedGroups() {
+            return host.layout().groups().stream()
+                    .filter(known -> known.state() == GroupLayout.State.STOPPED)
+                    .map(GroupLayout::number)
+                    .toList();
+        }
+
+        private RestoreReport restoreOne(int number, RestoreSource source) throws IOException, InterruptedException {
+            group = number;
+            reading = "";
+            RestoreReport report = host.restoreGroup(number, source.pathOf(number, this), this, HOSTS_TIMEOUT);
+            restored.add(number);
+            if (report.uncertainSlots() > 0) {
+                warning("the slots after " + report.certainSlot() + " come from votes. They may hold commands that were"
+                        + " never acknowledged, and lack acknowledged ones");
+            }
+            return report;
+        }
+
+        private MemberReply done(String summary) {
+            String shown = notes.stream()
+                    .limit(NOTES_MAX)
+                    .map(note -> ". Warning: " + note)
+                    .collect(Collectors.joining());
+            return MemberReply.done(
+                    summary + shown + (notes.size() > NOTES_MAX ? ". The log has further warnings" : ""));
+        }
+
+        @Override
+        public void progress(long bytesRead, long bytesTotal) {
+            reading = bytesTotal < 1 << 20 ? "" : ": " + (bytesRead >> 20) + " of " + (bytesTotal >> 20) + " MiB read";
+        }
+
+        @Override
+        public void warning(String text) {
+            BackupListener.super.warning("group " + group + ": " + text);
+            notes.add("group " + group + ": " + text);
+        }
+
+        MemberReply progress() {
+            MemberReply result = outcome;
+            if (result != null) {
+                return result.kind() == MemberReply.Kind.DONE
+                        ? LayoutProgress.of(host).waitForService(restored).orElse(result)
+                        : result;
+            }
+            int current = group;
+            List<NodeId> silent = host.layout().group(current).stream()
+                    .filter(known -> known.state() == GroupLayout.State.STOPPED)
+                    .flatMap(known -> known.replicas().stream())
+                    .filter(node -> !host.isReachable(node))
+                    .toList();
+            if (!silent.isEmpty()) {
+                return MemberReply.pending(silent + " must stop their replicas of group " + current
+                        + ", but cannot be reached; start them, or run host drain --force");
+            }
+            return MemberReply.pending(
+                    host.node() + (current == 0 ? " opens the source" : " restores group " + current + reading));
+        }
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin.member;
+
+import io.paxos.BackupListener;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the data of a group in a backup, a collection of backups, a replica's directory or a host's directory. */
+final class RestoreSource {
+    private static final Pattern REPLICA = Pattern.compile("([1-9]\\d{0,6})-\\d+(\\.kept)?");
+
+    private final Path path;
+    private final boolean isCollection;
+
+    /** Empty if the path holds one log. */
+    private final SortedMap<Integer, List<Path>> candidates = new TreeMap<>();
+
+    RestoreSource(Path path) throws IOException {
+        this.path = path;
+        this.isCollection = Files.isDirectory(path) && !Files.exists(path.resolve("identity"));
+        if (isCollection) {
+            candidates.putAll(BackupCollection.in(path).files());
+        } else if (Files.isDirectory(path.resolve("groups"))) {
+            for (Path replica : BackupCollection.entriesOf(path.resolve("groups"))) {
+                Matcher name = REPLICA.matcher(String.valueOf(replica.getFileName()));
+                if (name.matches()) {
+                    candidates
+                            .computeIfAbsent(Integer.valueOf(name.group(1)), group -> new ArrayList<>())
+                            .add(replica);
+                }
+            }
+        }
+    }
+
+    /** Returns the groups of a collection or a host's directory. */
+    Set<Integer> groups() {
+        return candidates.keySet();
+    }
+
+    /** Returns the argument for {@link PaxosHost#restoreGroup}. */
+    Path pathOf(int group, BackupListener listener) throws IOException {
+        if (isCollection) {
+            return new BackupCollection(candidates).newestOf(group, listener).file();
+        }
+        if (candidates.isEmpty()) {
+            return path;
+        }
+        List<Path> replicas = candidates.getOrDefault(group, List.of());
+        if (replicas.size() != 1) {
+            throw new IOException(path
+                    + (replicas.isEmpty()
+                            ? " holds no replica of group " + group
+                            : " holds several replicas of group " + group + "; name one of " + replicas));
+        }
+        return replicas.get(0);
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.GroupLayout;
+import io.paxos.HostLayout;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.admin.report.LayoutReport;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class LayoutProgressTest {
+    private static final NodeId N4 = new NodeId(4);
+
+    private static List<NodeId> nodes(int... numbers) {
+        return Arrays.stream(numbers).mapToObj(NodeId::new).toList();
+    }
+
+    /** One pinned group, which n1 leads. */
+    private static LayoutProgress layout(HostLayout.State ofN4, List<NodeId> voters, List<NodeId> target, int... down) {
+        List<HostLayout> hosts = nodes(1, 2, 3, 4).stream()
+                .map(node ->
+                        new HostLayout(node, "", node.equals(N4) ? ofN4 : HostLayout.State.SERVING, true, Map.of()))
+                .toList();
+        GroupLayout group = new GroupLayout(
+                7,
+                0,
+                0,
+                Set.copyOf(voters).equals(Set.copyOf(target)) ? GroupLayout.State.RUNNING : GroupLayout.State.MOVING,
+                FoundingId.NONE,
+                voters,
+                Stream.concat(voters.stream(), target.stream()).distinct().toList(),
+                List.of(),
+                target,
+                Optional.of(new NodeId(1)),
+                true);
+        LayoutReport report =
+                new LayoutReport(new NodeId(1), 5, hosts, List.of(group), Set.copyOf(nodes(down)), Map.of(), List.of());
+        return new LayoutProgress(report, Set.copyOf(nodes(1, 2, 3, 4)));
+    }
+
+    @Test
+    void aNewHostIsDoneOnlyWithAllItsVotes() {
+        HostLayout.State serving = HostLayout.State.SERVING;
+        assertEquals(
+                "PENDING n4 is unreachable; check its address, and start it with --join",
+                layout(serving, nodes(1, 2, 3), nodes(1, 2, 4), 4)
+                        .ofServing(N4, "--join")
+                        .text());
+        assertEquals(
+                "PENDING group 7 is moving",
+                layout(serving, nodes(1, 2, 3), nodes(1, 2, 4))
+                        .ofServing(N4, "")
+                        .text());
+        assertEquals(
+                MemberReply.done("n4 votes in 1 of 1 groups"),
+                layout(serving, nodes(1, 2, 4), nodes(1, 2, 4)).ofServing(N4, ""));
+    }
+
+    @Test
+    void aDrainWithoutAMajorityCallsForTheOperator() {
+        assertEquals(
+                "BLOCKED no majority in group 7; start the missing voters, or run group restore",
+                layout(HostLayout.State.DRAINING, nodes(1, 2, 4), nodes(1, 2, 3), 2, 4)
+                        .ofLeaving(N4)
+                        .text());
+    }
+
+    @Test
+    void aMoveWaitsForItsLeader() {
+        LayoutProgress layout = layout(HostLayout.State.SERVING, nodes(1, 2, 4), nodes(4, 1, 2));
+        assertTrue(layout.ofPinned(7, nodes(4, 1, 2)).text().startsWith("PENDING n4 takes the lead of group 7"));
+    }
+
+    @Test
+    void aGoalThatAnotherCommandHasReplacedIsNeverDone() {
+        LayoutProgress serving = layout(HostLayout.State.SERVING, nodes(1, 2, 3), nodes(1, 2, 3));
+        LayoutProgress draining = layout(HostLayout.State.DRAINING, nodes(1, 2, 3), nodes(1, 2, 3));
+        for (MemberReply reply : List.of(
+                serving.ofLeaving(N4),
+                serving.ofPinned(7, nodes(1, 2, 4)),
+                serving.ofUnpinned(7),
+                draining.ofServing(N4, ""))) {
+            assertEquals(
+                    MemberReply.failed("this is not the cluster's goal; another command may have replaced it"), reply);
+        }
+    }
+}
