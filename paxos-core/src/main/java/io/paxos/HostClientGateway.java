@@ -2,24 +2,12 @@
 package io.paxos;
 
 import io.paxos.apply.NodeAddress;
-import io.paxos.model.ClusterId;
-import io.paxos.model.NodeId;
 import io.paxos.runtime.WildcardHosts;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Implements the {@link HostGateway} of a host. */
 record HostClientGateway(PaxosHost<?> host) implements HostGateway {
-    @Override
-    public ClusterId cluster() {
-        return host.cluster();
-    }
-
-    @Override
-    public NodeId node() {
-        return host.node();
-    }
-
     @Override
     public Optional<ClientGateway> group(int number) {
         return host.group(number).map(group -> group.node().clients());

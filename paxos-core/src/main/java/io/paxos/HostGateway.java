@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.model.ClusterId;
-import io.paxos.model.NodeId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,10 +8,6 @@ import java.util.concurrent.CompletableFuture;
 public interface HostGateway {
     /** The service under which {@link HostLayout#addresses} lists a host's endpoint for {@code PaxosClient}. */
     String CLIENT_SERVICE = "client";
-
-    ClusterId cluster();
-
-    NodeId node();
 
     /** Returns the gateway of the group's running replica, or empty. Each start of a replica has its own. */
     Optional<ClientGateway> group(int number);

@@ -33,10 +33,9 @@ final class CallRefuser {
         }
     }
 
+    /** Fails a call whose deadline has passed. A watch has none. */
     void refuseAsLate(RoutedCall call, String text) {
-        if (!(call.request() instanceof QueryWatch)) {
-            refuse(call, Outcome.Reason.NO_LEADER, text, answer(ReadStatus.NO_LEADER, text));
-        }
+        refuse(call, Outcome.Reason.NO_LEADER, text, answer(ReadStatus.NO_LEADER, text));
     }
 
     /** Fails a call that no repetition would help. */

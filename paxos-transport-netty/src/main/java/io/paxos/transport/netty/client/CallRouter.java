@@ -200,7 +200,11 @@ final class CallRouter {
 
     private boolean refuseIfOver(RoutedCall call, long nowMillis) {
         boolean isOver = call.isOver(nowMillis);
-        if (isOver) {
+        if (isOver && call.request() instanceof QueryWatch closed) {
+            // The watch may have begun before another cluster took over.
+            root.offer(closed);
+            groups.values().forEach(group -> group.log().offer(closed));
+        } else if (isOver) {
             String problem = routes.table() != null
                     ? "group " + groupOf(call.target()) + " is unknown, and group 0 did not confirm that in time: "
                     : hasGroups() ? "the cluster has not planned its groups: " : "no node could be reached in time: ";

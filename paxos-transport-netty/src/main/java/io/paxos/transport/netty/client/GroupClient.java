@@ -19,9 +19,13 @@ import org.slf4j.LoggerFactory;
 final class GroupClient {
     private static final Logger LOG = LoggerFactory.getLogger(GroupClient.class);
 
+    /** For this long, a client expects a new group to start at any moment, and reloads the routes more often. */
+    private static final int START_MILLIS = 2_000;
+
     private final ClientSettings settings;
     private final HostConnections hosts;
     private final Runnable reloadRoutes;
+    private final long createdMillis;
 
     /** One link for each host that has been a voter. */
     private final List<ReplicaLink> links = new ArrayList<>();
@@ -45,6 +49,7 @@ final class GroupClient {
         this.settings = settings;
         this.hosts = hosts;
         this.reloadRoutes = reloadRoutes;
+        this.createdMillis = settings.nowMillis();
         this.log = new LogClient(settings, links, limiter, completer, this::describe);
         follow(route);
     }
@@ -127,6 +132,9 @@ final class GroupClient {
 
     void flush(Denials denials, long nowMillis) {
         isChanged = false;
+        if (founding.isNone() && nowMillis - createdMillis < START_MILLIS) {
+            reloadRoutes.run();
+        }
         for (int index = 0; index < links.size(); index++) {
             links.get(index).join(founding, nowMillis);
         }

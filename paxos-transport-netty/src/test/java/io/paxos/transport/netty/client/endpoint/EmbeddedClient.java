@@ -44,7 +44,7 @@ final class EmbeddedClient implements AutoCloseable {
         List<ClientMessage> said = received();
         boolean getsFounding = versionMax >= ClientCodec.VERSION_WITH_FOUNDING
                 && !endpoint.gateway().founding().isNone();
-        assertEquals(getsFounding ? 2 : 1, said.size(), said::toString);
+        assertEquals(1 + (getsFounding ? 1 : 0) + (endpoint.hasGroups() ? 1 : 0), said.size(), said::toString);
         welcome = assertInstanceOf(ClientMessage.Welcome.class, said.get(said.size() - 1));
     }
 
