@@ -6,6 +6,7 @@ import static io.paxos.transport.netty.client.SocketHosts.answer;
 import static io.paxos.transport.netty.client.SocketHosts.bytesOf;
 import static io.paxos.transport.netty.client.SocketHosts.numberOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +46,9 @@ final class CountingClient implements AutoCloseable {
     void awaitProgress() {
         long goal = rounds.get() + 2;
         until("the groups answer", () -> rounds.get() >= goal || ended.isDone());
-        ended.getNow(null);
+        if (ended.isDone()) {
+            fail("the counting has ended"); // close() reports the cause
+        }
     }
 
     @Override

@@ -18,15 +18,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
-import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionOpening;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Group;
 import io.paxos.transport.netty.client.wire.ClientMessage.Join;
-import io.paxos.transport.netty.client.wire.ClientMessage.Joined;
 import io.paxos.transport.netty.client.wire.ClientMessage.NotHosted;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
@@ -35,9 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -230,45 +225,6 @@ class GroupClientTest {
         }
         assertTrue(blocked.stream().noneMatch(CompletableFuture::isDone));
         client.close(Duration.ZERO);
-    }
-
-    @Test
-    void resultNeverReachesTheSessionOfAnotherGroup() throws IOException {
-        List<Integer> groups = List.of(newGroup(), newGroup());
-        SessionId session = new SessionId(0, 77); // the same id in both groups
-        try (WireClient wire = connectWire()) {
-            Map<Integer, Long> timeByGroup = new HashMap<>();
-            for (int group : groups) {
-                until("n1 knows a leader", () -> hosts.host(1)
-                        .group(group)
-                        .filter(replica -> replica.node().status().isReady())
-                        .isPresent());
-                wire.send(new Group(group), new Join(foundingOf(group)), new ClientMessage.Attach(session, 1));
-                wire.expect(group, Joined.class);
-                timeByGroup.put(
-                        group, wire.expect(group, ClientMessage.Attached.class).agreedTimeMillis());
-            }
-            for (int group : groups) {
-                byte[] opening = new SessionOpening(1, 2, 60_000, timeByGroup.get(group) + 60_000).encode();
-                wire.send(new Group(group), submit(Command.Kind.SESSION_OPEN, session, 1, opening));
-                wire.expect(group, ClientMessage.Results.class);
-            }
-            for (int sequence = 2; sequence < 20; sequence++) {
-                ClientMessage submit = submit(Command.Kind.COMMAND, session, sequence, ONE);
-                wire.send(new Group(groups.get(0)), submit, new Group(groups.get(1)), submit);
-                for (int i = 0; i < groups.size(); i++) {
-                    byte[] result = wire.expect(ClientMessage.Results.class)
-                            .results()
-                            .get(0)
-                            .result();
-                    assertEquals(answer(wire.group(), sequence - 1), numberOf(result));
-                }
-            }
-        }
-    }
-
-    private static ClientMessage submit(Command.Kind kind, SessionId session, long sequence, byte[] payload) {
-        return new ClientMessage.Submit(List.of(new Command(kind, session, 1, sequence, sequence, payload)));
     }
 
     @Test

@@ -63,9 +63,4 @@ final class WireClient implements AutoCloseable {
         assertEquals(expectedGroup, group);
         return message;
     }
-
-    /** Returns the group of the last received message. */
-    int group() {
-        return group;
-    }
 }

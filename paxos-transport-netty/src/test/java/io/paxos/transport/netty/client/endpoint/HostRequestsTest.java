@@ -15,6 +15,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Group;
@@ -28,11 +29,10 @@ import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -62,7 +62,7 @@ class HostRequestsTest {
         private final FoundingId founding;
         private final List<Command> accepted = new ArrayList<>();
         private final List<ReadReceiver> reads = new ArrayList<>();
-        private final Set<SessionId> attached = new HashSet<>();
+        private final Map<SessionId, SessionReceiver> attached = new HashMap<>();
         private Runnable atEnd = () -> {};
         private boolean isOverloaded;
 
@@ -77,7 +77,7 @@ class HostRequestsTest {
 
         @Override
         public void attach(SessionId session, long boot, SessionReceiver receiver) {
-            attached.add(session);
+            attached.put(session, receiver);
         }
 
         @Override
@@ -170,6 +170,27 @@ class HostRequestsTest {
     }
 
     @Test
+    void resultNeverReachesTheSessionOfAnotherGroup() {
+        List<ClientMessage> expected = new ArrayList<>();
+        for (int sequence = 2; sequence < 6; sequence++) {
+            int group = 1 + sequence % 2; // both groups have a session with the same id
+            send(3 - group, submit(sequence));
+            List<SessionResult> results =
+                    List.of(new SessionResult(sequence, SessionResult.Status.RESULT_GONE, null, new byte[0]));
+            replicas.get(group).attached.get(SESSION).results(results);
+            expected.addAll(List.of(new Group(group), new ClientMessage.Results(SESSION, results)));
+        }
+        assertEquals(frames(expected), frames(client.received()));
+    }
+
+    private static List<String> frames(List<ClientMessage> messages) {
+        return messages.stream()
+                .map(ClientCodec::encode)
+                .map(HexFormat.of()::formatHex)
+                .toList();
+    }
+
+    @Test
     void overloadedReplicaRefusesItsCommandsAndTheOthersContinue() {
         replicas.get(1).isOverloaded = true;
         send(1, submit(2));
@@ -205,12 +226,12 @@ class HostRequestsTest {
         Replica old = replicas.put(1, new Replica(11));
         old.atEnd.run();
         assertEquals(List.of(new Group(1), new NotHosted(old.founding)), client.received());
-        assertEquals(Set.of(), old.attached);
+        assertEquals(Map.of(), old.attached);
 
         send(1, new ClientMessage.Attach(SESSION, 1), submit(2), new Join(old.founding), submit(2));
 
         assertEquals(List.of(new NotHosted(old.founding)), client.received());
-        assertEquals(Set.of(), replicas.get(1).attached);
+        assertEquals(Map.of(), replicas.get(1).attached);
         assertEquals(List.of(), replicas.get(1).accepted);
         assertEquals(List.of(), old.accepted);
     }
@@ -246,7 +267,7 @@ class HostRequestsTest {
     @Test
     void closedConnectionLeavesAllGroups() {
         client.close();
-        replicas.values().forEach(replica -> assertEquals(Set.of(), replica.attached));
+        replicas.values().forEach(replica -> assertEquals(Map.of(), replica.attached));
     }
 
     @Test
