@@ -24,6 +24,7 @@ import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.tls.SampleCa;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,6 +124,52 @@ class MovingGroupsTest {
     }
 
     @Test
+    @Tag("thorough")
+    void keysFollowAClusterThatIsFoundedAgainWithOtherGroups() throws Exception {
+        int port = Ports.free();
+        try (PaxosClient client =
+                PaxosClient.builder().address(LOOPBACK, port).timeout(TIMEOUT).connect()) {
+            PaxosClient key = client.forKey("foo"); // hash slot 12,182
+            String early = String.valueOf(key.executeAndWait(ONE, Duration.ofMillis(100)));
+            assertTrue(early.startsWith("Refused[reason=NO_LEADER, detail=no node could be reached in time: "), early);
+
+            for (int groups : List.of(2, 4, 0)) {
+                try (SocketHosts hosts = new SocketHosts(root.resolve("of" + groups), 1, groups, 1)
+                        .clientPort(port)
+                        .start()) {
+                    until("the client has connected", () -> hosts.endpoint(1).connections() == 1);
+                    String unknown = String.valueOf(client.group(9).executeAndWait(ONE, TIMEOUT));
+                    assertTrue(unknown.contains("group 9 does not exist"), unknown);
+                    if (groups > 0) {
+                        assertEquals(answer(hosts.host(1).groupOf("foo"), 1), increment(key));
+                    } else {
+                        assertEquals(
+                                new Outcome.Refused(
+                                        Outcome.Reason.INVALID, "no group of this cluster owns keys; call group"),
+                                key.executeAndWait(ONE, TIMEOUT));
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void wildcardAddressIsAdvertisedWithTheHostOfTheTransport() throws Exception {
+        try (SocketHosts hosts = new SocketHosts(root, 1, 1, 1).start()) {
+            int port = Ports.free();
+            hosts.host(1).clients().advertiseClientAddress("0.0.0.0:" + port);
+            until("the layout has the address", () -> hosts.host(1)
+                    .layout()
+                    .hosts()
+                    .get(0)
+                    .addresses()
+                    .equals(Map.of(HostGateway.CLIENT_SERVICE, LOOPBACK + ":" + port)));
+        }
+    }
+
+    @Test
+    @Tag("thorough")
     void loginsTlsAndTheSessionLimitCoverAllGroups() throws Exception {
         SampleCa ca = SampleCa.root("clients", 30);
         ca.issue(30, LOOPBACK).write(root.resolve("host.crt"), root.resolve("host.key"));

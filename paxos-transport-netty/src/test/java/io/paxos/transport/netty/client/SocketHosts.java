@@ -56,6 +56,7 @@ final class SocketHosts implements AutoCloseable {
     private final int firstHosts;
     private final int groups;
     private final int replicas;
+    private int clientPort;
     private Consumer<NettyClientEndpointBuilder> endpointSettings = builder -> {};
 
     final class Sum implements StateMachine {
@@ -123,6 +124,12 @@ final class SocketHosts implements AutoCloseable {
         return Arrays.stream(numbers).mapToObj(NodeId::new).toList();
     }
 
+    /** Sets the port of the only host's endpoint. */
+    SocketHosts clientPort(int port) {
+        clientPort = port;
+        return this;
+    }
+
     SocketHosts start() throws IOException {
         return start(builder -> {});
     }
@@ -170,7 +177,7 @@ final class SocketHosts implements AutoCloseable {
     }
 
     private void startEndpoint(int number) throws IOException {
-        NettyClientEndpointBuilder endpoint = NettyClientEndpoint.on(LOOPBACK, 0)
+        NettyClientEndpointBuilder endpoint = NettyClientEndpoint.on(LOOPBACK, clientPort)
                 .gateways(host(number).clients())
                 .logReads(true);
         endpointSettings.accept(endpoint);
