@@ -46,7 +46,7 @@ final class ComparisonRun {
                 comparison.options().withNodes(voters, voters),
                 scheduler.newRandom(),
                 scheduler.independentRandom("config"),
-                new RunOverrides(comparison.quorumsOf(variant), true, true));
+                new RunOverrides(comparison.quorumsOf(variant), true, true, false));
         this.cluster = new SimulatedCluster(scheduler, recorder, config, ComparedLogNode.WORKLOAD::newStateMachine);
         cluster.network().setRegions(comparison.regions());
         Membership membership = new Membership(

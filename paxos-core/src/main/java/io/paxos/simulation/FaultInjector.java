@@ -13,14 +13,21 @@ final class FaultInjector {
     FaultInjector(SimulatedCluster cluster) {
         this.cluster = cluster;
         this.faultScheduler = new FaultScheduler(cluster.scheduler());
-        this.faults = List.of(
-                new EnvironmentFaults(cluster, faultScheduler),
-                new LinkFaults(cluster, faultScheduler),
-                new ProcessFaults(cluster, faultScheduler),
-                new DiskFaults(cluster, faultScheduler),
-                new SnapshotFaults(cluster),
-                new StoreFaults(cluster),
-                new AddressFaults(cluster));
+        // Links, processes and addresses of replicas fail together with their hosts.
+        this.faults = cluster.nodes().get(0).isReplica()
+                ? List.of(
+                        new EnvironmentFaults(cluster, faultScheduler),
+                        new DiskFaults(cluster, faultScheduler),
+                        new SnapshotFaults(cluster),
+                        new StoreFaults(cluster))
+                : List.of(
+                        new EnvironmentFaults(cluster, faultScheduler),
+                        new LinkFaults(cluster, faultScheduler),
+                        new ProcessFaults(cluster, faultScheduler),
+                        new DiskFaults(cluster, faultScheduler),
+                        new SnapshotFaults(cluster),
+                        new StoreFaults(cluster),
+                        new AddressFaults(cluster));
     }
 
     void begin() {

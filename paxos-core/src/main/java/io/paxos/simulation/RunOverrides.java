@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param quorums the quorums of the first membership, or null for random ones
  * @param exactTiming whether the timings of the {@link SimulationOptions} apply as given, without a random factor
  * @param nodeDefaults if true, nodes use the production default limits, and the run has no learners and no leases
+ * @param hosts whether the run has hosts with several groups, instead of one log
  */
-record RunOverrides(@Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults) {
+record RunOverrides(@Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults, boolean hosts) {
 
-    static final RunOverrides NONE = new RunOverrides(null, false, false);
+    static final RunOverrides NONE = new RunOverrides(null, false, false, false);
 }

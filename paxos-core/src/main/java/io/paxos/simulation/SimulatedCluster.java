@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import java.util.function.Predicate;
 import io.paxos.StateMachine;
 import io.paxos.driver.DriverOptions;
 import io.paxos.journal.JournalOptions;
@@ -37,6 +38,8 @@ final class SimulatedCluster {
     private final LossBudget lossBudget = new LossBudget(this);
     private final StoreChecks storeChecks;
     private LogObserver logObserver = LogObserver.NONE;
+    private boolean mayHaveStores = true;
+    private Predicate<SimulatedNode> mayBeLost = node -> true;
 
     /** Creates the nodes and formats their directories, without starting them. */
     SimulatedCluster(
@@ -154,6 +157,31 @@ final class SimulatedCluster {
     }
 
     /** Returns the membership history after all chosen (committed) slots. The nodes may not know that history yet. */
+    /** Like {@link #begin()}, for a group whose hosts format and start the nodes. */
+    void beginOnHosts(Membership founding, HostNetwork hosts, SimulatedNetwork linksOfHosts) {
+        network.runOn(hosts, linksOfHosts);
+        for (SimulatedNode node : nodes) {
+            node.becomeReplica();
+            node.forgetDirectory();
+        }
+        recorder.record(
+                new TraceEvent.RunBegan(nowMicros(), founding, config.electionTimeoutMaxMillis(), config.bounds()));
+    }
+
+    /** Keeps the state of all nodes in memory, as group 0 does. */
+    void forbidStores() {
+        mayHaveStores = false;
+    }
+
+    boolean hasStores() {
+        return mayHaveStores && config.hasStores();
+    }
+
+    /** Limits the faults that destroy a directory to these nodes. */
+    void limitLossesTo(Predicate<SimulatedNode> candidates) {
+        mayBeLost = candidates;
+    }
+
     MembershipHistory history() {
         return recorder.historyAsOf(Long.MAX_VALUE);
     }
@@ -179,7 +207,7 @@ final class SimulatedCluster {
 
     /** Returns whether a fault may damage or destroy the node's directory. */
     boolean canLose(SimulatedNode node) {
-        return !node.isLostPermanently() && !node.hasLostItsVote() && lossBudget.canLose(node);
+        return mayBeLost.test(node) && !node.isLostPermanently() && !node.hasLostItsVote() && lossBudget.canLose(node);
     }
 
     SimulatedNetwork network() {

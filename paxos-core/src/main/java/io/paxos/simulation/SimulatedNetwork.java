@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.host.FrameRouter;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.NodeId;
@@ -60,13 +61,20 @@ final class SimulatedNetwork {
 
         @Override
         public void onArrival() {
-            boolean refused = to.isUp() && !connections.isAccepted(from, to.id(), address);
-            Loss loss = refused ? Loss.CUT : to.receive(frame, bytes);
+            Loss loss = deliver();
             if (loss == null) {
                 recorder.recordDelivered(id, from.self(), to.id(), frame.message());
             } else {
                 onLoss(loss);
             }
+        }
+
+        private @Nullable Loss deliver() {
+            if (hosts != null) {
+                return hosts.deliver(to.id(), FrameRouter.inGroup(hosts.group(), frame), bytes);
+            }
+            boolean refused = to.isUp() && !connections.isAccepted(from, to.id(), address);
+            return refused ? Loss.CUT : to.receive(frame, bytes);
         }
 
         @Override
@@ -84,7 +92,7 @@ final class SimulatedNetwork {
     private final boolean encodes;
     private final AddressBook addresses = new AddressBook();
     private final PeerConnections connections = new PeerConnections(this::isCut);
-    private final int[][] cutCounts;
+    private int[][] cutCounts;
     private final long[][] busySinceMicros;
     private final long[][] busyUntilMicros;
     private final long[][] lastArrivalMicros;
@@ -92,6 +100,8 @@ final class SimulatedNetwork {
     private ByteBuffer buffer = ByteBuffer.allocate(FRAME_BUFFER_BYTES);
     private long lastFrameId;
     private @Nullable Regions regions;
+    private @Nullable HostNetwork hosts;
+    private boolean isMuted;
 
     /** @param encodes whether frames pass through the codec */
     SimulatedNetwork(
@@ -158,6 +168,17 @@ final class SimulatedNetwork {
         regions = placement;
     }
 
+    /** Sends all frames through hosts, whose links are those of the other network. */
+    void runOn(HostNetwork hostNetwork, SimulatedNetwork ofHosts) {
+        hosts = hostNetwork;
+        cutCounts = ofHosts.cutCounts;
+    }
+
+    /** Drops all frames of this network from now on. Networks that share its links are not affected. */
+    void mute() {
+        isMuted = true;
+    }
+
     AddressBook addresses() {
         return addresses;
     }
@@ -168,6 +189,9 @@ final class SimulatedNetwork {
 
     /** Returns whether the peer is running, and the sender can connect to it unless the link is cut. */
     boolean reaches(SimulatedTransport sender, NodeId peer) {
+        if (hosts != null) {
+            return hosts.connects(sender.self(), peer);
+        }
         String address = addresses.addressOf(peer);
         return sender.connectsTo(peer, address) && connections.isAccepted(sender, peer, address);
     }
@@ -205,7 +229,7 @@ final class SimulatedNetwork {
         long id = ++lastFrameId;
         recorder.recordSent(id, from.self(), receiver, carried.message(), bytes);
         TracedFrame traced = new TracedFrame(id, from, to, carried, bytes);
-        if (from.connectsTo(receiver, traced.address)) {
+        if (hosts == null ? from.connectsTo(receiver, traced.address) : hosts.connects(from.self(), receiver)) {
             carry(nodes.get(from.self().number() - 1), to, bytes, traced);
         } else {
             traced.onLoss(Loss.CUT);
@@ -215,7 +239,7 @@ final class SimulatedNetwork {
     /** Sends any payload, subject to the current cuts and conditions. */
     void carry(SimulatedNode from, SimulatedNode to, int bytes, Payload payload) {
         Packet packet = new Packet(from, to, bytes, payload);
-        if (cutCounts[from.index()][to.index()] > 0) {
+        if (isMuted || cutCounts[from.index()][to.index()] > 0) {
             packet.payload.onLoss(Loss.CUT);
             return;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import java.util.function.Consumer;
 import io.paxos.apply.ReadTask;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmittedCommand;
@@ -36,7 +37,7 @@ final class SimulatedNode {
 
     private final NodeId id;
     private Incarnation incarnation;
-    private final SimulatedDisk disk;
+    private SimulatedDisk disk;
     private final SimulatedClock clock;
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
@@ -58,6 +59,11 @@ final class SimulatedNode {
 
     private boolean wantsStore;
     private boolean hasStore;
+
+    /** The nodes that a replica of a host asks. Null for any other node. */
+    private @Nullable FoundingPlan contacts;
+
+    private Consumer<Boolean> endListener = powerLost -> {};
 
     SimulatedNode(NodeId id, SimulatedCluster cluster, SimulatedClock clock, SplittableRandom random) {
         this.id = id;
@@ -109,6 +115,9 @@ final class SimulatedNode {
      * the latest members, and any other node the initial ones.
      */
     FoundingPlan plan() {
+        if (contacts != null) {
+            return contacts;
+        }
         return joining ? FoundingPlan.of(cluster.history().current()) : cluster.plan();
     }
 
@@ -272,6 +281,9 @@ final class SimulatedNode {
 
     /** Starts the process after a short delay, unless it is running or the node is lost. */
     void start() {
+        if (isReplica()) {
+            return;
+        }
         starts++;
         long thisStart = starts;
         cluster.scheduler().after(random.nextLong(START_MICROS_MIN, START_MICROS_MAX), () -> {
@@ -283,9 +295,47 @@ final class SimulatedNode {
 
     /** Attempts a start at once, even for a lost node. */
     void tryToStart() {
-        if (process == null) {
+        if (process == null && !isReplica()) {
             startNow();
         }
+    }
+
+    /** Makes this node a replica without a directory. Only its host formats and starts it. */
+    void becomeReplica() {
+        contacts = cluster.plan();
+        joining = true;
+    }
+
+    boolean isReplica() {
+        return contacts != null;
+    }
+
+    /** Starts a replica on a directory of its host. Returns the process, or null if the start was refused. */
+    @Nullable
+    SimulatedProcess startReplica(SimulatedDisk directory, Incarnation identity, FoundingPlan nodesToAsk) {
+        if (!identity.equals(incarnation)) {
+            forgetDirectory();
+        }
+        disk = directory;
+        incarnation = identity;
+        contacts = nodesToAsk;
+        startNow();
+        return process;
+    }
+
+    /** The host has deleted or lost the replica's directory. */
+    void forgetDirectory() {
+        disk = new SimulatedDisk("no disk of " + id, random.split());
+        incarnation = new Incarnation(random.nextLong(1, Long.MAX_VALUE));
+        damaged = false;
+        joined = false;
+        lostPermanently = false;
+        knownChosenDurably = 0;
+    }
+
+    /** Sets what runs after each end of a process. It receives whether the power failed. */
+    void setEndListener(Consumer<Boolean> listener) {
+        endListener = listener;
     }
 
     /**
@@ -296,6 +346,11 @@ final class SimulatedNode {
      *     called
      */
     void wipe(boolean byMistake) {
+        if (isReplica()) {
+            disk.wipe();
+            forgetDirectory();
+            return;
+        }
         joining = isSpare() || cluster.history().allowsChanges();
         formattedByMistake = byMistake && !isFoundingLearner() && !joining;
         oldRelease &= !joining;
@@ -415,6 +470,7 @@ final class SimulatedNode {
             disk.kill();
         }
         cluster.recorder().record(new TraceEvent.Crashed(cluster.nowMicros(), id, powerLost));
+        endListener.accept(powerLost);
     }
 
     /** Shuts the process down gracefully. */
@@ -425,6 +481,7 @@ final class SimulatedNode {
             closing.close();
             disk.kill();
             cluster.recorder().record(new TraceEvent.Stopped(cluster.nowMicros(), id, "closed", true));
+            endListener.accept(false);
         }
     }
 
@@ -434,6 +491,7 @@ final class SimulatedNode {
             process = null;
             disk.kill();
             cluster.recorder().record(new TraceEvent.Stopped(cluster.nowMicros(), id, reason, explainedByFault));
+            endListener.accept(false);
         }
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.model.NodeId;
+import io.paxos.StateMachine;
 import io.paxos.apply.Application;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.LogApplier;
@@ -273,6 +275,14 @@ final class SimulatedProcess implements WorkQueues {
 
     SimulatedTransport transport() {
         return transport;
+    }
+
+    StateMachine stateMachine() {
+        return application.machine();
+    }
+
+    void transferLeadership(NodeId successor) {
+        enqueue(target -> target.transferLeadership(successor));
     }
 
     long appliedSlot() {

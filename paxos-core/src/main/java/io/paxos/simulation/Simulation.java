@@ -95,13 +95,13 @@ public final class Simulation<S, I, O> {
      */
     public Simulation<S, I, O> withQuorums(QuorumSystem quorums) {
         return new Simulation<>(
-                workload, options, properties, new RunOverrides(quorums, overrides.exactTiming(), false), budget);
+                workload, options, properties, new RunOverrides(quorums, overrides.exactTiming(), false, overrides.hosts()), budget);
     }
 
     /** Returns a copy that uses the exact timings of the options. By default, a run may halve or double them. */
     public Simulation<S, I, O> withExactTiming() {
         return new Simulation<>(
-                workload, options, properties, new RunOverrides(overrides.quorums(), true, false), budget);
+                workload, options, properties, new RunOverrides(overrides.quorums(), true, false, overrides.hosts()), budget);
     }
 
     boolean hasFixedQuorums() {
@@ -129,8 +129,24 @@ public final class Simulation<S, I, O> {
     /** Runs one seed to its end, or to its first violation. */
     public SimulationResult run(long seed) {
         try (TemporaryStores stores = new TemporaryStores(seed, null)) {
-            return new Run(seed, new AdaptedWorkload<>(workload, stores)).execute();
+            Workload<S, I, O> adapted = new AdaptedWorkload<>(workload, stores);
+            return overrides.hosts() ? newHostRun(seed, adapted).execute() : new Run(seed, adapted).execute();
         }
+    }
+
+    /**
+     * Returns a simulation of hosts with several groups, each of which runs the workload. Operators add, drain and
+     * replace hosts meanwhile. The seed draws the hosts, so the options' nodes and splits have no effect, and the faults
+     * last three times as long. The trace and the added properties concern the first group.
+     */
+    public Simulation<S, I, O> withHosts() {
+        return new Simulation<>(
+                workload, options, properties, new RunOverrides(null, overrides.exactTiming(), false, true), budget);
+    }
+
+    HostRun<S, I, O> newHostRun(long seed, Workload<S, I, O> adapted) {
+        return new HostRun<>(
+                seed, adapted, options, overrides, index -> index == 0 ? properties.get() : propertiesFor(workload), budget);
     }
 
     private final class Run {

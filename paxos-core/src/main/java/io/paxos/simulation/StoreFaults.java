@@ -24,7 +24,7 @@ final class StoreFaults implements FaultScheduler.Fault {
 
     @Override
     public void begin() {
-        if (!cluster.config().hasStores()) {
+        if (!cluster.hasStores()) {
             return;
         }
         if (faultScheduler.oneIn(2)) {
@@ -43,7 +43,7 @@ final class StoreFaults implements FaultScheduler.Fault {
     @Override
     public void end() {
         faultScheduler.end();
-        if (cluster.config().hasStores()) {
+        if (cluster.hasStores()) {
             cluster.nodes().forEach(SimulatedNode::migrateToStore);
         }
     }

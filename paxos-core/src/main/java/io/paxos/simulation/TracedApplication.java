@@ -102,6 +102,10 @@ final class TracedApplication implements Application {
         }
     }
 
+    StateMachine machine() {
+        return machine;
+    }
+
     byte[] query(byte[] query) {
         return machine.query(query);
     }

@@ -83,8 +83,8 @@ class MembershipTest {
                 "membership voters: 32 is outside the allowed range 1..31",
                 () -> new Membership(1, members(1, 32), List.of(), MAJORITY, 8));
         assertRefused(
-                "membership learners: 65 is outside the allowed range 0..64",
-                () -> new Membership(1, three, nodes(100, 164), MAJORITY, 8));
+                "membership learners: 98 is outside the allowed range 0..97",
+                () -> new Membership(1, three, nodes(100, 197), MAJORITY, 8));
         assertRefused(
                 "membership alpha: 0 slots is outside the allowed range 1..65536",
                 () -> new Membership(1, three, List.of(), MAJORITY, 0));
@@ -156,8 +156,8 @@ class MembershipTest {
                 "founding voters: none is named twice, or is none",
                 () -> new FoundingPlan(List.of(new NodeId(2), NodeId.NONE), MAJORITY, 64));
         assertRefused(
-                "founding learners: 65 is outside the allowed range 0..64",
-                () -> new FoundingPlan(three, nodes(100, 164), MAJORITY, 64));
+                "founding learners: 98 is outside the allowed range 0..97",
+                () -> new FoundingPlan(three, nodes(100, 197), MAJORITY, 64));
         assertRefused(
                 "founding learners: n4 is named twice, or is none",
                 () -> new FoundingPlan(three, List.of(new NodeId(4), new NodeId(4)), MAJORITY, 64));

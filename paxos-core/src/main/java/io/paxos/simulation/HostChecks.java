@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.ArrayList;
+import java.util.function.BiFunction;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.GroupName;
+import io.paxos.placement.GroupRecord;
+import io.paxos.host.HostPorts;
+import java.io.IOException;
+import io.paxos.journal.JournalInspection;
+import io.paxos.simulation.property.Judges;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import io.paxos.model.MemberId;
+import io.paxos.model.MembershipHistory;
+import org.jspecify.annotations.Nullable;
+import io.paxos.placement.Placement;
+import java.util.Set;
+import java.util.SplittableRandom;
+import io.paxos.journal.SurvivingLog;
+import java.util.TreeSet;
+import io.paxos.simulation.check.Violation;
+import java.util.SortedMap;
+import java.util.NavigableMap;
+import io.paxos.storage.Storage;
+import io.paxos.simulation.trace.TraceEvent.Loss;
+import io.paxos.placement.GroupRecord.Phase;
+import io.paxos.simulation.property.Properties;
+
+/**
+ * Follows the placement, creates the {@link SimulatedGroup}s, and checks the properties that concern hosts.
+ *
+ * <ul>
+ *   <li>{@code OneFounding}: a group has one founding. A restore may add one, after all old voters have stopped.
+ *   <li>{@code NoVoterIsDeleted}: no host deletes a directory that is, or later becomes, a voter of a running group.
+ * </ul>
+ */
+final class HostChecks {
+    private final HostCluster cluster;
+    private final BiFunction<GroupName, Founding, SimulatedGroup<?, ?, ?>> groupFactory;
+    private final List<Placement> placements = new ArrayList<>(List.of(Placement.EMPTY));
+    private final Map<FoundingId, SimulatedGroup<?, ?, ?>> groups = new LinkedHashMap<>();
+    private final Map<FoundingId, Founding> restoredFoundings = new LinkedHashMap<>();
+    private final Set<MemberId> deletedDirectories = new TreeSet<>();
+
+    HostChecks(HostCluster cluster, BiFunction<GroupName, Founding, SimulatedGroup<?, ?, ?>> groupFactory) {
+        this.cluster = cluster;
+        this.groupFactory = groupFactory;
+    }
+
+    /** Returns the newest placement that a host has applied. */
+    Placement latest() {
+        return placements.get(placements.size() - 1);
+    }
+
+    Placement drawEarlierPlacement(SplittableRandom random) {
+        return placements.get(random.nextInt(placements.size()));
+    }
+
+    /** Returns all groups that have existed, oldest first. */
+    List<SimulatedGroup<?, ?, ?>> groups() {
+        return List.copyOf(groups.values());
+    }
+
+    void allowRestored(Founding founding) {
+        restoredFoundings.put(founding.id(), founding);
+    }
+
+    void onPlacement(Placement placement) {
+        if (placement.revision() <= latest().revision()) {
+            return;
+        }
+        placements.add(placement);
+        for (GroupRecord record : placement.groups().values()) {
+            GroupRecord.Log log = record.log();
+            if (log != null && !groups.containsKey(log.founding().id())) {
+                found(record.number(), log.founding());
+            }
+        }
+        groups.forEach((founding, group) -> {
+            GroupRecord record = placement.groups().get(group.group());
+            GroupRecord.Log log = record == null ? null : record.log();
+            boolean awaitsReport =
+                    record != null && record.phase() == Phase.RESTORING && restoredFoundings.containsKey(founding);
+            if (log != null && log.founding().id().equals(founding)) {
+                restoredFoundings.remove(founding);
+            } else if (!awaitsReport && !group.isRetired()) {
+                group.retire();
+            }
+        });
+    }
+
+    private SimulatedGroup<?, ?, ?> found(int number, Founding founding) {
+        for (SimulatedGroup<?, ?, ?> earlier : groups.values()) {
+            if (earlier.group() == number && !restoredFoundings.containsKey(founding.id())) {
+                report("OneFounding", "group " + number + " is founded again, as " + founding);
+            } else if (earlier.group() == number) {
+                earlier.cluster().nodes().stream()
+                        .filter(SimulatedNode::isUp)
+                        .forEach(node -> checkStopped(earlier, node.member()));
+            }
+        }
+        var name = new GroupName(SimulatedCluster.NAME, number, cluster.settings().groups());
+        SimulatedGroup<?, ?, ?> group = groupFactory.apply(name, founding);
+        groups.put(founding.id(), group);
+        group.cluster().recorder().setMembershipListener(() -> checkVoters(group));
+        checkVoters(group);
+        return group;
+    }
+
+    private void checkStopped(SimulatedGroup<?, ?, ?> replaced, MemberId running) {
+        if (replaced.cluster().history().hasVoter(running)) {
+            report("OneFounding", "voter " + running + " runs after group " + replaced.group() + " was restored");
+        }
+    }
+
+    /** Returns the group in which a replica starts, or null after a violation. */
+    @Nullable
+    SimulatedGroup<?, ?, ?> onStart(HostPorts.ReplicaStart start, JournalInspection.Owner owner) {
+        SimulatedGroup<?, ?, ?> group = groups.get(start.founding());
+        Founding restored = restoredFoundings.get(start.founding());
+        if (group == null && restored != null) {
+            group = found(start.group(), restored);
+        }
+        if (group == null || group.group() != start.group()) {
+            report("OneFounding", owner.member() + " starts group " + start.group() + " with an unknown founding");
+            return null;
+        }
+        Founding stored = owner.founding();
+        if (!owner.isVoteless() && owner.history() == null && (stored == null || !stored.membership().isVoter(owner.member()))) {
+            report("OneFounding", owner.member() + " keeps a vote, although the founding does not name it");
+        }
+        List<SimulatedGroup<?, ?, ?>> all = groups();
+        if (all.subList(all.indexOf(group) + 1, all.size()).stream().anyMatch(later -> later.group() == start.group())) {
+            checkStopped(group, owner.member());
+        }
+        return group;
+    }
+
+    void onDeleted(SimulatedDisk directory) {
+        try {
+            deletedDirectories.add(SurvivingLog.ownerOf(directory).member());
+        } catch (IOException injected) {
+            return;
+        }
+        for (SimulatedGroup<?, ?, ?> group : groups.values()) {
+            checkVoters(group);
+            group.cluster().nodes().stream()
+                    .filter(node -> node.disk().equals(directory))
+                    .forEach(SimulatedNode::forgetDirectory);
+        }
+    }
+
+    private void checkVoters(SimulatedGroup<?, ?, ?> group) {
+        MembershipHistory history = group.cluster().history();
+        for (MemberId deleted : deletedDirectories) {
+            if (!group.isRetired() && history.hasVoter(deleted)) {
+                report("NoVoterIsDeleted", deleted + " was deleted, but votes in group " + group.group() + ": " + history);
+            }
+        }
+    }
+
+    void report(String property, String explanation) {
+        cluster.placementGroup().recorder().reportViolation(property, explanation);
+    }
+
+    /** Returns the first violation in any group, or null. */
+    Judges.@Nullable Violation violation() {
+        Judges.Violation first = cluster.placementGroup().recorder().judges().violation();
+        for (SimulatedGroup<?, ?, ?> group : groups.values()) {
+            Judges.Violation found = group.cluster().recorder().judges().violation();
+            if (found != null && (first == null || found.atMicros() < first.atMicros())) {
+                String explanation = "group " + group.group() + ": " + found.explanation();
+                first = new Judges.Violation(found.property(), explanation, found.atMicros());
+            }
+        }
+        return first;
+    }
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.host.AgentSettings;
+import java.util.ArrayList;
+import io.paxos.simulation.property.ClientsSeeOneOrder;
+import io.paxos.session.client.CommandOutcome;
+import java.util.concurrent.CompletableFuture;
+import io.paxos.model.Founding;
+import io.paxos.model.GroupName;
+import java.util.stream.IntStream;
+import io.paxos.simulation.property.Judges;
+import java.util.List;
+import io.paxos.model.NodeId;
+import io.paxos.placement.PlacementCodec;
+import io.paxos.placement.PlacementCommand;
+import io.paxos.host.PlacementMachine;
+import io.paxos.host.PlacementMembers;
+import io.paxos.placement.PlacementPlanner;
+import io.paxos.placement.PlacementSettings;
+import io.paxos.placement.PlannedHost;
+import io.paxos.simulation.property.ProgressAfterFaults;
+import java.util.SplittableRandom;
+import io.paxos.simulation.trace.Trace;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.SortedMap;
+import java.util.NavigableMap;
+import io.paxos.storage.Storage;
+import io.paxos.simulation.trace.TraceEvent.Loss;
+import io.paxos.placement.GroupRecord.Phase;
+import io.paxos.simulation.property.Properties;
+
+/** The simulated hosts of one run, and their group 0. At most one host, the <em>victim</em>, ever loses data. */
+final class HostCluster {
+    private static final int HOSTS_MAX = 8;
+    private static final int ALPHA_MAX = 8;
+
+    private final VirtualTimeScheduler scheduler;
+    private final SimulationOptions options;
+    private final RunConfig config;
+    private final PlacementSettings settings;
+    private final AgentSettings agentSettings;
+    private final SimulatedCluster placementGroup;
+    private final HostChecks checks;
+    private final List<SimulatedHost> hosts = new ArrayList<>();
+    private final boolean hasZones;
+    private final NodeId victim;
+    private long lastOperation;
+    private boolean hasFaults = true;
+
+    /** Creates one group. It receives this cluster, because the constructor has not returned yet. */
+    interface GroupFactory {
+        SimulatedGroup<?, ?, ?> create(HostCluster cluster, GroupName name, Founding founding);
+    }
+
+    HostCluster(VirtualTimeScheduler scheduler, SimulationOptions options, RunConfig config, GroupFactory groups) {
+        this.scheduler = scheduler;
+        this.options = options;
+        this.config = config;
+        SplittableRandom random = scheduler.newRandom();
+        int replicas = random.nextInt(8) > 0 ? 3 : random.nextBoolean() ? 1 : 5;
+        int firstHosts = Math.max(replicas, random.nextInt(3, 7));
+        int allHosts = Math.min(HOSTS_MAX, firstHosts + random.nextInt(1, 3));
+        this.settings = new PlacementSettings(random.nextInt(1, 3), replicas, Math.min(config.alpha(), ALPHA_MAX));
+        this.hasZones = random.nextInt(4) == 0;
+        this.victim = replicas > 1 && random.nextBoolean() ? new NodeId(random.nextInt(1, allHosts + 1)) : NodeId.NONE;
+        List<PlannedHost> planned = IntStream.rangeClosed(1, firstHosts)
+                .mapToObj(NodeId::new)
+                .map(node -> new PlannedHost(node, zoneOf(node), "", PlannedHost.Goal.SERVE))
+                .toList();
+        PlacementSettings first = settings;
+        long timeoutMillis = config.electionTimeoutMaxMillis();
+        this.agentSettings = new AgentSettings(
+                () -> PlacementPlanner.firstPlan(first, planned, false), timeoutMillis, random.nextInt(1, 3), timeoutMillis);
+        this.placementGroup = new SimulatedCluster(
+                scheduler,
+                new EventRecorder(scheduler, new Trace(options.traceEventsMax()), placementJudges()),
+                config,
+                SimulatedPlacement::new,
+                SimulatedCluster.NAME,
+                PlacementMembers.foundingPlan(planned, settings.alpha()),
+                allHosts - firstHosts);
+        placementGroup.forbidStores();
+        placementGroup.limitLossesTo(node -> isVictim(node.id()));
+        this.checks = new HostChecks(this, (name, founding) -> groups.create(this, name, founding));
+        placementGroup.nodes().forEach(node -> hosts.add(new SimulatedHost(this, node, random.split())));
+    }
+
+    /** The commands of group 0 are no operations of a model, so the properties of clients do not apply. */
+    private static Judges placementJudges() {
+        return new Judges(Properties.all().stream()
+                .filter(property -> !(property instanceof ClientsSeeOneOrder || property instanceof ProgressAfterFaults))
+                .toList());
+    }
+
+    void begin() {
+        placementGroup.begin();
+        hosts.forEach(SimulatedHost::run);
+    }
+
+    VirtualTimeScheduler scheduler() {
+        return scheduler;
+    }
+
+    long nowMicros() {
+        return scheduler.nowMicros();
+    }
+
+    SimulationOptions options() {
+        return options;
+    }
+
+    RunConfig config() {
+        return config;
+    }
+
+    PlacementSettings settings() {
+        return settings;
+    }
+
+    AgentSettings agentSettings() {
+        return agentSettings;
+    }
+
+    SimulatedCluster placementGroup() {
+        return placementGroup;
+    }
+
+    HostChecks checks() {
+        return checks;
+    }
+
+    List<SimulatedHost> hosts() {
+        return hosts;
+    }
+
+    SimulatedHost host(NodeId id) {
+        return hosts.get(id.number() - 1);
+    }
+
+    String zoneOf(NodeId host) {
+        return hasZones ? "zone-" + host.number() % 3 : "";
+    }
+
+    /** Returns the victim, or {@link NodeId#NONE}. */
+    NodeId victim() {
+        return victim;
+    }
+
+    boolean isVictim(NodeId host) {
+        return host.equals(victim);
+    }
+
+    boolean hasFaults() {
+        return hasFaults;
+    }
+
+    void endFaults() {
+        hasFaults = false;
+    }
+
+    /** Returns the host's node in each group, whether it runs or not. */
+    List<SimulatedNode> replicasOn(NodeId host) {
+        return checks.groups().stream().map(group -> group.cluster().node(host)).toList();
+    }
+
+    boolean connects(NodeId from, NodeId to) {
+        SimulatedProcess sender = host(from).placementNode().process();
+        return sender != null && placementGroup.network().reaches(sender.transport(), to);
+    }
+
+    /** Submits a command to group 0 through the host. The result states whether it is known to have been accepted. */
+    CompletableFuture<Boolean> submit(SimulatedHost host, PlacementCommand command) {
+        long operation = ++lastOperation;
+        placementGroup.recorder().record(new TraceEvent.ClientInvoked(nowMicros(), operation, 1, host.id(), command));
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        boolean isUp = host.placementNode()
+                .submit(
+                        OperationPayload.of(operation, PlacementCodec.encode(command)),
+                        2 * config.electionTimeoutMaxMillis(),
+                        outcome -> result.complete(outcome instanceof CommandOutcome.Applied applied
+                                && PlacementMachine.isAccepted(applied.result())));
+        return isUp ? result : CompletableFuture.completedFuture(false);
+    }
+
+    @Override
+    public String toString() {
+        return hosts.size() + " hosts, " + settings + (hasZones ? ", zones" : "") + ", victim " + victim + ", " + config;
+    }
+}

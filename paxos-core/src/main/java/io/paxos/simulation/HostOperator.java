@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.ArrayList;
+import io.paxos.model.ClusterId;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.Founding;
+import java.util.function.Function;
+import io.paxos.model.GroupName;
+import io.paxos.placement.GroupRecord;
+import java.io.IOException;
+import io.paxos.model.Incarnation;
+import io.paxos.journal.Journal;
+import java.util.List;
+import java.util.Map;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.node.NodeSeeds;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.paxos.placement.Placement;
+import io.paxos.host.PlacementMembers;
+import io.paxos.placement.PlacementPlanner;
+import io.paxos.placement.Plan;
+import io.paxos.model.QuorumSystem;
+import io.paxos.host.ReplicaDirectories;
+import io.paxos.host.ReplicaDirectory;
+import io.paxos.placement.ReplicaRecord;
+import io.paxos.journal.SegmentedJournal;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.NavigableMap;
+import io.paxos.storage.Storage;
+import io.paxos.simulation.trace.TraceEvent.Loss;
+import io.paxos.placement.GroupRecord.Phase;
+import io.paxos.simulation.property.Properties;
+
+/**
+ * Operators of a cluster with groups. While the faults last, they give random commands through random hosts, and often
+ * take them back at once. Afterwards they only repair, as the manual advises.
+ */
+final class HostOperator {
+    private static final int FIRST_TENANT = 100;
+    private static final int SERVING_HOSTS_MIN = 3;
+
+    private final HostCluster cluster;
+    private final FaultScheduler faultScheduler;
+    private final SplittableRandom random;
+    private final boolean restores;
+    private final Map<Long, SimulatedHostProcess> offeredRestores = new TreeMap<>();
+
+    /** Whether the victim stays down after the faults, so that it must be drained. */
+    private final boolean victimDies;
+
+    HostOperator(HostCluster cluster) {
+        this.cluster = cluster;
+        this.faultScheduler = new FaultScheduler(cluster.scheduler());
+        this.random = faultScheduler.random();
+        // A restored group has one voter at first, so it survives no loss.
+        this.restores = cluster.victim().isNone() && cluster.config().has(FaultClass.RESTORES);
+        this.victimDies = !cluster.victim().isNone() && random.nextInt(3) == 0;
+    }
+
+    void begin() {
+        long timeoutMillis = cluster.config().electionTimeoutMaxMillis();
+        faultScheduler.repeat(faultScheduler.logUniform(timeoutMillis / 2, 3 * timeoutMillis), this::giveCommand);
+        faultScheduler.repeat(timeoutMillis, this::freezeSomePlacement);
+        faultScheduler.repeat(2 * timeoutMillis, this::repair);
+        if (cluster.config().has(FaultClass.WIPED_DIRECTORY)) {
+            faultScheduler.repeat(8 * timeoutMillis, this::wipeVictim);
+        }
+    }
+
+    void endFaults() {
+        faultScheduler.end();
+    }
+
+    private Placement latest() {
+        return cluster.checks().latest();
+    }
+
+    private void freezeSomePlacement() {
+        SimulatedHostProcess process = faultScheduler.oneOf(cluster.hosts()).process();
+        if (process != null) {
+            process.freezePlacement();
+        }
+    }
+
+    private boolean canLoseVictim() {
+        return !cluster.victim().isNone()
+                && cluster.placementGroup().canLose(cluster.placementGroup().node(cluster.victim()));
+    }
+
+    private void wipeVictim() {
+        if (canLoseVictim()) {
+            cluster.host(cluster.victim()).wipe();
+        }
+    }
+
+    private void giveCommand() {
+        NodeId host = faultScheduler.oneOf(cluster.hosts()).id();
+        NodeId other = faultScheduler.oneOf(cluster.hosts()).id();
+        int group = random.nextInt(1, cluster.settings().groups() + 1);
+        int tenant = FIRST_TENANT + latest().deletedGroups().size();
+        switch (random.nextInt(12)) {
+            case 0, 1 -> add(host);
+            case 2, 3 -> drain(host);
+            case 4 -> plan(planner -> planner.replaceHost(host, other, "", addressOf(other)));
+            case 5 -> plan(planner -> planner.replaceHost(host));
+            case 6 -> plan(planner -> planner.unpinGroup(group));
+            case 7 -> plan(planner -> latest().groups().containsKey(tenant)
+                    ? planner.deleteGroup(tenant)
+                    : planner.createGroup(tenant, Set.of()));
+            case 8 -> plan(planner -> restores ? planner.stopGroup(group) : planner.unpinGroup(group));
+            default -> move(group);
+        }
+    }
+
+    private String addressOf(NodeId host) {
+        return cluster.placementGroup().network().addresses().addressOf(host);
+    }
+
+    private void add(NodeId host) {
+        plan(planner -> planner.addHost(host, cluster.zoneOf(host), addressOf(host)));
+    }
+
+    private void drain(NodeId host) {
+        plan(planner -> planner.drainHost(host, false));
+        maybeTakeBack(() -> add(host));
+    }
+
+    private void move(int group) {
+        GroupRecord before = latest().groups().get(group);
+        List<NodeId> hosts = faultScheduler.shuffled(servingHosts());
+        if (before != null) {
+            plan(planner -> planner.pinGroup(group, hosts.subList(0, cluster.settings().replicas())));
+            maybeTakeBack(() -> plan(planner -> planner.pinGroup(group, before.target())));
+        }
+    }
+
+    private void maybeTakeBack(VirtualTimeScheduler.Action reversal) {
+        if (random.nextBoolean()) {
+            faultScheduler.runWithin(cluster.config().electionTimeoutMaxMillis(), reversal);
+        }
+    }
+
+    private List<NodeId> servingHosts() {
+        return latest().hosts().keySet().stream().filter(latest()::isServing).toList();
+    }
+
+    /** Plans on a random host, whose placement may be old. */
+    private void plan(Function<PlacementPlanner, Plan> command) {
+        SimulatedHost host = faultScheduler.oneOf(cluster.hosts());
+        SimulatedHostProcess process = host.process();
+        if (process == null) {
+            return;
+        }
+        Placement known = SimulatedPlacement.of(process.placementProcess());
+        Plan plan;
+        try {
+            plan = command.apply(new PlacementPlanner(known));
+        } catch (IllegalArgumentException impossible) {
+            return;
+        }
+        Placement result = known.after(plan);
+        if (!plan.isEmpty() && result.revision() == known.revision()) {
+            cluster.checks().report("PlansAreValid", "the placement refuses " + plan + " of its own planner");
+        }
+        long serving = result.hosts().keySet().stream().filter(result::isServing).count();
+        if (!plan.isEmpty() && serving >= SERVING_HOSTS_MIN) { // With fewer, group 0 would have one voter.
+            var unused = cluster.submit(host, plan);
+        }
+    }
+
+    /** Takes one step towards a healthy cluster. */
+    void repair() {
+        continueRestores();
+        cluster.hosts().stream()
+                .map(SimulatedHost::placementNode)
+                .filter(node -> !node.isLostPermanently())
+                .forEach(SimulatedNode::restartIfPlanOutdated);
+        if (cluster.victim().isNone()) {
+            return;
+        }
+        SimulatedHost victim = cluster.host(cluster.victim());
+        if (victimDies && !cluster.hasFaults() && (isDead(victim) || canLoseVictim())) {
+            drainDead(victim);
+        } else {
+            replaceLostDirectories(victim);
+        }
+    }
+
+    private boolean isDead(SimulatedHost host) {
+        return host.placementNode().isLostPermanently();
+    }
+
+    private void drainDead(SimulatedHost victim) {
+        if (!isDead(victim)) {
+            victim.placementNode().losePermanently();
+        }
+        victim.placementNode().crash(true);
+        List<NodeId> others = new ArrayList<>(servingHosts());
+        others.remove(victim.id());
+        if (others.size() < Math.max(SERVING_HOSTS_MIN, cluster.settings().replicas())) {
+            cluster.hosts().stream()
+                    .map(SimulatedHost::id)
+                    .filter(host -> !host.equals(victim.id()) && !others.contains(host))
+                    .findFirst()
+                    .ifPresent(this::add);
+        } else if (latest().isServing(victim.id())) {
+            plan(planner -> planner.drainHost(victim.id(), false));
+        }
+    }
+
+    /** Moves damaged directories away, and lets the new ones vote. */
+    private void replaceLostDirectories(SimulatedHost victim) {
+        SimulatedNode node = victim.placementNode();
+        if (node.isLostPermanently() || (node.isDamaged() && !cluster.hasFaults())) {
+            node.reinstall();
+        }
+        for (SimulatedNode replica : cluster.replicasOn(victim.id())) {
+            if (replica.isDamaged() && (!cluster.hasFaults() || random.nextBoolean())) {
+                replica.crash(true);
+                replica.wipe(false);
+            }
+        }
+        boolean hasLostVote = node.hasLostItsVote()
+                || latest().groups().values().stream().anyMatch(group -> group.hasLostVote(victim.id()));
+        if (hasLostVote && !latest().isBeingReplaced(victim.id())) {
+            plan(planner -> planner.replaceHost(victim.id()));
+        }
+    }
+
+    private void continueRestores() {
+        for (GroupRecord group : latest().groups().values()) {
+            if (group.phase() == Phase.STOPPED && group.replicas().isEmpty()) {
+                NodeId host = faultScheduler.oneOf(servingHosts());
+                plan(planner -> planner.restoreGroup(group.number(), host));
+            } else if (group.phase() == Phase.RESTORING) {
+                group.replicas().forEach((host, replica) -> offerRestored(group.number(), host, replica.assignment()));
+            }
+        }
+    }
+
+    /** Writes an empty group with one voter. {@link RestoreFaults} checks the content of restored directories. */
+    private void offerRestored(int group, NodeId node, long assignment) {
+        SimulatedHost host = cluster.host(node);
+        SimulatedHostProcess process = host.process();
+        if (process == null || process.equals(offeredRestores.put(assignment, process))) {
+            return;
+        }
+        MemberId voter = new MemberId(node, new Incarnation(random.nextLong(1, Long.MAX_VALUE)));
+        var membership =
+                new Membership(1, List.of(voter), List.of(), new QuorumSystem.Majority(), cluster.settings().alpha());
+        Founding founding = new Founding(NodeSeeds.draw(random).foundingId(), membership);
+        try {
+            host.storage().delete(ReplicaDirectories.restoreName(group));
+            Storage directory = host.storage().directory(ReplicaDirectories.restoreName(group));
+            ClusterId name = new GroupName(SimulatedCluster.NAME, group, cluster.settings().groups()).toClusterId();
+            SegmentedJournal.format(directory, name, node, voter.incarnation());
+            try (Journal journal = SegmentedJournal.open(directory, name, node, cluster.placementGroup().journalOptions())) {
+                journal.append(List.of(
+                        new DurableRecord.FoundingAdopted(founding), new DurableRecord.FoundingActivated(founding.id())));
+            }
+        } catch (IOException failed) {
+            throw new IllegalStateException("a new directory cannot be written: " + failed, failed);
+        }
+        cluster.checks().allowRestored(founding);
+        process.agent().offerRestored(group, assignment);
+    }
+
+    /** Returns what keeps the cluster from its targets, or null. */
+    @Nullable
+    String unfinishedWork() {
+        Placement placement = latest();
+        MembershipHistory members = cluster.placementGroup().history();
+        if (placement.settings() == null || !PlacementMembers.isSettled(placement, members)) {
+            return "group 0 has " + members + ", but the hosts are " + placement.hosts().values();
+        }
+        for (GroupRecord group : placement.groups().values()) {
+            GroupRecord.Log log = group.log();
+            if (log == null
+                    || !group.isAtTarget()
+                    || group.target().stream().anyMatch(group::hasLostVote)
+                    || !log.leader().owner().node().equals(group.target().get(0))) {
+                return "a group has not reached its target: " + group;
+            }
+        }
+        return cluster.hosts().stream()
+                .map(host -> unfinishedWorkOf(host, placement))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private Optional<String> unfinishedWorkOf(SimulatedHost host, Placement placement) {
+        if (isDead(host)) {
+            return Optional.ofNullable(placement.hosts().get(host.id())).map(dead -> "a dead host remains: " + dead);
+        }
+        if (placement.isBeingReplaced(host.id()) || host.placementNode().hasLostItsVote()) {
+            return Optional.of(host.id() + " is not replaced");
+        }
+        List<String> assigned = new ArrayList<>();
+        for (GroupRecord group : placement.groups().values()) {
+            ReplicaRecord replica = group.replicas().get(host.id());
+            if (replica != null) {
+                assigned.add(group.number() + "-" + replica.assignment());
+            }
+        }
+        List<String> found = host.storage().list().stream()
+                .filter(name -> ReplicaDirectory.named(name).isPresent())
+                .toList();
+        return new TreeSet<>(found).equals(new TreeSet<>(assigned))
+                ? Optional.empty()
+                : Optional.of(host.id() + " holds " + found + " instead of " + assigned);
+    }
+}

@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import io.paxos.simulation.property.Judges;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.paxos.simulation.property.Property;
+import io.paxos.simulation.trace.Trace;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.SortedMap;
+import java.util.NavigableMap;
+import io.paxos.storage.Storage;
+import io.paxos.simulation.trace.TraceEvent.Loss;
+import io.paxos.placement.GroupRecord.Phase;
+import io.paxos.simulation.property.Properties;
+import java.util.function.ToLongFunction;
+import io.paxos.simulation.check.Verdict;
+
+/**
+ * One seed with hosts and groups. It has three phases:
+ *
+ * <ol>
+ *   <li>Faults hit hosts and single directories, while operators give contradicting commands.
+ *   <li>The faults end. Every group must reach its target, and no surplus directory may remain.
+ *   <li>Group 0 loses its quorum, and in some runs all hosts restart. Every other group must answer its clients.
+ * </ol>
+ */
+final class HostRun<S, I, O> {
+    /** A move needs several steps in two logs, so the faults last longer than for one log. */
+    private static final int FAULT_PHASE_FACTOR = 3;
+
+    private static final int TARGET_ELECTION_TIMEOUTS = 300;
+    private static final int SETTLE_ELECTION_TIMEOUTS = 40;
+    private static final long SLICE_MICROS = 10_000;
+
+    /** Faults that need one log, or that have their own phase after the others. */
+    private static final List<FaultClass> OF_ONE_LOG = List.of(
+            FaultClass.IDLE_PERIODS, FaultClass.SLOW_LINKS, FaultClass.MOVING_ADDRESSES, FaultClass.PREFERRED_LEADERS);
+
+    private final long seed;
+    private final VirtualTimeScheduler scheduler;
+    private final RunConfig config;
+    private final HostCluster cluster;
+    private final HostOperator operator;
+    private final SearchBudget budget;
+    private @Nullable String undecidedReason;
+
+    /** @param properties returns the properties for the group with this index, counted in the order of founding */
+    HostRun(
+            long seed,
+            Workload<S, I, O> workload,
+            SimulationOptions requested,
+            RunOverrides overrides,
+            IntFunction<List<Property>> properties,
+            SearchBudget budget) {
+        FaultPlan faults = requested.faults().with(FaultClass.MEMBERSHIP);
+        for (FaultClass unused : OF_ONE_LOG) {
+            faults = faults.without(unused);
+        }
+        SimulationOptions options = requested
+                .withNodes(3, 3)
+                .withFaults(faults.withSplits(List.of()))
+                .withLoad(requested.operations(), FAULT_PHASE_FACTOR * requested.safetyMillis());
+        this.seed = seed;
+        this.budget = budget;
+        this.scheduler = new VirtualTimeScheduler(seed);
+        this.config = new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), overrides);
+        this.cluster = new HostCluster(scheduler, options, config, (hosts, name, founding) -> {
+            Judges judges = new Judges(properties.apply(hosts.checks().groups().size()));
+            return new SimulatedGroup<>(hosts, name, founding, workload, judges);
+        });
+        this.operator = new HostOperator(cluster);
+    }
+
+    SimulationResult execute() {
+        runFaults();
+        reachTargets();
+        answerWithoutPlacement();
+        checkHistories();
+        List<SimulatedGroup<?, ?, ?>> groups = cluster.checks().groups();
+        Trace trace = (groups.isEmpty() ? cluster.placementGroup() : groups.get(0).cluster())
+                .recorder()
+                .trace();
+        return new SimulationResult(
+                seed, cluster.toString(), cluster.checks().violation(), undecidedReason, metrics(), trace);
+    }
+
+    private void runFaults() {
+        cluster.begin();
+        FaultInjector faults = new FaultInjector(cluster.placementGroup());
+        PlannedFaults planned = new PlannedFaults(cluster.placementGroup(), cluster.options().faults());
+        // Most runs found their groups first. Otherwise many would spend all their time on the founding of group 0.
+        if (seed % 4 != 0) {
+            var unused = await(SETTLE_ELECTION_TIMEOUTS, () -> cluster.checks().latest().settings() != null);
+        }
+        faults.begin();
+        planned.begin();
+        operator.begin();
+        runUntil(scheduler.nowMicros() + config.faultPhaseMicros());
+        cluster.endFaults();
+        operator.endFaults();
+        planned.end();
+        faults.end();
+        cluster.checks().groups().forEach(SimulatedGroup::endFaults);
+        cluster.hosts().forEach(host -> host.storage().repair());
+    }
+
+    private void reachTargets() {
+        for (int i = 0; i < TARGET_ELECTION_TIMEOUTS && !hasViolation(); i++) {
+            operator.repair();
+            restartHosts();
+            runUntil(scheduler.nowMicros() + 1_000 * config.electionTimeoutMaxMillis());
+            if (operator.unfinishedWork() == null && isQuiet()) {
+                return;
+            }
+        }
+        if (!hasViolation()) {
+            String work = Objects.requireNonNullElse(operator.unfinishedWork(), "a voter does not run");
+            cluster.checks().report("GroupsReachTheirTargets", work);
+        }
+    }
+
+    private void restartHosts() {
+        cluster.hosts().stream()
+                .map(SimulatedHost::placementNode)
+                .filter(node -> !node.isUp())
+                .forEach(SimulatedNode::start);
+    }
+
+    /** Returns whether all voters run, and no plan is still in flight. */
+    private boolean isQuiet() {
+        long revision = cluster.checks().latest().revision();
+        runUntil(scheduler.nowMicros() + 2_000 * config.electionTimeoutMaxMillis());
+        return cluster.checks().latest().revision() == revision && allVotersRun();
+    }
+
+    private boolean allVotersRun() {
+        return activeGroups().stream().allMatch(group -> group.cluster().history().current().voters().stream()
+                .allMatch(voter -> group.cluster().node(voter.node()).isUp()
+                        && group.cluster().node(voter.node()).member().equals(voter)));
+    }
+
+    private List<SimulatedGroup<?, ?, ?>> activeGroups() {
+        return cluster.checks().groups().stream()
+                .filter(group -> !group.isRetired())
+                .toList();
+    }
+
+    private void answerWithoutPlacement() {
+        if (hasViolation()) {
+            return;
+        }
+        cluster.placementGroup().network().mute();
+        if (config.restartsAllNodes()) {
+            cluster.hosts().forEach(host -> host.placementNode().crash(true));
+            restartHosts();
+            if (!await(SETTLE_ELECTION_TIMEOUTS, this::allVotersRun) && !hasViolation()) {
+                cluster.checks().report("GroupsNeedNoPlacement", "a voter did not start while group 0 had no quorum");
+            }
+        }
+        List<SimulatedGroup<?, ?, ?>> groups = activeGroups();
+        groups.forEach(SimulatedGroup::requireProgress);
+        BooleanSupplier areDone = () -> groups.stream().allMatch(SimulatedGroup::isDone);
+        if (!await(SETTLE_ELECTION_TIMEOUTS, areDone)) {
+            groups.forEach(group -> group.clients().stop());
+            var unused = await(SETTLE_ELECTION_TIMEOUTS, areDone);
+        }
+        for (SimulatedGroup<?, ?, ?> group : groups) {
+            if (!hasViolation() && await(SETTLE_ELECTION_TIMEOUTS, group::hasConverged)) {
+                group.endRun(this::runUntil, SETTLE_ELECTION_TIMEOUTS * config.electionTimeoutMaxMillis());
+            } else if (!hasViolation()) {
+                cluster.checks().report("EqualState", "the members of group " + group.group() + " end at different slots");
+            }
+        }
+    }
+
+    private void checkHistories() {
+        for (SimulatedGroup<?, ?, ?> group : cluster.checks().groups()) {
+            Verdict<?, ?> verdict = hasViolation() ? null : group.checkHistory(budget);
+            if (verdict instanceof Verdict.NotLinearizable<?, ?> violation) {
+                group.cluster().recorder().reportViolation("Linearizability", violation.explanation());
+            } else if (verdict instanceof Verdict.Undecided<?, ?> open) {
+                undecidedReason = "group " + group.group() + ", key " + open.key() + ": the check of the history " + open.reason();
+            }
+        }
+    }
+
+    private boolean hasViolation() {
+        return cluster.checks().violation() != null;
+    }
+
+    private boolean await(int electionTimeouts, BooleanSupplier condition) {
+        long deadlineMicros = scheduler.nowMicros() + 1_000 * config.electionTimeoutMaxMillis() * electionTimeouts;
+        while (!condition.getAsBoolean()) {
+            if (scheduler.nowMicros() >= deadlineMicros || hasViolation()) {
+                return false;
+            }
+            runUntil(scheduler.nowMicros() + SLICE_MICROS);
+        }
+        return true;
+    }
+
+    private void runUntil(long untilMicros) {
+        while (!hasViolation() && scheduler.nowMicros() < untilMicros) {
+            long sliceEndMicros = Math.min(untilMicros, scheduler.nowMicros() + SLICE_MICROS);
+            boolean hasMore = true;
+            while (hasMore) {
+                hasMore = scheduler.runNext(sliceEndMicros);
+            }
+        }
+    }
+
+    /** Sums up the groups. The latencies are those of the slowest one. */
+    private SimulationMetrics metrics() {
+        List<SimulatedGroup<?, ?, ?>> groups = cluster.checks().groups();
+        return new SimulationMetrics(
+                scheduler.nowMicros() / 1_000,
+                sum(group -> group.clients().counts().submitted),
+                sum(group -> group.clients().counts().answers()),
+                sum(group -> group.clients().counts().refused),
+                sum(group -> group.clients().counts().unknown),
+                groups.stream().mapToLong(group -> group.clients().counts().latencyMicros(50)).max().orElse(0),
+                groups.stream().mapToLong(group -> group.clients().counts().latencyMicros(99)).max().orElse(0),
+                sum(SimulatedGroup::appliedSlot),
+                sum(group -> group.cluster().recorder().trace().count(TraceEvent.Kind.LEADER_CHANGED)),
+                -1,
+                sum(group -> group.cluster().snapshotCounters().installed),
+                sum(group -> group.cluster().snapshotCounters().resumedAfterRestart),
+                sum(group -> group.cluster().snapshotCounters().obsoleteSnapshots));
+    }
+
+    private long sum(ToLongFunction<SimulatedGroup<?, ?, ?>> figure) {
+        return cluster.checks().groups().stream().mapToLong(figure).sum();
+    }
+
+    HostCluster cluster() {
+        return cluster;
+    }
+}

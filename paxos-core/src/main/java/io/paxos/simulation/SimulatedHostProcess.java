@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.concurrent.CompletableFuture;
+import io.paxos.message.Frame;
+import io.paxos.host.FrameRouter;
+import io.paxos.host.HostAgent;
+import io.paxos.host.HostIdentity;
+import io.paxos.host.HostPorts;
+import io.paxos.host.HostedNode;
+import java.io.IOException;
+import io.paxos.journal.JournalInspection;
+import io.paxos.model.NodeId;
+import org.jspecify.annotations.Nullable;
+import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementCommand;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import io.paxos.journal.SurvivingLog;
+import java.util.SortedMap;
+import java.util.NavigableMap;
+import io.paxos.storage.Storage;
+import io.paxos.simulation.trace.TraceEvent.Loss;
+import io.paxos.placement.GroupRecord.Phase;
+import io.paxos.simulation.property.Properties;
+
+/**
+ * One run of a simulated host, with the production {@link HostAgent} and {@link FrameRouter}. While the faults last,
+ * the agent often sees an old placement, and the power fails during its work on directories.
+ */
+final class SimulatedHostProcess implements HostPorts {
+    private static final long WORK_MICROS_MAX = 20_000;
+    private static final int POWER_LOSS_ONE_IN = 8;
+
+    private final SimulatedHost host;
+    private final HostCluster cluster;
+    private final SimulatedProcess placementProcess;
+    private final HostedNode placementNode;
+    private final SplittableRandom random;
+    private final FrameRouter<SimulatedNode> router = new FrameRouter<>();
+    private final HostAgent agent;
+
+    private Placement view = Placement.EMPTY;
+    private long frozenUntilMicros;
+    private long pausedUntilMicros;
+    private boolean isStepScheduled;
+
+    SimulatedHostProcess(
+            SimulatedHost host, HostCluster cluster, SimulatedProcess placementProcess, HostIdentity identity, Storage root)
+            throws IOException {
+        this.host = host;
+        this.cluster = cluster;
+        this.placementProcess = placementProcess;
+        this.placementNode = new SimulatedHostedNode(cluster.placementGroup(), host.placementNode(), placementProcess, () -> {});
+        this.random = host.random();
+        this.agent = new HostAgent(cluster.agentSettings(), identity, root, host.storage(), this, random.split());
+        if (cluster.hasFaults() && random.nextBoolean()) {
+            view = cluster.checks().drawEarlierPlacement(random);
+            freezePlacement();
+        }
+    }
+
+    HostAgent agent() {
+        return agent;
+    }
+
+    SimulatedProcess placementProcess() {
+        return placementProcess;
+    }
+
+    /** Hides newer placements from the agent for a while, as a slow replay or a lagging node does. */
+    void freezePlacement() {
+        frozenUntilMicros = cluster.nowMicros() + random.nextLong(8_000 * cluster.config().electionTimeoutMaxMillis());
+    }
+
+    void step() {
+        isStepScheduled = false;
+        if (placementProcess.isDead() || followPause()) {
+            return;
+        }
+        try {
+            agent.step(host.placementNode().clock().millisAt(cluster.nowMicros()));
+        } catch (IOException | RuntimeException thrown) {
+            cluster.checks().report("StopsOnlyForCause", "the agent of " + host.id() + " threw " + thrown);
+        }
+    }
+
+    /** Pauses the replicas together with the node of group 0. Returns whether the host is paused. */
+    private boolean followPause() {
+        long untilMicros = host.placementNode().pausedUntilMicros();
+        if (untilMicros > cluster.nowMicros() && untilMicros != pausedUntilMicros) {
+            pausedUntilMicros = untilMicros;
+            cluster.replicasOn(host.id()).forEach(replica -> replica.pause(untilMicros - cluster.nowMicros()));
+        }
+        return untilMicros > cluster.nowMicros();
+    }
+
+    private void wake() {
+        if (!isStepScheduled) {
+            isStepScheduled = true;
+            cluster.scheduler().after(2_000, this::step);
+        }
+    }
+
+    @Nullable
+    Loss receive(Frame frame, int bytes) {
+        SimulatedNode replica = router.receiverOf(frame);
+        return replica == null ? Loss.RECEIVER_DOWN : replica.receive(FrameRouter.inGroup(0, frame), bytes);
+    }
+
+    @Override
+    public Placement placement() {
+        Placement applied = SimulatedPlacement.of(placementProcess);
+        cluster.checks().onPlacement(applied);
+        boolean isFrozen =
+                cluster.hasFaults() && cluster.nowMicros() < frozenUntilMicros && !placementProcess.isLeading();
+        if (!isFrozen && applied.revision() > view.revision()) {
+            view = applied;
+        }
+        return view;
+    }
+
+    @Override
+    public HostedNode placementNode() {
+        return placementNode;
+    }
+
+    @Override
+    public CompletableFuture<?> submit(PlacementCommand command) {
+        return cluster.submit(host, command).thenAccept(isAccepted -> {
+            if (isAccepted) {
+                wake();
+            }
+        });
+    }
+
+    @Override
+    public boolean isReachable(NodeId other) {
+        return other.equals(host.id()) || cluster.connects(host.id(), other);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> runInBackground(Supplier<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        cluster.scheduler().after(random.nextLong(1, WORK_MICROS_MAX), () -> {
+            if (placementProcess.isDead()) {
+                return;
+            }
+            if (cluster.hasFaults()
+                    && cluster.config().has(FaultClass.POWER_LOSS)
+                    && random.nextInt(POWER_LOSS_ONE_IN) == 0) {
+                host.storage().armPowerLoss();
+            }
+            result.complete(work.get());
+            if (host.storage().disarm()) {
+                host.placementNode().crash(random.nextInt(3) > 0);
+            }
+            wake();
+        });
+        return result;
+    }
+
+    @Override
+    public HostedNode start(ReplicaStart start) throws IOException {
+        var unused = host.storage().disarm(); // A failure before this point has already ended the work.
+        SimulatedDisk directory = host.storage().directory(start.directory());
+        JournalInspection.Owner owner = SurvivingLog.ownerOf(directory);
+        SimulatedGroup<?, ?, ?> group = cluster.checks().onStart(start, owner);
+        if (group == null) {
+            throw new IOException("the founding is unknown");
+        }
+        SimulatedNode node = group.cluster().node(host.id());
+        SimulatedProcess process = node.startReplica(directory, owner.member().incarnation(), start.contacts());
+        if (process == null) {
+            throw new IOException("the start was refused");
+        }
+        router.add(start.group(), start.founding(), node);
+        return new SimulatedHostedNode(group.cluster(), node, process, () -> router.remove(start.group(), node));
+    }
+
+    @Override
+    public void onProblem(int group, String problem) {}
+}

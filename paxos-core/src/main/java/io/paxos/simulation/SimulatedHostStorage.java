@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.ArrayList;
+import java.util.function.Consumer;
+import io.paxos.host.HostStorage;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import io.paxos.model.NodeId;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.SortedMap;
+import java.util.NavigableMap;
+import io.paxos.storage.Storage;
+import io.paxos.simulation.trace.TraceEvent.Loss;
+import io.paxos.placement.GroupRecord.Phase;
+import io.paxos.simulation.property.Properties;
+
+/** The directories of a simulated host's replicas. A power loss undoes the last renames and deletes since a force. */
+final class SimulatedHostStorage implements HostStorage {
+    private static final int CALLS_AHEAD_MAX = 6;
+
+    private final String host;
+    private final SplittableRandom random;
+    private final Consumer<SimulatedDisk> deletionListener;
+
+    /** The state at the last force, and after each change since. */
+    private final List<SortedMap<String, SimulatedDisk>> versions = new ArrayList<>(List.of(new TreeMap<>()));
+
+    /** Counts the calls of this class towards a power loss. */
+    private final SimulatedDisk power;
+
+    private final List<SimulatedDisk> armed = new ArrayList<>();
+    private int callsUntilPowerLoss;
+
+    /** @param deletionListener sees each replica's directory before it is deleted */
+    SimulatedHostStorage(NodeId host, SplittableRandom random, Consumer<SimulatedDisk> deletionListener) {
+        this.host = host.toString();
+        this.random = random;
+        this.deletionListener = deletionListener;
+        this.power = new SimulatedDisk("power of " + host, random.split());
+    }
+
+    private SortedMap<String, SimulatedDisk> current() {
+        return versions.get(versions.size() - 1);
+    }
+
+    private SortedMap<String, SimulatedDisk> change() {
+        versions.add(new TreeMap<>(current()));
+        return current();
+    }
+
+    @Override
+    public List<String> list() {
+        return current().entrySet().stream()
+                .filter(directory -> !directory.getValue().list().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    @Override
+    public SimulatedDisk directory(String name) {
+        SimulatedDisk disk = current().get(name);
+        if (disk == null) {
+            disk = new SimulatedDisk(host + "/" + name, random.split());
+            change().put(name, disk);
+        }
+        arm(disk);
+        return disk;
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        power.failIfPowerIsCut();
+        if (!list().contains(from) || list().contains(to)) {
+            throw new IOException("cannot rename " + from + " to " + to);
+        }
+        SimulatedDisk disk = Objects.requireNonNull(change().remove(from));
+        current().put(to, disk);
+        if (to.endsWith(".deleted")) {
+            deletionListener.accept(disk);
+        }
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        power.failIfPowerIsCut();
+        if (current().containsKey(name)) {
+            Objects.requireNonNull(change().remove(name)).wipe();
+        }
+    }
+
+    @Override
+    public void force() throws IOException {
+        power.failIfPowerIsCut();
+        keepOnly(current());
+    }
+
+    private void keepOnly(SortedMap<String, SimulatedDisk> version) {
+        versions.clear();
+        versions.add(version);
+    }
+
+    /** Lets the power fail during one of the next calls, here or in a directory. */
+    void armPowerLoss() {
+        callsUntilPowerLoss = random.nextInt(1, CALLS_AHEAD_MAX + 1);
+        arm(power);
+    }
+
+    private void arm(SimulatedDisk disk) {
+        if (callsUntilPowerLoss > 0 && !armed.contains(disk)) {
+            disk.losePowerAtCall(callsUntilPowerLoss);
+            armed.add(disk);
+        }
+    }
+
+    /** Returns whether the power has failed since {@link #armPowerLoss}. */
+    boolean disarm() {
+        boolean hasFailed = armed.stream().anyMatch(SimulatedDisk::isPowerCut);
+        armed.forEach(disk -> disk.losePowerAtCall(0));
+        armed.clear();
+        callsUntilPowerLoss = 0;
+        return hasFailed;
+    }
+
+    void crash(boolean powerLost) {
+        if (powerLost) {
+            keepOnly(versions.get(random.nextInt(versions.size())));
+        }
+        current().values().forEach(powerLost ? SimulatedDisk::powerLoss : SimulatedDisk::kill);
+    }
+
+    void wipe() {
+        current().values().forEach(SimulatedDisk::wipe);
+        keepOnly(new TreeMap<>());
+    }
+
+    /** Ends the planned failures of all directories. */
+    void repair() {
+        for (SimulatedDisk disk : current().values()) {
+            disk.forgetFailures();
+            disk.limitCapacity(Long.MAX_VALUE);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.driver.ChangeOutcome;
+import java.util.concurrent.CompletableFuture;
+import io.paxos.driver.DriverStatus;
+import io.paxos.host.HostAgent;
+import io.paxos.host.HostedNode;
+import io.paxos.driver.MembershipEdits;
+import io.paxos.model.NodeId;
+import org.jspecify.annotations.Nullable;
+import java.util.SortedMap;
+import java.util.NavigableMap;
+import io.paxos.storage.Storage;
+import io.paxos.simulation.trace.TraceEvent.Loss;
+import io.paxos.placement.GroupRecord.Phase;
+import io.paxos.simulation.property.Properties;
+
+/** Presents one process of a simulated node to a {@link HostAgent}. */
+record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, SimulatedProcess process, Runnable beforeClose) implements HostedNode {
+
+    @Override
+    public DriverStatus status() {
+        return process.status();
+    }
+
+    @Override
+    public @Nullable Failure failure() {
+        return process.isDead() ? new Failure("the replica has stopped", false) : null;
+    }
+
+    @Override
+    public CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis) {
+        Membership base = cluster.history().current();
+        if (base.version() == request.baseVersion()) {
+            Membership wanted = resultOf(request, base);
+            cluster.lossBudget().onRequested(wanted);
+            cluster.recorder()
+                    .record(new TraceEvent.ChangeRequested(
+                            cluster.nowMicros(), wanted.version(), node.id(), base, wanted, false));
+        }
+        CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
+        process.changeMembership(request, timeoutMillis, outcome::complete);
+        return outcome;
+    }
+
+    private Membership resultOf(MembershipEdits request, Membership base) {
+        List<MemberId> voters = new ArrayList<>(base.voters());
+        List<NodeId> learners = new ArrayList<>(base.learners());
+        for (MembershipEdits.Edit edit : request.edits()) {
+            voters.removeIf(voter -> voter.node().equals(edit.node()));
+            learners.remove(edit.node());
+            switch (edit.kind()) {
+                case ADD_LEARNER, DEMOTE -> learners.add(edit.node());
+                case PROMOTE, REPLACE -> voters.add(cluster.node(edit.node()).member());
+                case REMOVE -> {}
+                case ADD, REMOVE_ALL_VOTERS -> throw new IllegalStateException("a host requests " + edit);
+            }
+        }
+        return new Membership(base.version() + 1, voters, learners, base.quorums(), base.alpha());
+    }
+
+    @Override
+    public void transferLeadership(NodeId target) {
+        process.transferLeadership(target);
+    }
+
+    @Override
+    public void close() {
+        beforeClose.run();
+        if (!process.isDead()) {
+            node.close();
+        }
+    }
+}
