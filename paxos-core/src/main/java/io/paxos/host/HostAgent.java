@@ -140,7 +140,9 @@ public final class HostAgent {
     }
 
     private boolean forgetIfUnused(LocalReplica replica, Placement placement) {
-        boolean isUnused = replica.isAbsent() && placement.replicaOf(replica.group(), self) == null;
+        boolean isUnused = replica.isAbsent()
+                && !replica.awaitsAssignment(placement)
+                && placement.replicaOf(replica.group(), self) == null;
         if (isUnused) {
             ports.onProblem(replica.group(), "");
         }

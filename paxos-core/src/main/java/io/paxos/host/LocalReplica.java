@@ -86,6 +86,11 @@ final class LocalReplica {
         return isIncoming;
     }
 
+    /** Returns whether a restore waits for an assignment that the placement does not show yet. */
+    boolean awaitsAssignment(Placement placement) {
+        return restoredAssignment > placement.revision();
+    }
+
     void offerRestored(long assignment) {
         restoredAssignment = assignment;
     }

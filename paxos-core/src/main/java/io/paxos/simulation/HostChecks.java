@@ -1,34 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.ArrayList;
-import java.util.function.BiFunction;
+import io.paxos.simulation.check.Violation;
+import io.paxos.host.HostPorts;
+import io.paxos.journal.JournalInspection;
+import io.paxos.journal.SurvivingLog;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.GroupName;
+import io.paxos.model.MemberId;
+import io.paxos.model.MembershipHistory;
 import io.paxos.placement.GroupRecord;
-import io.paxos.host.HostPorts;
-import java.io.IOException;
-import io.paxos.journal.JournalInspection;
+import io.paxos.placement.GroupRecord.Phase;
+import io.paxos.placement.Placement;
 import io.paxos.simulation.property.Judges;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
-import org.jspecify.annotations.Nullable;
-import io.paxos.placement.Placement;
 import java.util.Set;
 import java.util.SplittableRandom;
-import io.paxos.journal.SurvivingLog;
 import java.util.TreeSet;
-import io.paxos.simulation.check.Violation;
-import java.util.SortedMap;
-import java.util.NavigableMap;
-import io.paxos.storage.Storage;
-import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.placement.GroupRecord.Phase;
-import io.paxos.simulation.property.Properties;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the placement, creates the {@link SimulatedGroup}s, and checks the properties that concern hosts.
@@ -45,6 +41,7 @@ final class HostChecks {
     private final Map<FoundingId, SimulatedGroup<?, ?, ?>> groups = new LinkedHashMap<>();
     private final Map<FoundingId, Founding> restoredFoundings = new LinkedHashMap<>();
     private final Set<MemberId> deletedDirectories = new TreeSet<>();
+    private BiConsumer<Placement, Placement> placementListener = (previous, next) -> {};
 
     HostChecks(HostCluster cluster, BiFunction<GroupName, Founding, SimulatedGroup<?, ?, ?>> groupFactory) {
         this.cluster = cluster;
@@ -65,6 +62,11 @@ final class HostChecks {
         return List.copyOf(groups.values());
     }
 
+    /** Sets what receives the previous and the next placement, when the first host applies the next one. */
+    void setPlacementListener(BiConsumer<Placement, Placement> listener) {
+        placementListener = listener;
+    }
+
     void allowRestored(Founding founding) {
         restoredFoundings.put(founding.id(), founding);
     }
@@ -73,7 +75,9 @@ final class HostChecks {
         if (placement.revision() <= latest().revision()) {
             return;
         }
+        Placement previous = latest();
         placements.add(placement);
+        placementListener.accept(previous, placement);
         for (GroupRecord record : placement.groups().values()) {
             GroupRecord.Log log = record.log();
             if (log != null && !groups.containsKey(log.founding().id())) {
@@ -103,7 +107,8 @@ final class HostChecks {
                         .forEach(node -> checkStopped(earlier, node.member()));
             }
         }
-        var name = new GroupName(SimulatedCluster.NAME, number, cluster.settings().groups());
+        var name =
+                new GroupName(SimulatedCluster.NAME, number, cluster.settings().groups());
         SimulatedGroup<?, ?, ?> group = groupFactory.apply(name, founding);
         groups.put(founding.id(), group);
         group.cluster().recorder().setMembershipListener(() -> checkVoters(group));
@@ -130,11 +135,14 @@ final class HostChecks {
             return null;
         }
         Founding stored = owner.founding();
-        if (!owner.isVoteless() && owner.history() == null && (stored == null || !stored.membership().isVoter(owner.member()))) {
+        if (!owner.isVoteless()
+                && owner.history() == null
+                && (stored == null || !stored.membership().isVoter(owner.member()))) {
             report("OneFounding", owner.member() + " keeps a vote, although the founding does not name it");
         }
         List<SimulatedGroup<?, ?, ?>> all = groups();
-        if (all.subList(all.indexOf(group) + 1, all.size()).stream().anyMatch(later -> later.group() == start.group())) {
+        if (all.subList(all.indexOf(group) + 1, all.size()).stream()
+                .anyMatch(later -> later.group() == start.group())) {
             checkStopped(group, owner.member());
         }
         return group;
@@ -158,7 +166,9 @@ final class HostChecks {
         MembershipHistory history = group.cluster().history();
         for (MemberId deleted : deletedDirectories) {
             if (!group.isRetired() && history.hasVoter(deleted)) {
-                report("NoVoterIsDeleted", deleted + " was deleted, but votes in group " + group.group() + ": " + history);
+                report(
+                        "NoVoterIsDeleted",
+                        deleted + " was deleted, but votes in group " + group.group() + ": " + history);
             }
         }
     }

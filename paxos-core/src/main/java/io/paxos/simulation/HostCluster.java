@@ -2,33 +2,28 @@
 package io.paxos.simulation;
 
 import io.paxos.host.AgentSettings;
-import java.util.ArrayList;
-import io.paxos.simulation.property.ClientsSeeOneOrder;
-import io.paxos.session.client.CommandOutcome;
-import java.util.concurrent.CompletableFuture;
+import io.paxos.host.PlacementMachine;
+import io.paxos.host.PlacementMembers;
 import io.paxos.model.Founding;
 import io.paxos.model.GroupName;
-import java.util.stream.IntStream;
-import io.paxos.simulation.property.Judges;
-import java.util.List;
 import io.paxos.model.NodeId;
 import io.paxos.placement.PlacementCodec;
 import io.paxos.placement.PlacementCommand;
-import io.paxos.host.PlacementMachine;
-import io.paxos.host.PlacementMembers;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.placement.PlannedHost;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.simulation.property.ClientsSeeOneOrder;
+import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.ProgressAfterFaults;
-import java.util.SplittableRandom;
+import io.paxos.simulation.property.Properties;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
-import java.util.SortedMap;
-import java.util.NavigableMap;
-import io.paxos.storage.Storage;
-import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.placement.GroupRecord.Phase;
-import io.paxos.simulation.property.Properties;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** The simulated hosts of one run, and their group 0. At most one host, the <em>victim</em>, ever loses data. */
 final class HostCluster {
@@ -71,7 +66,10 @@ final class HostCluster {
         PlacementSettings first = settings;
         long timeoutMillis = config.electionTimeoutMaxMillis();
         this.agentSettings = new AgentSettings(
-                () -> PlacementPlanner.firstPlan(first, planned, false), timeoutMillis, random.nextInt(1, 3), timeoutMillis);
+                () -> PlacementPlanner.firstPlan(first, planned, false),
+                timeoutMillis,
+                random.nextInt(1, 3),
+                timeoutMillis);
         this.placementGroup = new SimulatedCluster(
                 scheduler,
                 new EventRecorder(scheduler, new Trace(options.traceEventsMax()), placementJudges()),
@@ -89,7 +87,8 @@ final class HostCluster {
     /** The commands of group 0 are no operations of a model, so the properties of clients do not apply. */
     private static Judges placementJudges() {
         return new Judges(Properties.all().stream()
-                .filter(property -> !(property instanceof ClientsSeeOneOrder || property instanceof ProgressAfterFaults))
+                .filter(property ->
+                        !(property instanceof ClientsSeeOneOrder || property instanceof ProgressAfterFaults))
                 .toList());
     }
 
@@ -185,6 +184,7 @@ final class HostCluster {
 
     @Override
     public String toString() {
-        return hosts.size() + " hosts, " + settings + (hasZones ? ", zones" : "") + ", victim " + victim + ", " + config;
+        return hosts.size() + " hosts, " + settings + (hasZones ? ", zones" : "") + ", victim " + victim + ", "
+                + config;
     }
 }

@@ -3,13 +3,8 @@ package io.paxos.simulation;
 
 import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import java.util.SortedMap;
-import java.util.NavigableMap;
-import io.paxos.storage.Storage;
 import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.placement.GroupRecord.Phase;
-import io.paxos.simulation.property.Properties;
+import org.jspecify.annotations.Nullable;
 
 /** Connects the replicas of one group through their hosts. */
 interface HostNetwork {

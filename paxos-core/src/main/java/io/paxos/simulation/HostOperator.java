@@ -1,44 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.ArrayList;
+import io.paxos.host.PlacementMembers;
+import io.paxos.host.ReplicaDirectories;
+import io.paxos.host.ReplicaDirectory;
+import io.paxos.journal.Journal;
+import io.paxos.journal.SegmentedJournal;
 import io.paxos.model.ClusterId;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
-import java.util.function.Function;
 import io.paxos.model.GroupName;
-import io.paxos.placement.GroupRecord;
-import java.io.IOException;
 import io.paxos.model.Incarnation;
-import io.paxos.journal.Journal;
-import java.util.List;
-import java.util.Map;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
 import io.paxos.node.NodeSeeds;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.GroupRecord.Phase;
 import io.paxos.placement.Placement;
-import io.paxos.host.PlacementMembers;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.Plan;
-import io.paxos.model.QuorumSystem;
-import io.paxos.host.ReplicaDirectories;
-import io.paxos.host.ReplicaDirectory;
 import io.paxos.placement.ReplicaRecord;
-import io.paxos.journal.SegmentedJournal;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.SortedMap;
-import java.util.NavigableMap;
-import io.paxos.storage.Storage;
-import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.placement.GroupRecord.Phase;
-import io.paxos.simulation.property.Properties;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Operators of a cluster with groups. While the faults last, they give random commands through random hosts, and often
@@ -71,6 +67,9 @@ final class HostOperator {
         faultScheduler.repeat(faultScheduler.logUniform(timeoutMillis / 2, 3 * timeoutMillis), this::giveCommand);
         faultScheduler.repeat(timeoutMillis, this::freezeSomePlacement);
         faultScheduler.repeat(2 * timeoutMillis, this::repair);
+        if (random.nextBoolean()) {
+            cluster.checks().setPlacementListener(this::maybeCancelMove);
+        }
         if (cluster.config().has(FaultClass.WIPED_DIRECTORY)) {
             faultScheduler.repeat(8 * timeoutMillis, this::wipeVictim);
         }
@@ -88,6 +87,30 @@ final class HostOperator {
         SimulatedHostProcess process = faultScheduler.oneOf(cluster.hosts()).process();
         if (process != null) {
             process.freezePlacement();
+        }
+    }
+
+    /**
+     * Cancels a move just when its new host has reported a directory. That host and the next leader do not learn of the
+     * cancellation for a while. Random faults rarely hit this short window.
+     */
+    private void maybeCancelMove(Placement previous, Placement next) {
+        for (GroupRecord group : next.groups().values()) {
+            GroupRecord before = previous.groups().get(group.number());
+            List<NodeId> reporters = new ArrayList<>(before == null ? List.of() : before.unreportedHosts());
+            reporters.removeAll(group.unreportedHosts());
+            reporters.removeAll(group.voters());
+            if (faultScheduler.hasEnded() || group.log() == null || reporters.isEmpty() || random.nextBoolean()) {
+                continue;
+            }
+            List<NodeId> oldHosts = faultScheduler.shuffled(group.voters());
+            for (NodeId uninformed : List.of(reporters.get(0), oldHosts.get(0))) {
+                SimulatedHostProcess process = cluster.host(uninformed).process();
+                if (process != null) {
+                    process.freezeAt(next);
+                }
+            }
+            faultScheduler.runWithin(1, () -> plan(planner -> planner.pinGroup(group.number(), oldHosts)));
         }
     }
 
@@ -113,9 +136,10 @@ final class HostOperator {
             case 4 -> plan(planner -> planner.replaceHost(host, other, "", addressOf(other)));
             case 5 -> plan(planner -> planner.replaceHost(host));
             case 6 -> plan(planner -> planner.unpinGroup(group));
-            case 7 -> plan(planner -> latest().groups().containsKey(tenant)
-                    ? planner.deleteGroup(tenant)
-                    : planner.createGroup(tenant, Set.of()));
+            case 7 ->
+                plan(planner -> latest().groups().containsKey(tenant)
+                        ? planner.deleteGroup(tenant)
+                        : planner.createGroup(tenant, Set.of()));
             case 8 -> plan(planner -> restores ? planner.stopGroup(group) : planner.unpinGroup(group));
             default -> move(group);
         }
@@ -138,7 +162,8 @@ final class HostOperator {
         GroupRecord before = latest().groups().get(group);
         List<NodeId> hosts = faultScheduler.shuffled(servingHosts());
         if (before != null) {
-            plan(planner -> planner.pinGroup(group, hosts.subList(0, cluster.settings().replicas())));
+            plan(planner ->
+                    planner.pinGroup(group, hosts.subList(0, cluster.settings().replicas())));
             maybeTakeBack(() -> plan(planner -> planner.pinGroup(group, before.target())));
         }
     }
@@ -171,7 +196,8 @@ final class HostOperator {
         if (!plan.isEmpty() && result.revision() == known.revision()) {
             cluster.checks().report("PlansAreValid", "the placement refuses " + plan + " of its own planner");
         }
-        long serving = result.hosts().keySet().stream().filter(result::isServing).count();
+        long serving =
+                result.hosts().keySet().stream().filter(result::isServing).count();
         if (!plan.isEmpty() && serving >= SERVING_HOSTS_MIN) { // With fewer, group 0 would have one voter.
             var unused = cluster.submit(host, plan);
         }
@@ -255,17 +281,25 @@ final class HostOperator {
             return;
         }
         MemberId voter = new MemberId(node, new Incarnation(random.nextLong(1, Long.MAX_VALUE)));
-        var membership =
-                new Membership(1, List.of(voter), List.of(), new QuorumSystem.Majority(), cluster.settings().alpha());
+        var membership = new Membership(
+                1,
+                List.of(voter),
+                List.of(),
+                new QuorumSystem.Majority(),
+                cluster.settings().alpha());
         Founding founding = new Founding(NodeSeeds.draw(random).foundingId(), membership);
         try {
             host.storage().delete(ReplicaDirectories.restoreName(group));
             Storage directory = host.storage().directory(ReplicaDirectories.restoreName(group));
-            ClusterId name = new GroupName(SimulatedCluster.NAME, group, cluster.settings().groups()).toClusterId();
+            ClusterId name = new GroupName(
+                            SimulatedCluster.NAME, group, cluster.settings().groups())
+                    .toClusterId();
             SegmentedJournal.format(directory, name, node, voter.incarnation());
-            try (Journal journal = SegmentedJournal.open(directory, name, node, cluster.placementGroup().journalOptions())) {
+            try (Journal journal = SegmentedJournal.open(
+                    directory, name, node, cluster.placementGroup().journalOptions())) {
                 journal.append(List.of(
-                        new DurableRecord.FoundingAdopted(founding), new DurableRecord.FoundingActivated(founding.id())));
+                        new DurableRecord.FoundingAdopted(founding),
+                        new DurableRecord.FoundingActivated(founding.id())));
             }
         } catch (IOException failed) {
             throw new IllegalStateException("a new directory cannot be written: " + failed, failed);
@@ -280,7 +314,8 @@ final class HostOperator {
         Placement placement = latest();
         MembershipHistory members = cluster.placementGroup().history();
         if (placement.settings() == null || !PlacementMembers.isSettled(placement, members)) {
-            return "group 0 has " + members + ", but the hosts are " + placement.hosts().values();
+            return "group 0 has " + members + ", but the hosts are "
+                    + placement.hosts().values();
         }
         for (GroupRecord group : placement.groups().values()) {
             GroupRecord.Log log = group.log();

@@ -1,23 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.function.BooleanSupplier;
-import java.util.function.IntFunction;
+import io.paxos.simulation.check.Verdict;
 import io.paxos.simulation.property.Judges;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.paxos.simulation.property.Property;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
-import java.util.SortedMap;
-import java.util.NavigableMap;
-import io.paxos.storage.Storage;
-import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.placement.GroupRecord.Phase;
-import io.paxos.simulation.property.Properties;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
-import io.paxos.simulation.check.Verdict;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One seed with hosts and groups. It has three phases:
@@ -81,7 +75,9 @@ final class HostRun<S, I, O> {
         answerWithoutPlacement();
         checkHistories();
         List<SimulatedGroup<?, ?, ?>> groups = cluster.checks().groups();
-        Trace trace = (groups.isEmpty() ? cluster.placementGroup() : groups.get(0).cluster())
+        Trace trace = (groups.isEmpty()
+                        ? cluster.placementGroup()
+                        : groups.get(0).cluster())
                 .recorder()
                 .trace();
         return new SimulationResult(
@@ -91,10 +87,12 @@ final class HostRun<S, I, O> {
     private void runFaults() {
         cluster.begin();
         FaultInjector faults = new FaultInjector(cluster.placementGroup());
-        PlannedFaults planned = new PlannedFaults(cluster.placementGroup(), cluster.options().faults());
+        PlannedFaults planned =
+                new PlannedFaults(cluster.placementGroup(), cluster.options().faults());
         // Most runs found their groups first. Otherwise many would spend all their time on the founding of group 0.
         if (seed % 4 != 0) {
-            var unused = await(SETTLE_ELECTION_TIMEOUTS, () -> cluster.checks().latest().settings() != null);
+            var unused = await(
+                    SETTLE_ELECTION_TIMEOUTS, () -> cluster.checks().latest().settings() != null);
         }
         faults.begin();
         planned.begin();
@@ -172,7 +170,8 @@ final class HostRun<S, I, O> {
             if (!hasViolation() && await(SETTLE_ELECTION_TIMEOUTS, group::hasConverged)) {
                 group.endRun(this::runUntil, SETTLE_ELECTION_TIMEOUTS * config.electionTimeoutMaxMillis());
             } else if (!hasViolation()) {
-                cluster.checks().report("EqualState", "the members of group " + group.group() + " end at different slots");
+                cluster.checks()
+                        .report("EqualState", "the members of group " + group.group() + " end at different slots");
             }
         }
     }
@@ -183,7 +182,8 @@ final class HostRun<S, I, O> {
             if (verdict instanceof Verdict.NotLinearizable<?, ?> violation) {
                 group.cluster().recorder().reportViolation("Linearizability", violation.explanation());
             } else if (verdict instanceof Verdict.Undecided<?, ?> open) {
-                undecidedReason = "group " + group.group() + ", key " + open.key() + ": the check of the history " + open.reason();
+                undecidedReason = "group " + group.group() + ", key " + open.key() + ": the check of the history "
+                        + open.reason();
             }
         }
     }
@@ -222,8 +222,14 @@ final class HostRun<S, I, O> {
                 sum(group -> group.clients().counts().answers()),
                 sum(group -> group.clients().counts().refused),
                 sum(group -> group.clients().counts().unknown),
-                groups.stream().mapToLong(group -> group.clients().counts().latencyMicros(50)).max().orElse(0),
-                groups.stream().mapToLong(group -> group.clients().counts().latencyMicros(99)).max().orElse(0),
+                groups.stream()
+                        .mapToLong(group -> group.clients().counts().latencyMicros(50))
+                        .max()
+                        .orElse(0),
+                groups.stream()
+                        .mapToLong(group -> group.clients().counts().latencyMicros(99))
+                        .max()
+                        .orElse(0),
                 sum(SimulatedGroup::appliedSlot),
                 sum(group -> group.cluster().recorder().trace().count(TraceEvent.Kind.LEADER_CHANGED)),
                 -1,

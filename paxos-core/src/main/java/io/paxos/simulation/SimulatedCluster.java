@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.function.Predicate;
 import io.paxos.StateMachine;
 import io.paxos.driver.DriverOptions;
 import io.paxos.journal.JournalOptions;
@@ -15,6 +14,7 @@ import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 

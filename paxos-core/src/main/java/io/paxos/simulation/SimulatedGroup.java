@@ -1,24 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.message.Frame;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingPlan;
-import io.paxos.message.Frame;
 import io.paxos.model.GroupName;
-import io.paxos.simulation.property.Judges;
-import java.util.List;
-import java.util.function.LongConsumer;
 import io.paxos.model.NodeId;
-import org.jspecify.annotations.Nullable;
+import io.paxos.simulation.check.Verdict;
+import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
-import java.util.SortedMap;
-import java.util.NavigableMap;
-import io.paxos.storage.Storage;
 import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.placement.GroupRecord.Phase;
-import io.paxos.simulation.property.Properties;
-import io.paxos.simulation.check.Verdict;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** One founding of a group, with its own clients, disk faults and properties. */
 final class SimulatedGroup<S, I, O> implements HostNetwork {
@@ -46,7 +41,8 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
                 plan,
                 hosts.hosts().size() - plan.voters().size());
         cluster.beginOnHosts(founding.membership(), this, hosts.placementGroup().network());
-        cluster.limitLossesTo(node -> hosts.isVictim(node.id()) && !node.disk().list().isEmpty());
+        cluster.limitLossesTo(
+                node -> hosts.isVictim(node.id()) && !node.disk().list().isEmpty());
         this.clients = new SimulatedClients<>(cluster, workload);
         this.reads = new SimulatedReads<>(
                 cluster, workload, clients.historyBuilder(), hosts.scheduler().newRandom());

@@ -1,18 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.model.FoundingId;
 import io.paxos.host.HostIdentity;
-import java.io.IOException;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
-import org.jspecify.annotations.Nullable;
+import java.io.IOException;
 import java.util.SplittableRandom;
-import java.util.SortedMap;
-import java.util.NavigableMap;
-import io.paxos.storage.Storage;
-import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.placement.GroupRecord.Phase;
-import io.paxos.simulation.property.Properties;
+import org.jspecify.annotations.Nullable;
 
 /** One host: its node of group 0, its directories, and the process that runs them. They crash together. */
 final class SimulatedHost {

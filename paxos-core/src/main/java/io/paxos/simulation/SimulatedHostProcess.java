@@ -1,28 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.concurrent.CompletableFuture;
-import io.paxos.message.Frame;
 import io.paxos.host.FrameRouter;
 import io.paxos.host.HostAgent;
 import io.paxos.host.HostIdentity;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
-import java.io.IOException;
 import io.paxos.journal.JournalInspection;
+import io.paxos.journal.SurvivingLog;
+import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
-import org.jspecify.annotations.Nullable;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
-import java.util.SplittableRandom;
-import java.util.function.Supplier;
-import io.paxos.journal.SurvivingLog;
-import java.util.SortedMap;
-import java.util.NavigableMap;
-import io.paxos.storage.Storage;
 import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.placement.GroupRecord.Phase;
-import io.paxos.simulation.property.Properties;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a simulated host, with the production {@link HostAgent} and {@link FrameRouter}. While the faults last,
@@ -31,6 +27,8 @@ import io.paxos.simulation.property.Properties;
 final class SimulatedHostProcess implements HostPorts {
     private static final long WORK_MICROS_MAX = 20_000;
     private static final int POWER_LOSS_ONE_IN = 8;
+    private static final int DIRECTORY_CALLS_MAX = 24;
+    private static final int HOST_CALLS_MAX = 4;
 
     private final SimulatedHost host;
     private final HostCluster cluster;
@@ -46,12 +44,17 @@ final class SimulatedHostProcess implements HostPorts {
     private boolean isStepScheduled;
 
     SimulatedHostProcess(
-            SimulatedHost host, HostCluster cluster, SimulatedProcess placementProcess, HostIdentity identity, Storage root)
+            SimulatedHost host,
+            HostCluster cluster,
+            SimulatedProcess placementProcess,
+            HostIdentity identity,
+            Storage root)
             throws IOException {
         this.host = host;
         this.cluster = cluster;
         this.placementProcess = placementProcess;
-        this.placementNode = new SimulatedHostedNode(cluster.placementGroup(), host.placementNode(), placementProcess, () -> {});
+        this.placementNode =
+                new SimulatedHostedNode(cluster.placementGroup(), host.placementNode(), placementProcess, () -> {});
         this.random = host.random();
         this.agent = new HostAgent(cluster.agentSettings(), identity, root, host.storage(), this, random.split());
         if (cluster.hasFaults() && random.nextBoolean()) {
@@ -70,7 +73,16 @@ final class SimulatedHostProcess implements HostPorts {
 
     /** Hides newer placements from the agent for a while, as a slow replay or a lagging node does. */
     void freezePlacement() {
-        frozenUntilMicros = cluster.nowMicros() + random.nextLong(8_000 * cluster.config().electionTimeoutMaxMillis());
+        frozenUntilMicros =
+                cluster.nowMicros() + random.nextLong(8_000 * cluster.config().electionTimeoutMaxMillis());
+    }
+
+    /** Shows the agent this placement, and hides newer ones for a while. */
+    void freezeAt(Placement placement) {
+        if (placement.revision() >= view.revision()) {
+            view = placement;
+            frozenUntilMicros = cluster.nowMicros() + 8_000 * cluster.config().electionTimeoutMaxMillis();
+        }
     }
 
     void step() {
@@ -149,7 +161,10 @@ final class SimulatedHostProcess implements HostPorts {
             if (cluster.hasFaults()
                     && cluster.config().has(FaultClass.POWER_LOSS)
                     && random.nextInt(POWER_LOSS_ONE_IN) == 0) {
-                host.storage().armPowerLoss();
+                boolean inDirectory = random.nextBoolean();
+                host.storage()
+                        .armPowerLoss(
+                                1 + random.nextInt(inDirectory ? DIRECTORY_CALLS_MAX : HOST_CALLS_MAX), inDirectory);
             }
             result.complete(work.get());
             if (host.storage().disarm()) {

@@ -1,27 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.ArrayList;
-import java.util.function.Consumer;
 import io.paxos.host.HostStorage;
+import io.paxos.model.NodeId;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import io.paxos.model.NodeId;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.SortedMap;
-import java.util.NavigableMap;
-import io.paxos.storage.Storage;
-import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.placement.GroupRecord.Phase;
-import io.paxos.simulation.property.Properties;
+import java.util.function.Consumer;
 
 /** The directories of a simulated host's replicas. A power loss undoes the last renames and deletes since a force. */
 final class SimulatedHostStorage implements HostStorage {
-    private static final int CALLS_AHEAD_MAX = 6;
-
     private final String host;
     private final SplittableRandom random;
     private final Consumer<SimulatedDisk> deletionListener;
@@ -103,10 +96,17 @@ final class SimulatedHostStorage implements HostStorage {
         versions.add(version);
     }
 
-    /** Lets the power fail during one of the next calls, here or in a directory. */
-    void armPowerLoss() {
-        callsUntilPowerLoss = random.nextInt(1, CALLS_AHEAD_MAX + 1);
-        arm(power);
+    /**
+     * Lets the power fail during a later call.
+     *
+     * @param inDirectory whether the calls of each directory count, instead of the calls of this class
+     */
+    void armPowerLoss(int calls, boolean inDirectory) {
+        callsUntilPowerLoss = calls;
+        if (!inDirectory) {
+            arm(power);
+            callsUntilPowerLoss = 0;
+        }
     }
 
     private void arm(SimulatedDisk disk) {

@@ -1,28 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.ArrayList;
-import java.util.List;
-import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.driver.ChangeOutcome;
-import java.util.concurrent.CompletableFuture;
 import io.paxos.driver.DriverStatus;
+import io.paxos.driver.MembershipEdits;
 import io.paxos.host.HostAgent;
 import io.paxos.host.HostedNode;
-import io.paxos.driver.MembershipEdits;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import java.util.SortedMap;
-import java.util.NavigableMap;
-import io.paxos.storage.Storage;
-import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.placement.GroupRecord.Phase;
-import io.paxos.simulation.property.Properties;
 
 /** Presents one process of a simulated node to a {@link HostAgent}. */
-record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, SimulatedProcess process, Runnable beforeClose) implements HostedNode {
+record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, SimulatedProcess process, Runnable beforeClose)
+        implements HostedNode {
 
     @Override
     public DriverStatus status() {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.function.Consumer;
 import io.paxos.apply.ReadTask;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmittedCommand;
@@ -18,6 +17,7 @@ import io.paxos.simulation.trace.TraceEvent.Loss;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

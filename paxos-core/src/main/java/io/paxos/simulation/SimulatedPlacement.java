@@ -1,19 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.io.DataInput;
-import io.paxos.model.Entry;
-import java.io.IOException;
-import io.paxos.placement.Placement;
-import io.paxos.host.PlacementMachine;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
-import java.util.SortedMap;
-import java.util.NavigableMap;
-import io.paxos.storage.Storage;
-import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.placement.GroupRecord.Phase;
-import io.paxos.simulation.property.Properties;
+import io.paxos.host.PlacementMachine;
+import io.paxos.model.Entry;
+import io.paxos.placement.Placement;
+import java.io.DataInput;
+import java.io.IOException;
 
 /** Runs the production {@link PlacementMachine} as the state machine of a simulated node. */
 record SimulatedPlacement(PlacementMachine machine) implements StateMachine {

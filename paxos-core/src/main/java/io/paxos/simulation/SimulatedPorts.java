@@ -33,7 +33,9 @@ final class SimulatedPorts implements DriverPorts {
         this.node = node;
         this.cluster = cluster;
         this.transport = transport;
-        this.peers = node.isReplica() ? PeerPorts.NONE : cluster.network().addresses().newPorts(node, boot, transport, cluster.network());
+        this.peers = node.isReplica()
+                ? PeerPorts.NONE
+                : cluster.network().addresses().newPorts(node, boot, transport, cluster.network());
     }
 
     @Override

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.model.NodeId;
 import io.paxos.StateMachine;
 import io.paxos.apply.Application;
 import io.paxos.apply.ApplyTask;
@@ -27,6 +26,7 @@ import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.HoldName;
+import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.node.DriverInput;
 import io.paxos.node.JournalWrite;

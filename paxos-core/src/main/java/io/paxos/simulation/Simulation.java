@@ -95,13 +95,21 @@ public final class Simulation<S, I, O> {
      */
     public Simulation<S, I, O> withQuorums(QuorumSystem quorums) {
         return new Simulation<>(
-                workload, options, properties, new RunOverrides(quorums, overrides.exactTiming(), false, overrides.hosts()), budget);
+                workload,
+                options,
+                properties,
+                new RunOverrides(quorums, overrides.exactTiming(), false, overrides.hosts()),
+                budget);
     }
 
     /** Returns a copy that uses the exact timings of the options. By default, a run may halve or double them. */
     public Simulation<S, I, O> withExactTiming() {
         return new Simulation<>(
-                workload, options, properties, new RunOverrides(overrides.quorums(), true, false, overrides.hosts()), budget);
+                workload,
+                options,
+                properties,
+                new RunOverrides(overrides.quorums(), true, false, overrides.hosts()),
+                budget);
     }
 
     boolean hasFixedQuorums() {
@@ -136,8 +144,8 @@ public final class Simulation<S, I, O> {
 
     /**
      * Returns a simulation of hosts with several groups, each of which runs the workload. Operators add, drain and
-     * replace hosts meanwhile. The seed draws the hosts, so the options' nodes and splits have no effect, and the faults
-     * last three times as long. The trace and the added properties concern the first group.
+     * replace hosts meanwhile. The seed draws the hosts, so the options' nodes and splits have no effect, and the
+     * faults last three times as long. The trace and the added properties concern the first group.
      */
     public Simulation<S, I, O> withHosts() {
         return new Simulation<>(
@@ -146,7 +154,12 @@ public final class Simulation<S, I, O> {
 
     HostRun<S, I, O> newHostRun(long seed, Workload<S, I, O> adapted) {
         return new HostRun<>(
-                seed, adapted, options, overrides, index -> index == 0 ? properties.get() : propertiesFor(workload), budget);
+                seed,
+                adapted,
+                options,
+                overrides,
+                index -> index == 0 ? properties.get() : propertiesFor(workload),
+                budget);
     }
 
     private final class Run {

@@ -35,6 +35,14 @@ public final class TestRuns {
                     FaultClass.PARTITIONS,
                     FaultClass.RESTORES));
 
+    /** For {@link Simulation#withHosts}: few faults, so that many moves complete and overtake each other. */
+    public static final SimulationOptions HOSTS = SimulationOptions.DEFAULT
+            .withLoad(30, 2_000)
+            .withFaults(FaultPlan.only(FaultClass.RESTORES)
+                    .withDrawn(FaultClass.POWER_LOSS)
+                    .withDrawn(FaultClass.DELAY)
+                    .withDrawn(FaultClass.WIPED_DIRECTORY));
+
     private TestRuns() {}
 
     /**

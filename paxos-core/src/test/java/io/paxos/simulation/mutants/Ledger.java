@@ -23,6 +23,7 @@ final class Ledger {
         all.addAll(LoadingMutants.all());
         all.addAll(LogReaderMutants.all());
         all.addAll(StoreMutants.all());
+        all.addAll(HostMutants.all());
         all.addAll(LearnerMutants.all());
         all.addAll(AddressMutants.all());
         all.addAll(SessionMutants.all());

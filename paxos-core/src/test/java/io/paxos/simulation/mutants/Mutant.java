@@ -28,7 +28,8 @@ record Mutant(
         boolean stalls,
         RunKind runs) {
 
-    private static final Set<String> OF_LIVENESS = Set.of("ProgressAfterFaults", "EqualState", "Durability");
+    private static final Set<String> OF_LIVENESS =
+            Set.of("ProgressAfterFaults", "EqualState", "Durability", "GroupsReachTheirTargets");
 
     /**
      * A change of one file.
@@ -73,6 +74,11 @@ record Mutant(
     /** Returns a copy for a bug that needs stores on disk. */
     Mutant inRunsWithStores() {
         return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.STORES);
+    }
+
+    /** Returns a copy for a bug that needs hosts with groups. */
+    Mutant inRunsWithHosts() {
+        return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.HOSTS);
     }
 
     /** Whether a violation of that property shows the bug. */

@@ -9,7 +9,8 @@ enum RunKind {
     FIXED_MEMBERS,
     CHANGING_MEMBERS,
     LOG_READERS,
-    STORES;
+    STORES,
+    HOSTS;
 
     SimulationOptions options() {
         return switch (this) {
@@ -17,6 +18,7 @@ enum RunKind {
             case CHANGING_MEMBERS -> TestRuns.CHANGING_MEMBERS;
             case LOG_READERS -> TestRuns.LOG_READERS;
             case STORES -> TestRuns.STORES;
+            case HOSTS -> TestRuns.HOSTS;
         };
     }
 }

@@ -19,9 +19,9 @@ public final class SeedRunner implements BiFunction<Long, String, String[]> {
     /** The name of the violated property and what was seen; empty if the run was good. */
     @Override
     public String[] apply(Long seed, String runKind) {
-        SimulationResult result = Simulation.of(new KeyValueWorkload(4))
-                .with(RunKind.valueOf(runKind).options())
-                .run(seed);
+        RunKind kind = RunKind.valueOf(runKind);
+        var simulation = Simulation.of(new KeyValueWorkload(4)).with(kind.options());
+        SimulationResult result = (kind == RunKind.HOSTS ? simulation.withHosts() : simulation).run(seed);
         Judges.Violation violation = result.violation();
         return violation == null ? new String[0] : new String[] {violation.property(), violation.explanation()};
     }

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import static io.paxos.placement.Placements.founded;
+import static io.paxos.placement.Placements.n;
+import static io.paxos.placement.Placements.nodes;
+import static io.paxos.placement.Placements.plan;
+import static io.paxos.placement.Placements.planned;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.model.HashSlots;
+import io.paxos.model.NodeId;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Test;
+
+class PlacementPlannerTest {
+
+    private static IntSummaryStatistics perHost(Placement placement, BiPredicate<GroupRecord, NodeId> counts) {
+        return placement.hosts().keySet().stream()
+                .filter(placement::isServing)
+                .mapToInt(host -> (int) placement.groups().values().stream()
+                        .filter(group -> counts.test(group, host))
+                        .count())
+                .summaryStatistics();
+    }
+
+    private static void assertBalanced(Placement placement) {
+        IntSummaryStatistics replicas =
+                perHost(placement, (group, host) -> group.target().contains(host));
+        IntSummaryStatistics leaders =
+                perHost(placement, (group, host) -> group.target().get(0).equals(host));
+        assertTrue(replicas.getMax() - replicas.getMin() <= 1, () -> "replicas " + replicas);
+        assertTrue(leaders.getMax() - leaders.getMin() <= 1, () -> "leaders " + leaders);
+    }
+
+    private static long moves(Placement before, Placement after) {
+        return after.groups().values().stream()
+                .mapToLong(group -> group.target().stream()
+                        .filter(host ->
+                                !before.groups().get(group.number()).target().contains(host))
+                        .count())
+                .sum();
+    }
+
+    @Property(tries = 60, seed = "44")
+    void addingAndDrainingKeepTheBalanceWithFewMoves(
+            @ForAll @IntRange(min = 3, max = 20) int hosts, @ForAll @IntRange(min = 1, max = 90) int groups) {
+        Placement first = founded(planned(hosts, 0, groups, 3));
+        assertBalanced(first);
+
+        Placement grown = plan(first, planner -> planner.addHost(n(hosts + 1), "", ""));
+        assertBalanced(grown);
+        assertEquals(3 * groups / (hosts + 1), moves(first, grown), "only the new host's share moves");
+        assertTrue(new PlacementPlanner(grown).addHost(n(hosts + 1), "", "").isEmpty());
+
+        Placement drained = plan(grown, planner -> planner.drainHost(n(1), false));
+        assertBalanced(drained);
+        assertTrue(new PlacementPlanner(drained).drainHost(n(1), false).isEmpty());
+    }
+
+    @Test
+    void theLargestClusterIsBalancedAndItsPlanFitsIntoOneCommand() {
+        Placement largest = planned(100, 0, 4_096, 5);
+        assertBalanced(largest);
+        List<PlannedHost> hosts =
+                largest.hosts().values().stream().map(HostRecord::plan).toList();
+        assertTrue(
+                PlacementCodec.encode(PlacementPlanner.firstPlan(largest.settings(), hosts, true)).length < 250 << 10);
+        assertThrows(IllegalArgumentException.class, () -> new PlacementPlanner(largest).addHost(n(101), "", ""));
+    }
+
+    @Test
+    void theGroupsOwnEveryHashSlotOnce() {
+        int next = 0;
+        for (GroupRecord group : planned(3, 0, 7, 3).groups().values()) {
+            assertEquals(next, group.hashSlots().first());
+            assertTrue(Math.abs(group.hashSlots().count() - HashSlots.COUNT / 7) <= 1);
+            next += group.hashSlots().count();
+        }
+        assertEquals(HashSlots.COUNT, next);
+    }
+
+    @Test
+    void zonesCountMoreThanBalance() {
+        Placement twoZones = founded(planned(4, 2, 12, 3));
+        Placement threeZones = plan(twoZones, planner -> planner.addHost(n(5), "far", ""));
+        for (GroupRecord group : threeZones.groups().values()) {
+            assertEquals(
+                    3,
+                    group.target().stream()
+                            .map(host -> threeZones.hosts().get(host).plan().zone())
+                            .distinct()
+                            .count());
+        }
+    }
+
+    @Test
+    void aCancelledAdditionMovesNoData() {
+        Placement first = founded(planned(6, 0, 12, 3));
+        Placement grown = plan(first, planner -> planner.addHost(n(7), "", ""));
+        assertEquals(0, moves(first, plan(grown, planner -> planner.drainHost(n(7), false))));
+    }
+
+    @Test
+    void aSuccessorTakesExactlyTheReplicasOfItsPredecessor() {
+        Placement first = founded(planned(6, 3, 12, 3));
+        Placement next = plan(first, planner -> planner.replaceHost(n(3), n(8), "", "10.0.0.8:7101"));
+        assertEquals(6, moves(first, next));
+        assertEquals("z0", next.hosts().get(n(8)).plan().zone());
+        assertTrue(new PlacementPlanner(next).replaceHost(n(3), n(8), "", "").isEmpty());
+    }
+
+    @Test
+    void aPinnedGroupLeavesOnlyADrainedHost() {
+        Placement pinned = plan(founded(planned(4, 0, 8, 3)), planner -> planner.pinGroup(1, nodes(4, 2, 1)));
+        Placement grown = plan(pinned, planner -> planner.addHost(n(5), "", ""));
+        assertEquals(nodes(4, 2, 1), grown.groups().get(1).target());
+        GroupRecord drained =
+                plan(grown, planner -> planner.drainHost(n(2), false)).groups().get(1);
+        assertEquals(nodes(4, 3, 1), drained.target());
+        assertTrue(drained.isPinned());
+    }
+
+    @Test
+    void aNewGroupAvoidsSilentHosts() {
+        Placement created = plan(planned(4, 0, 1, 3), planner -> planner.createGroup(50, Set.of(n(4))));
+        assertEquals(
+                Set.copyOf(nodes(1, 2, 3)), Set.copyOf(created.groups().get(50).target()));
+    }
+}

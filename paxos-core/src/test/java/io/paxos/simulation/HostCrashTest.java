@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.ArrayList;
+import java.util.Map;
+import io.paxos.placement.Report;
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.driver.DriverStatus;
+import io.paxos.driver.MembershipEdits;
+import io.paxos.host.AgentSettings;
+import io.paxos.host.HostAgent;
+import io.paxos.host.HostIdentity;
+import io.paxos.host.HostPorts;
+import io.paxos.host.HostedNode;
+import io.paxos.journal.JournalInspection;
+import io.paxos.journal.SurvivingLog;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementCommand;
+import io.paxos.placement.PlacementPlanner;
+import io.paxos.placement.PlacementSettings;
+import io.paxos.placement.Plan;
+import io.paxos.placement.PlannedHost;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The power fails at each call of a host's work on a replica's directory. The host then starts again. */
+class HostCrashTest {
+    private static final NodeId SELF = new NodeId(1);
+    private static final int GROUP = 7;
+    private static final int STEPS = 12;
+
+    /** A host with one replica per group, whose reports reach the placement at once. */
+    private static final class Host implements HostPorts, HostedNode {
+        private final SplittableRandom random;
+        private final SimulatedHostStorage storage;
+        private final SimulatedDisk root;
+        private final DriverStatus status;
+        private final List<Runnable> background = new ArrayList<>();
+        private Placement placement;
+        private boolean hasCrashed;
+        private JournalInspection.@Nullable Owner started;
+
+        Host(long seed, DriverStatus status) {
+            this.random = new SplittableRandom(seed);
+            this.storage = new SimulatedHostStorage(SELF, random, directory -> {});
+            this.root = new SimulatedDisk("root", random);
+            this.status = status;
+            var self = new PlannedHost(SELF, "", "", PlannedHost.Goal.SERVE);
+            this.placement = Placement.EMPTY.after(
+                    PlacementPlanner.firstPlan(new PlacementSettings(0, 1, 8), List.of(self), false));
+        }
+
+        void plan(Function<PlacementPlanner, Plan> command) {
+            placement = placement.after(command.apply(new PlacementPlanner(placement)));
+        }
+
+        /** Runs one process until it is idle or the power fails. Returns whether the power has failed. */
+        boolean run(int failingCall, boolean inDirectory) throws IOException {
+            var identity = new HostIdentity(SimulatedCluster.NAME, SELF, FoundingId.NONE);
+            var agent =
+                    new HostAgent(new AgentSettings(null, 100, 1, 100), identity, root, storage, this, random.split());
+            hasCrashed = false;
+            started = null;
+            storage.armPowerLoss(failingCall, inDirectory);
+            for (int step = 0; step < STEPS && !hasCrashed; step++) {
+                agent.step(0);
+                background.forEach(Runnable::run);
+                background.clear();
+            }
+            hasCrashed |= storage.disarm();
+            storage.crash(true);
+            return hasCrashed;
+        }
+
+        @Override
+        public Placement placement() {
+            return placement;
+        }
+
+        @Override
+        public HostedNode placementNode() {
+            return this;
+        }
+
+        @Override
+        public CompletableFuture<?> submit(PlacementCommand command) {
+            if (((PlacementCommand.Reports) command).reports().get(0) instanceof Report.Kept) {
+                assertEquals(List.of(GROUP + "-2.kept"), storage.list());
+            }
+            placement = placement.after(command);
+            return CompletableFuture.completedFuture(true);
+        }
+
+        @Override
+        public boolean isReachable(NodeId host) {
+            return true;
+        }
+
+        @Override
+        public <T> CompletableFuture<T> runInBackground(Supplier<T> work) {
+            CompletableFuture<T> result = new CompletableFuture<>();
+            background.add(() -> result.complete(work.get()));
+            return result;
+        }
+
+        @Override
+        public HostedNode start(ReplicaStart start) throws IOException {
+            started = SurvivingLog.ownerOf(storage.directory(start.directory()));
+            return this;
+        }
+
+        @Override
+        public void onProblem(int group, String problem) {
+            hasCrashed |= !problem.isEmpty();
+        }
+
+        @Override
+        public DriverStatus status() {
+            return status;
+        }
+
+        @Override
+        public @Nullable Failure failure() {
+            return null;
+        }
+
+        @Override
+        public CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis) {
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        public void transferLeadership(NodeId target) {}
+
+        @Override
+        public void close() {}
+    }
+
+    /** Returns the status of a ready node that does not lead. */
+    private static DriverStatus followerStatus() {
+        HostRun<?, ?, ?> run = newRun(new KeyValueWorkload(1));
+        run.cluster().begin();
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = run.cluster().scheduler().runNext(3_000_000);
+        }
+        return run.cluster().placementGroup().nodes().stream()
+                .map(node -> node.process().status())
+                .filter(status -> status.ready() && status.fencingToken() == 0)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static <S, I, O> HostRun<S, I, O> newRun(Workload<S, I, O> workload) {
+        return Simulation.of(workload)
+                .with(SimulationOptions.DEFAULT.withLoad(1, 0).withFaults(FaultPlan.none()))
+                .newHostRun(1, workload);
+    }
+
+    @Test
+    void aHostConfirmsAStopOnlyAfterItsReplicaIsDurablyKept() throws IOException {
+        DriverStatus status = followerStatus();
+        for (int seed = 0; seed < 12; seed++) {
+            Host host = new Host(seed, status);
+            host.plan(planner -> planner.createGroup(GROUP, Set.of()));
+            host.run(0, false);
+            host.plan(planner -> planner.stopGroup(GROUP));
+            host.run(seed % 3, false);
+            host.run(0, false);
+            assertEquals(Map.of(), host.placement.groups().get(GROUP).replicas());
+            assertEquals(List.of(GROUP + "-2.kept"), host.storage.list());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewGroupKeepsItsVoteAndADeletedOneLeavesNothing(boolean inDirectory) throws IOException {
+        DriverStatus status = followerStatus();
+        int crashes = 0;
+        boolean hasCrashed = true;
+        for (int call = 1; hasCrashed; call++) {
+            hasCrashed = false;
+            for (long seed = 1; seed <= 4; seed++) {
+                Host host = new Host(100 * seed + call, status);
+                host.plan(planner -> planner.createGroup(GROUP, Set.of()));
+                hasCrashed |= host.run(call, inDirectory);
+                assertFalse(host.run(0, inDirectory));
+                Founding founding = host.placement.groups().get(GROUP).log().founding();
+                assertEquals(founding, host.started.founding());
+                assertTrue(host.started.isActivated() && !host.started.isVoteless());
+                assertTrue(founding.membership().isVoter(host.started.member()), "call " + call);
+
+                host.plan(planner -> planner.deleteGroup(GROUP));
+                hasCrashed |= host.run(call, inDirectory);
+                assertFalse(host.run(0, inDirectory));
+                assertFalse(host.run(0, inDirectory));
+                assertEquals(List.of(), host.storage.list());
+            }
+            crashes += hasCrashed ? 1 : 0;
+        }
+        assertTrue(crashes >= 4, crashes + " calls were tried");
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs hosts with all faults. {@code -Dsimulation.seeds} sets the number of seeds of the long search. */
+class HostSimulationTest {
+    private static final Simulation<?, ?, ?> HOSTS =
+            Simulation.of(new KeyValueWorkload(4)).withHosts();
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void hostsKeepAllProperties(long seed) {
+        SimulationResult result = HOSTS.run(seed);
+        result.assertGood();
+        assertTrue(result.metrics().answered() > 0);
+    }
+
+    @Test
+    void aSeedIsReplayedExactly() {
+        Simulation<?, ?, ?> fewFaults = HOSTS.with(TestRuns.HOSTS);
+        assertEquals(
+                fewFaults.run(5).trace().fingerprint(), fewFaults.run(5).trace().fingerprint());
+    }
+
+    @Test
+    @Tag("thorough")
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
+    void manySeedsKeepAllProperties() {
+        LongStream.rangeClosed(1, Long.getLong("simulation.seeds", 1_000))
+                .parallel()
+                .forEach(seed -> HOSTS.run(seed).assertGood());
+    }
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.mutants;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Bugs in the placement and the hosts. The first six each remove one safety rule of {@code docs/groups.md}. */
+final class HostMutants {
+    private static final String UPDATE = "placement/PlacementUpdate";
+    private static final String STEP = "host/ReplicaStep";
+    private static final String ROUTER = "host/FrameRouter";
+    private static final String ROUTER_TEST = "io.paxos.host.FrameRouterTest#";
+
+    private HostMutants() {}
+
+    static List<Mutant> all() {
+        List<Mutant> all = new ArrayList<>(safetyRules());
+        all.addAll(others());
+        return all.stream().map(Mutant::inRunsWithHosts).toList();
+    }
+
+    private static List<Mutant> safetyRules() {
+        return List.of(
+                Mutant.of("group-founded-again", "M9", "a new directory founds a running group again")
+                        .in(UPDATE, "group.phase() == Phase.FOUNDING && isComplete", "isComplete"),
+                Mutant.of("replica-reuses-incarnation", "S18", "a new replica has the identity of a deleted one")
+                        .in(
+                                "host/LocalReplica",
+                                "new Incarnation(random.nextLong(1, Long.MAX_VALUE))",
+                                "new Incarnation(1_000L * group + self.number())"),
+                Mutant.of("move-based-on-own-version", "M10", "a leader with an old target promotes a dropped replica")
+                        .in(
+                                "host/MoveSteps",
+                                "Objects.requireNonNull(group.log()).settled()",
+                                "leader.history().current()"),
+                Mutant.of("plan-drops-a-learner", "M10", "a cancelled move drops a replica whose promotion is open")
+                        .in(
+                                UPDATE,
+                                "case RUNNING -> assign(group, group.target());",
+                                "case RUNNING -> assign(retain(group, host -> group.target().contains(host)"
+                                        + " || group.voters().contains(host)), group.target());"),
+                Mutant.of("old-placement-deletes", "M10", "a restarted host judges a replica by an older placement")
+                        .in(STEP, "directory.assignment() > placement.revision()", "placement.revision() == 0"),
+                Mutant.of("older-replica-reported", "M10", "a host reports its old directory, and deletes it later")
+                        .in(
+                                "host/HostReports",
+                                "directory != null && directory.assignment() == replica.assignment()",
+                                "directory != null")
+                        .in(
+                                STEP,
+                                "if (directory.assignment() != replica.assignment()) {",
+                                "if (directory.assignment() != replica.assignment() && group.isAtTarget()) {"));
+    }
+
+    private static List<Mutant> others() {
+        return List.of(
+                Mutant.of("incomplete-change-settled", "M10", "an old voter is deleted before the change is complete")
+                        .in("host/HostReports", "history.isComplete() && history.current()", "history.current()"),
+                Mutant.of("unnamed-directory-adopts", "S18", "a directory adopts a founding that does not name it")
+                        .in(STEP, "log.founding().membership().isVoter(owner.member()) ? ADOPT : RUN", "ADOPT"),
+                Mutant.of("restore-skips-a-replica", "M9", "a host confirms a stop while its replica still runs")
+                        .in("host/HostReports", "if (local.isAbsent()) {", "if (local.group() > 0) {")
+                        .caughtBy(
+                                "io.paxos.simulation.HostCrashTest#aHostConfirmsAStopOnlyAfterItsReplicaIsDurablyKept",
+                                "the replica stops before a simulated restore ends"),
+                Mutant.of("frame-of-another-group", "V11", "a frame reaches the replica of another group")
+                        .in(ROUTER, "routes.get(frame.group())", "routes.values().stream().findFirst().orElse(null)")
+                        .caughtBy(ROUTER_TEST + "aFrameReachesOnlyTheReplicaOfItsGroup", "the foundings differ too"),
+                Mutant.of("frame-of-another-founding", "V11", "a new replica can adopt the log from before a restore")
+                        .in(ROUTER, "frame.founding().equals(route.founding)", "frame.boot() > 0")
+                        .caughtBy(
+                                ROUTER_TEST + "aReplicaReceivesOnlyItsOwnFounding",
+                                "no abandoned host runs after a restore"));
+    }
+}
