@@ -283,7 +283,7 @@ final class RunConfig {
     }
 
     long driftPartsPerMillion(int nodeNumber) {
-        return drifts[nodeNumber - 1];
+        return drifts[(nodeNumber - 1) % drifts.length];
     }
 
     /** Returns by how much the fastest clock is too fast, or 0. */
@@ -292,7 +292,7 @@ final class RunConfig {
     }
 
     long clockOriginMicros(int nodeNumber) {
-        return clockOrigins[nodeNumber - 1];
+        return clockOrigins[(nodeNumber - 1) % clockOrigins.length];
     }
 
     int submittedCommandsMax() {

@@ -68,6 +68,7 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
             node.start();
             return;
         }
+        long commandsBefore = applier.state().appliedCommands();
         try {
             applier.run(takeBatch(), this);
         } catch (IOException unreadable) {
@@ -85,6 +86,16 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
             process.fail("the state machine threw " + thrown, false);
             return;
         }
+        SharedHardware hardware = node.hardware();
+        if (hardware == null) {
+            endBatch();
+        } else {
+            long micros = hardware.applyMicros(applier.state().appliedCommands() - commandsBefore);
+            cluster.scheduler().after(micros, this::endBatch);
+        }
+    }
+
+    private void endBatch() {
         applying = false;
         scheduleBatch();
     }

@@ -63,6 +63,7 @@ final class SimulatedNode {
     /** The nodes that a replica of a host asks. Null for any other node. */
     private @Nullable FoundingPlan contacts;
 
+    private @Nullable SharedHardware hardware;
     private Consumer<Boolean> endListener = powerLost -> {};
 
     SimulatedNode(NodeId id, SimulatedCluster cluster, SimulatedClock clock, SplittableRandom random) {
@@ -250,6 +251,9 @@ final class SimulatedNode {
 
     /** Draws the duration of the next force (fsync). */
     long forceMicros() {
+        if (hardware != null) {
+            return hardware.forceMicros();
+        }
         EnvironmentConditions conditions = cluster.conditions();
         long micros = random.nextLong(conditions.forceMicrosMin, conditions.forceMicrosMax + 1);
         return diskIsSlow ? micros + random.nextLong(cluster.config().slowForceMicrosMax()) : micros;
@@ -304,6 +308,16 @@ final class SimulatedNode {
     void becomeReplica() {
         contacts = cluster.plan();
         joining = true;
+    }
+
+    void runOn(SharedHardware machine) {
+        hardware = machine;
+    }
+
+    /** Returns the machine whose queues delay this node, or null if its delays are random. */
+    @Nullable
+    SharedHardware hardware() {
+        return hardware;
     }
 
     boolean isReplica() {

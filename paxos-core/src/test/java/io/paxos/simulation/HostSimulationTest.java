@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -30,6 +31,12 @@ class HostSimulationTest {
         Simulation<?, ?, ?> fewFaults = HOSTS.with(TestRuns.HOSTS);
         assertEquals(
                 fewFaults.run(5).trace().fingerprint(), fewFaults.run(5).trace().fingerprint());
+    }
+
+    /** A host applies 100 commands per second, and each command is applied on three. */
+    @Test
+    void theModelPredictsWhatTheHostsCanApply() throws IOException {
+        assertEquals(200, ScalingModel.throughput(ScalingModel.Costs.SLOW_APPLY, 6), 20);
     }
 
     @Test

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.groups;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.time.Duration;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Locale;
+import java.nio.file.Path;
+import io.paxos.transport.netty.client.PaxosClient;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures hosts in real processes. Arguments: a new directory, and any of {@code scaling}, {@code growth},
+ * {@code failover} and {@code idle}.
+ *
+ * <p>One machine cannot run many busy hosts. So in {@code scaling} and {@code growth}, each host applies one command at
+ * a time, in 10 ms, without using a processor.
+ */
+public final class GroupsBenchmark {
+    private static final int GROUPS = 24;
+    private static final int APPLY_MILLIS = 10;
+    private static final int ROUNDS = 3;
+    private static final int KILLS = 5;
+    private static final Duration ROUND = Duration.ofSeconds(3);
+    private static final List<String> SMALL_JVM = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+
+    private GroupsBenchmark() {}
+
+    public static void main(String[] arguments) throws Exception {
+        Path directory = Files.createDirectory(Path.of(arguments[0]));
+        for (String part : Arrays.asList(arguments).subList(1, arguments.length)) {
+            switch (part) {
+                case "scaling" -> measureScaling(directory);
+                case "growth" -> measureGrowth(directory.resolve(part));
+                case "failover" -> measureFailover(directory.resolve(part));
+                case "idle" -> measureIdle(directory.resolve(part));
+                default -> throw new IllegalArgumentException(part + " is none of scaling, growth, failover, idle");
+            }
+        }
+    }
+
+    private static void print(String format, Object... values) {
+        System.out.println(String.format(Locale.ROOT, format, values));
+    }
+
+    private static String summaryOf(List<Double> values) {
+        List<Double> sorted = values.stream().sorted().toList();
+        return String.format(
+                Locale.ROOT, "%.0f (%.0f-%.0f)", medianOf(values), sorted.get(0), sorted.get(sorted.size() - 1));
+    }
+
+    private static double medianOf(List<Double> values) {
+        return values.stream().sorted().toList().get(values.size() / 2);
+    }
+
+    private static List<Double> ratesOf(CountingLoad load) throws InterruptedException {
+        var unusedWarmUp = load.answersPerSecond(ROUND);
+        List<Double> rates = new ArrayList<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            rates.add(load.answersPerSecond(ROUND));
+        }
+        return rates;
+    }
+
+    private static void measureScaling(Path directory) throws Exception {
+        double firstPerHost = 0;
+        for (int count : new int[] {3, 6, 12}) {
+            var settings = new HostProcesses.Settings(count, 2 * count, 50, APPLY_MILLIS, SMALL_JVM);
+            try (HostProcesses hosts = new HostProcesses(directory.resolve("scaling-" + count), settings)) {
+                hosts.startAll();
+                hosts.awaitSpread(1);
+                try (PaxosClient client = hosts.connect()) {
+                    CountingLoad load = new CountingLoad(client, settings.groups(), 4, 0);
+                    List<Double> rates = ratesOf(load);
+                    load.stopAndVerify();
+                    firstPerHost = firstPerHost == 0 ? medianOf(rates) / count : firstPerHost;
+                    print(
+                            "%d hosts: %s commands per second, %.2f of linear",
+                            count, summaryOf(rates), medianOf(rates) / count / firstPerHost);
+                }
+            }
+        }
+    }
+
+    private static void measureGrowth(Path directory) throws Exception {
+        var settings = new HostProcesses.Settings(3, 12, 50, APPLY_MILLIS, SMALL_JVM);
+        try (HostProcesses hosts = new HostProcesses(directory, settings)) {
+            hosts.startAll();
+            hosts.awaitSpread(1);
+            try (PaxosClient client = hosts.connect()) {
+                CountingLoad load = new CountingLoad(client, settings.groups(), 4, 0);
+                double before = medianOf(ratesOf(load));
+                long startNanos = System.nanoTime();
+                for (int added = 4; added <= 6; added++) {
+                    hosts.start(added);
+                    hosts.run(1, "add n" + added);
+                }
+                hosts.awaitSpread(1);
+                double seconds = (System.nanoTime() - startNanos) / 1e9;
+                double after = medianOf(ratesOf(load));
+                load.stopAndVerify();
+                print("from 3 to 6 hosts in %.0f s, without a failed write: %.2f times the throughput", seconds, after / before);
+            }
+        }
+    }
+
+    private static void measureFailover(Path directory) throws Exception {
+        try (HostProcesses hosts = new HostProcesses(directory, new HostProcesses.Settings(3, GROUPS, 50, 0, SMALL_JVM))) {
+            hosts.startAll();
+            try (PaxosClient client = hosts.connect()) {
+                CountingLoad load = new CountingLoad(client, GROUPS, 1, 10);
+                List<Double> gaps = new ArrayList<>();
+                for (int kill = 0; kill < KILLS; kill++) {
+                    int victim = 1 + kill % 3;
+                    hosts.awaitSpread(victim);
+                    var unusedWarmUp = load.answersPerSecond(ROUND);
+                    var unusedGap = load.takeLongestGapMillis();
+                    hosts.kill(victim);
+                    var unusedRate = load.answersPerSecond(ROUND);
+                    gaps.add((double) load.takeLongestGapMillis());
+                    hosts.start(victim);
+                    hosts.run(victim, "ready");
+                }
+                load.stopAndVerify();
+                print("after a kill, the slowest of %d groups answers in %s ms", GROUPS, summaryOf(gaps));
+            }
+        }
+    }
+
+    private static void measureIdle(Path directory) throws Exception {
+        var settings = new HostProcesses.Settings(3, 1_000, 250, 0, List.of("-XX:+UseSerialGC"));
+        try (HostProcesses hosts = new HostProcesses(directory, settings)) {
+            long startNanos = System.nanoTime();
+            hosts.startAll();
+            print("three hosts found 1,000 groups in %.0f s", (System.nanoTime() - startNanos) / 1e9);
+            hosts.awaitSpread(1);
+            TimeUnit.SECONDS.sleep(40); // for the JIT compiler
+            List<Double> percents = new ArrayList<>();
+            for (int round = 0; round < ROUNDS; round++) {
+                Duration before = hosts.processorTime(1);
+                TimeUnit.SECONDS.sleep(5);
+                percents.add(hosts.processorTime(1).minus(before).toMillis() / 50.0);
+            }
+            String[] usage = hosts.ask(1, "usage").split(" ", -1);
+            print("1,000 idle replicas: %s %% of a core, %s threads, %s MiB", summaryOf(percents), usage[0], usage[1]);
+            hosts.kill(1);
+            startNanos = System.nanoTime();
+            hosts.start(1);
+            hosts.run(1, "ready");
+            print("their host is ready %.0f s after its restart", (System.nanoTime() - startNanos) / 1e9);
+        }
+    }
+}
