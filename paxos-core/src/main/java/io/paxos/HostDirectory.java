@@ -25,9 +25,9 @@ record HostDirectory(Storage root, Closeable lock, HostIdentity identity, FileHo
         FileStorage root = new FileStorage(configuration.directory);
         boolean mayFormat = configuration.formatIfEmpty || configuration.join;
         if (HostIdentity.read(root) == null && !mayFormat) {
-            throw new NodeStartException(
-                    "directory " + root + " holds no host. If the cluster is new, call"
-                            + " formatIfEmpty(true). If the host ran before, mount its disk, or call join(true) and replace it");
+            throw new NodeStartException("directory " + root + " holds no host. If the cluster is new, call"
+                    + " formatIfEmpty(true). If the host ran before, mount its disk, or call join(true) and"
+                    + " replace it");
         }
         Closeable lock = root.lock("lock");
         boolean isOpen = false;

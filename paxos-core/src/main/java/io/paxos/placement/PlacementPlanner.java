@@ -39,7 +39,7 @@ public final class PlacementPlanner {
     public static Plan firstPlan(PlacementSettings settings, List<PlannedHost> hosts, boolean isRestoring) {
         TargetBalancer balancer = new TargetBalancer(hosts, settings.replicas());
         for (int group = 1; group <= settings.groups(); group++) {
-            balancer.create(group, Set.of());
+            balancer.create(group, new TreeSet<>());
         }
         balancer.balance();
         List<GroupEdit> edits = new ArrayList<>();

@@ -124,7 +124,7 @@ final class TargetBalancer {
     private void leaveDrainedHosts(Group group) {
         for (NodeId node : List.copyOf(group.target)) {
             if (!hosts.containsKey(node)) {
-                move(group, node, bestAddition(group, without(group, node), Set.of()).node);
+                move(group, node, bestAddition(group, without(group, node), new TreeSet<>()).node);
             }
         }
     }
@@ -135,7 +135,7 @@ final class TargetBalancer {
         for (NodeId node : fullestFirst) {
             List<NodeId> others = without(group, node);
             if (sharesZone(host(node), others)) {
-                Host best = bestAddition(group, others, Set.of());
+                Host best = bestAddition(group, others, new TreeSet<>());
                 if (!sharesZone(best, others)) {
                     move(group, node, best.node);
                 }

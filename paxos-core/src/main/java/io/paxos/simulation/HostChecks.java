@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.simulation.check.Violation;
 import io.paxos.host.HostPorts;
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.SurvivingLog;

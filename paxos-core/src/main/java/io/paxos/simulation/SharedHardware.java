@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-
 /** The queues of a machine that several simulated nodes share. Each call takes a place in them. */
 interface SharedHardware {
     /** Returns the microseconds until a force that is requested now has ended. */

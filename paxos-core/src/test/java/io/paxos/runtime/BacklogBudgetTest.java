@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.apply.ApplyTask;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.apply.ApplyTask;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
 import io.paxos.model.FoundingId;

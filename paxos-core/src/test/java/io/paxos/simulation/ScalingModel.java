@@ -1,34 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import io.paxos.session.client.CommandOutcome;
+import io.paxos.host.PlacementMembers;
+import io.paxos.journal.Journal;
+import io.paxos.journal.SegmentedJournal;
+import io.paxos.message.Frame;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.FoundingPlan;
-import io.paxos.message.Frame;
-import java.io.IOException;
 import io.paxos.model.Incarnation;
-import java.util.stream.IntStream;
-import io.paxos.journal.Journal;
-import io.paxos.simulation.property.Judges;
-import java.util.List;
-import java.util.Locale;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import io.paxos.host.PlacementMembers;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.placement.Plan;
 import io.paxos.placement.PlannedHost;
-import io.paxos.journal.SegmentedJournal;
-import java.util.stream.Stream;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Predicts how throughput grows with the hosts. Simulated nodes run the production code, on the hosts that the
@@ -52,7 +52,12 @@ public final class ScalingModel {
      * @param measuredMicros how long the load is measured, after half as much warm-up
      */
     record Costs(
-            String name, double frameMicros, double forceMicros, double applyMicros, int inFlight, long measuredMicros) {
+            String name,
+            double frameMicros,
+            double forceMicros,
+            double applyMicros,
+            int inFlight,
+            long measuredMicros) {
 
         /** As {@code GroupsBenchmark scaling}: a host applies one command at a time, in 10 ms. */
         static final Costs SLOW_APPLY = new Costs("apply of 10 ms", 0, 260, 10_000, 4, 4_000_000);
@@ -90,10 +95,13 @@ public final class ScalingModel {
         }
 
         void send(int bytes, Machine receiver, Runnable delivery) {
-            scheduler.at(processors.serve(scheduler.nowMicros(), costs.frameMicros), () -> scheduler.at(
-                    link.serve(scheduler.nowMicros(), bytes / LINK_BYTES_PER_MICRO),
+            scheduler.at(
+                    processors.serve(scheduler.nowMicros(), costs.frameMicros),
                     () -> scheduler.at(
-                            receiver.processors.serve(scheduler.nowMicros(), costs.frameMicros), delivery::run)));
+                            link.serve(scheduler.nowMicros(), bytes / LINK_BYTES_PER_MICRO),
+                            () -> scheduler.at(
+                                    receiver.processors.serve(scheduler.nowMicros(), costs.frameMicros),
+                                    delivery::run)));
         }
     }
 
@@ -126,7 +134,8 @@ public final class ScalingModel {
             SegmentedJournal.format(disk, cluster.name(), node.id(), incarnation);
             try (Journal journal = SegmentedJournal.open(disk, cluster.name(), node.id(), cluster.journalOptions())) {
                 journal.append(List.of(
-                        new DurableRecord.FoundingAdopted(founding), new DurableRecord.FoundingActivated(founding.id())));
+                        new DurableRecord.FoundingAdopted(founding),
+                        new DurableRecord.FoundingActivated(founding.id())));
             }
             node.runOn(hosts.get(node.index()));
             node.startReplica(disk, incarnation, plan);
@@ -145,7 +154,8 @@ public final class ScalingModel {
         @Override
         public TraceEvent.@Nullable Loss deliver(NodeId node, Frame frame, int bytes) {
             hosts.get(frame.sender().node().number() - 1)
-                    .send(bytes, hosts.get(node.number() - 1), () -> cluster.node(node).receive(frame, bytes));
+                    .send(bytes, hosts.get(node.number() - 1), () -> cluster.node(node)
+                            .receive(frame, bytes));
             return null;
         }
 
@@ -168,7 +178,10 @@ public final class ScalingModel {
     private final Costs costs;
     private final VirtualTimeScheduler scheduler = new VirtualTimeScheduler(1);
     private final RunConfig config = new RunConfig(
-            SimulationOptions.DEFAULT.withNodes(3, 3).withFaults(FaultPlan.none()).withTrace(0, 0),
+            SimulationOptions.DEFAULT
+                    .withNodes(3, 3)
+                    .withFaults(FaultPlan.none())
+                    .withTrace(0, 0),
             scheduler.newRandom(),
             scheduler.newRandom(),
             new RunOverrides(null, true, true, true));
@@ -192,10 +205,13 @@ public final class ScalingModel {
         var unusedPlacement = new Group(PlacementMembers.foundingPlan(hosts, settings.alpha()), machines);
         FoundingPlan threeVoters = PlacementMembers.foundingPlan(hosts.subList(0, REPLICAS), settings.alpha());
         List<Group> groups = new ArrayList<>();
-        for (Plan.GroupEdit edit : PlacementPlanner.firstPlan(settings, hosts, false).edits()) {
+        for (Plan.GroupEdit edit :
+                PlacementPlanner.firstPlan(settings, hosts, false).edits()) {
             groups.add(new Group(
                     threeVoters,
-                    edit.hosts().stream().map(host -> machines.get(host.number() - 1)).toList()));
+                    edit.hosts().stream()
+                            .map(host -> machines.get(host.number() - 1))
+                            .toList()));
         }
         runFor(ELECTION_MICROS);
         groups.forEach(Group::moveLeaderToFirstHost);

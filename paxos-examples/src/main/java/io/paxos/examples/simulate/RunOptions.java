@@ -101,6 +101,12 @@ final class RunOptions {
     @Option(names = "--workload", paramLabel = "NAME", description = "kv, register or counter (default: kv).")
     private String workload = "kv";
 
+    @Option(
+            names = "--hosts",
+            description = "Run hosts with several groups, while operators add, drain and replace hosts. The faults last"
+                    + " three times as long. A report shows the first group.")
+    private boolean hosts;
+
     @Mixin
     private ProtocolOptions protocol = new ProtocolOptions();
 
@@ -301,7 +307,13 @@ final class RunOptions {
     /** Returns a simulation of the chosen workload. */
     Simulation<?, ?, ?> simulation() throws BadFlagException {
         Simulation<?, ?, ?> simulation = simulationOf(workload());
-        if (protocol.hasQuorums()) {
+        if (hosts) {
+            if (protocol.hasQuorums() || !partitions.isEmpty()) {
+                throw new BadFlagException(
+                        "--hosts: the seed draws the hosts, so --quorums and --partition do not apply");
+            }
+            simulation = simulation.withHosts();
+        } else if (protocol.hasQuorums()) {
             simulation = simulation.withQuorums(protocol.quorums(toOptions().nodesMin()));
         }
         return protocol.hasTiming() ? simulation.withExactTiming() : simulation;
@@ -360,6 +372,7 @@ final class RunOptions {
             line.append(" --check-steps ").append(options.checkStepsMax());
         }
         protocol.arguments().forEach(argument -> line.append(' ').append(argument));
+        line.append(hosts ? " --hosts" : "");
         line.append(keys == null ? "" : " --keys " + keys);
         return line.append(workload.equals("kv") ? "" : " --workload " + workload)
                 .toString();

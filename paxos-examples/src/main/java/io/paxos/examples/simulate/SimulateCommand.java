@@ -131,7 +131,8 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private Finding compare(Output output, long firstSeed, long count) throws BadFlagException {
-        for (String flag : List.of("--workload", "--keys", "--check-steps", "--events", "--part", "--threads")) {
+        for (String flag :
+                List.of("--workload", "--keys", "--check-steps", "--events", "--part", "--threads", "--hosts")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(flag)) {
                 throw new BadFlagException(flag + ": not with --protocol or --regions");
             }

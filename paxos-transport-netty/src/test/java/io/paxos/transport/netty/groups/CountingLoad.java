@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.groups;
 
-import java.util.ArrayList;
+import io.paxos.ReadLevel;
+import io.paxos.transport.netty.client.PaxosClient;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.paxos.transport.netty.client.PaxosClient;
-import io.paxos.ReadLevel;
 import java.util.concurrent.TimeUnit;
-import java.util.BitSet;
+import java.util.stream.IntStream;
 
 /** Keeps increments in flight in every group. The results of a group must be 1, 2, 3 and so on, each exactly once. */
 final class CountingLoad {
@@ -104,9 +104,8 @@ final class CountingLoad {
                     .value();
             long counter = ByteBuffer.wrap(stored).getLong();
             if (counter != group.answers || group.results.nextClearBit(1) != counter + 1) {
-                throw new AssertionError(
-                        "the counter is " + counter + " after " + group.answers + " answers, the first missing of which is "
-                                + group.results.nextClearBit(1));
+                throw new AssertionError("the counter is " + counter + " after " + group.answers
+                        + " answers, the first missing of which is " + group.results.nextClearBit(1));
             }
         }
     }

@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.groups;
 
-import java.util.List;
-import java.nio.file.Path;
-import io.paxos.transport.netty.client.PaxosClient;
-import java.util.SplittableRandom;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.transport.netty.client.PaxosClient;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes move their groups under load. No write may fail, be lost, or take effect twice. */
 @Tag("thorough")
@@ -26,7 +27,8 @@ class GroupMovesIT {
     @Test
     void aClusterGrowsAndDrainsEachHostWhileHostsAreKilled() throws Exception {
         SplittableRandom random = new SplittableRandom(44);
-        var settings = new HostProcesses.Settings(3, GROUPS, 50, 0, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        var settings =
+                new HostProcesses.Settings(3, GROUPS, 50, 0, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         try (HostProcesses hosts = new HostProcesses(directory, settings)) {
             hosts.startAll();
             try (PaxosClient client = hosts.connect()) {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.groups;
 
+import io.paxos.transport.netty.client.PaxosClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.time.Duration;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
-import java.nio.file.Path;
-import io.paxos.transport.netty.client.PaxosClient;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -101,13 +101,16 @@ public final class GroupsBenchmark {
                 double seconds = (System.nanoTime() - startNanos) / 1e9;
                 double after = medianOf(ratesOf(load));
                 load.stopAndVerify();
-                print("from 3 to 6 hosts in %.0f s, without a failed write: %.2f times the throughput", seconds, after / before);
+                print(
+                        "from 3 to 6 hosts in %.0f s, without a failed write: %.2f times the throughput",
+                        seconds, after / before);
             }
         }
     }
 
     private static void measureFailover(Path directory) throws Exception {
-        try (HostProcesses hosts = new HostProcesses(directory, new HostProcesses.Settings(3, GROUPS, 50, 0, SMALL_JVM))) {
+        try (HostProcesses hosts =
+                new HostProcesses(directory, new HostProcesses.Settings(3, GROUPS, 50, 0, SMALL_JVM))) {
             hosts.startAll();
             try (PaxosClient client = hosts.connect()) {
                 CountingLoad load = new CountingLoad(client, GROUPS, 1, 10);

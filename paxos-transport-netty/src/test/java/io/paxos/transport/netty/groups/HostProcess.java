@@ -1,33 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.groups;
 
-import java.util.Arrays;
-import java.nio.ByteBuffer;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletionException;
-import java.io.DataInput;
-import java.time.Duration;
-import io.paxos.model.Entry;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import io.paxos.transport.netty.client.NettyClientEndpoint;
-import io.paxos.transport.netty.NettyTransport;
-import io.paxos.model.NodeId;
-import java.util.Optional;
-import java.nio.file.Path;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
-import java.util.concurrent.Semaphore;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
-import java.util.concurrent.TimeUnit;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.paxos.model.Entry;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.client.NettyClientEndpoint;
 import java.io.BufferedReader;
+import java.io.DataInput;
+import java.io.IOException;
 import java.io.InputStreamReader;
-import java.lang.management.ManagementFactory;
 import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * One host in its own process. Each group holds a counter. The process carries out one command per line of its input,
@@ -94,14 +95,16 @@ public final class HostProcess {
     }
 
     public static void main(String[] arguments) throws Exception {
-        int[] numbers = Arrays.stream(arguments).skip(1).mapToInt(Integer::parseInt).toArray();
+        int[] numbers =
+                Arrays.stream(arguments).skip(1).mapToInt(Integer::parseInt).toArray();
         int self = numbers[0];
         int firstPort = numbers[1];
         int firstHosts = numbers[2];
         Duration heartbeat = Duration.ofMillis(numbers[4]);
         // A joining host may have to ask any earlier one, because the first hosts can be drained.
-        List<NodeId> known =
-                IntStream.rangeClosed(1, Math.max(firstHosts, self)).mapToObj(NodeId::new).toList();
+        List<NodeId> known = IntStream.rangeClosed(1, Math.max(firstHosts, self))
+                .mapToObj(NodeId::new)
+                .toList();
         String peers = known.stream()
                 .map(node -> node + "=" + memberAddress(firstPort, node.number()))
                 .collect(Collectors.joining(","));
@@ -134,15 +137,16 @@ public final class HostProcess {
                 case "ready" -> host.awaitReady(TIMEOUT);
                 case "add" -> {
                     NodeId added = NodeId.parse(words[1]);
-                    host.addHost(added, memberAddress(firstPort, added.number()), "", TIMEOUT).join();
+                    host.addHost(added, memberAddress(firstPort, added.number()), "", TIMEOUT)
+                            .join();
                 }
                 case "drain" -> host.drainHost(NodeId.parse(words[1]), TIMEOUT).join();
                 case "settle" -> {
                     return host.awaitSettled(TIMEOUT) ? "ok" : host.layout().pendingWork() + ", " + host.health();
                 }
                 case "spread" -> {
-                    return String.valueOf(host.layout().groups().stream()
-                            .allMatch(group -> group.leader().equals(Optional.of(group.target().get(0)))));
+                    return String.valueOf(host.layout().groups().stream().allMatch(group -> group.leader()
+                            .equals(Optional.of(group.target().get(0)))));
                 }
                 case "usage" -> {
                     return usage();

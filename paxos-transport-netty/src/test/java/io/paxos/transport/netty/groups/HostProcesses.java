@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.groups;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
-import java.util.concurrent.TimeUnit;
-import java.util.TreeMap;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** Starts and controls {@link HostProcess}es on loopback. */
 final class HostProcesses implements AutoCloseable {
@@ -74,10 +75,17 @@ final class HostProcesses implements AutoCloseable {
         command.addAll(settings.jvmOptions);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), HostProcess.class.getName()));
         command.add(directory.resolve("n" + host).toString());
-        IntStream.of(host, firstPort, settings.firstHosts, settings.groups, settings.heartbeatMillis, settings.applyMillis)
+        IntStream.of(
+                        host,
+                        firstPort,
+                        settings.firstHosts,
+                        settings.groups,
+                        settings.heartbeatMillis,
+                        settings.applyMillis)
                 .forEach(number -> command.add(String.valueOf(number)));
         Process process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.appendTo(directory.resolve("n" + host + ".log").toFile()))
+                .redirectError(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve("n" + host + ".log").toFile()))
                 .start();
         running.put(host, new Running(process, process.inputReader(UTF_8)));
     }
