@@ -7,6 +7,7 @@ import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.model.NodeId;
+import io.paxos.placement.PlacementSettings;
 import io.paxos.transport.netty.DevelopmentCa;
 import io.paxos.transport.netty.TlsFiles;
 import io.paxos.transport.netty.admin.report.InfoParser;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -49,6 +51,10 @@ final class DemoCommand implements Callable<Integer> {
     private static final int PEER_PORT_OFFSET = 100;
     private static final int ADMIN_PORT_OFFSET = 1_000;
     private static final int READY_TIMEOUT_SECONDS = 60;
+
+    /** With more hosts than replicas, no host has all keys, and clients are redirected. */
+    private static final int HOSTS_DEFAULT = 4;
+
     private static final String CERTIFICATES = "demo-certificates";
 
     /**
@@ -73,8 +79,14 @@ final class DemoCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Number of nodes, 1..7 (default: those with data in DIR, or else ${DEFAULT-VALUE}).")
+            description = "Number of nodes, 1..7 (default: those with data in DIR, or else ${DEFAULT-VALUE}, or " + HOSTS_DEFAULT + " with --groups).")
     private int nodes;
+
+    @Option(
+            names = "--groups",
+            paramLabel = "N",
+            description = "Spread the keys over N logs, and speak Redis Cluster (default: one log).")
+    private @Nullable Integer groups;
 
     @Option(
             names = "--base-port",
@@ -113,6 +125,13 @@ final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         OptionRange.require(spec.commandLine(), "--nodes", nodes, 1, ClusterOption.MEMBERS_MAX);
+        if (groups != null) {
+            OptionRange.require(spec.commandLine(), "--groups", groups, 1, PlacementSettings.GROUPS_MAX);
+            nodes = spec.commandLine().getParseResult().hasMatchedOption("--nodes") ? nodes : HOSTS_DEFAULT;
+            if (protocol.hasQuorums()) {
+                throw new ParameterException(spec.commandLine(), "--quorums is for one log; omit it with --groups");
+            }
+        }
         DemoDirectory home = DemoDirectory.open(dir);
         try {
             ClusterOption cluster = cluster(chooseNodes(home));
@@ -229,6 +248,9 @@ final class DemoCommand implements Callable<Integer> {
         for (NodeId id : cluster.voters()) {
             TlsFiles files = ca == null ? null : ca.issue(home.resolve(CERTIFICATES), DemoNode.CLUSTER_NAME, id);
             List<String> options = new ArrayList<>(protocol.arguments());
+            if (groups != null) {
+                options.addAll(List.of("--groups", groups.toString(), "--replicas", nodes < 3 ? "1" : "3"));
+            }
             if (store != null) {
                 options.addAll(List.of("--store", store.toString()));
             }
@@ -274,6 +296,52 @@ final class DemoCommand implements Callable<Integer> {
             print("The nodes use mutual TLS, with the certificates in %s. Clients use plain TCP.%n", CERTIFICATES);
         }
         print("%n");
+        DemoNode example = groups == null ? suggestForOneLog(members, leader) : suggestForGroups(members);
+        if (example == null) {
+            return;
+        }
+        Integer pagePort = adminPorts.get(NodeId.parse(example.id()));
+        if (pagePort != null) {
+            print("%nThe status page of %s is at http://127.0.0.1:%d/%n", example.id(), pagePort);
+        }
+        print("%nCtrl-C stops the nodes.%n");
+    }
+
+    /** Lists the hosts and suggests commands. Returns the host that they use, or null if all are removed. */
+    private @Nullable DemoNode suggestForGroups(List<DemoNode> members) {
+        for (DemoNode member : members) {
+            String role = member.isRemoved() ? "removed" : member.describeGroups();
+            print("  %s  pid %-8d redis-cli -c -p %d   %s%n", member.id(), member.pid(), member.clientPort(), role);
+        }
+        List<DemoNode> hosts = members.stream().filter(member -> !member.isRemoved()).toList();
+        if (hosts.isEmpty()) {
+            return null;
+        }
+        Optional<DemoNode> redirecting = hosts.stream()
+                .filter(host -> RespProbe.ask(host.clientPort(), "EXISTS greeting").startsWith("-MOVED"))
+                .findFirst();
+        DemoNode example = redirecting.orElse(hosts.get(0));
+        int port = example.clientPort();
+        print("%nTry, in another terminal:%n");
+        suggest("redis-cli -c -p " + port + " set greeting hello", "-c follows redirects");
+        if (redirecting.isPresent()) {
+            suggest("redis-cli -p " + port + " get greeting", "MOVED: this key is not on " + example.id());
+        }
+        suggest("redis-cli -p " + port + " cluster nodes", "the hash slots of each host");
+        if (hosts.size() > 2) {
+            DemoNode other = hosts.get((hosts.indexOf(example) + 1) % hosts.size());
+            suggest("kill -9 " + other.pid(), "the groups of " + other.id() + " elect new leaders");
+        }
+        print("  redis-cli -c -p %d get greeting%n", port);
+        return example;
+    }
+
+    private void suggest(String command, String effect) {
+        print("  %-40s # %s%n", command, effect);
+    }
+
+    /** Lists the nodes and suggests commands. Returns the node that they use, or null if all are removed. */
+    private @Nullable DemoNode suggestForOneLog(List<DemoNode> members, String leader) {
         for (DemoNode member : members) {
             String role = member.id().equals(leader) ? "   leader" : member.isRemoved() ? "   removed" : "";
             print("  %s  pid %-8d redis-cli -p %d%s%n", member.id(), member.pid(), member.clientPort(), role);
@@ -282,7 +350,7 @@ final class DemoCommand implements Callable<Integer> {
         List<DemoNode> followersFirst = new ArrayList<>(members);
         followersFirst.removeIf(DemoNode::isRemoved);
         if (followersFirst.isEmpty()) {
-            return;
+            return null;
         }
         followersFirst.sort(
                 Comparator.comparing((DemoNode member) -> member.id().equals(leader)));
@@ -301,12 +369,7 @@ final class DemoCommand implements Callable<Integer> {
         if (tls) {
             print("  %-36s # the TLS state of each peer%n", "redis-cli -p " + firstPort + " info | grep tls");
         }
-        NodeId exampleNode = NodeId.parse(followersFirst.get(0).id());
-        Integer pagePort = adminPorts.get(exampleNode);
-        if (pagePort != null) {
-            print("%nThe status page of %s is at http://127.0.0.1:%d/%n", exampleNode, pagePort);
-        }
-        print("%nCtrl-C stops the nodes.%n");
+        return followersFirst.get(0);
     }
 
     /** Formats independently of the user's locale, because users paste the output into a shell. */

@@ -134,8 +134,19 @@ final class DemoNode {
 
     /** Queries the node. Returns true if the node either serves reads or was removed from the cluster. */
     boolean probe() {
-        removed = InfoParser.field(RespProbe.ask(clientPort, "INFO"), "role").equals("removed");
-        return removed || RespProbe.ask(clientPort, "DBSIZE").startsWith(":");
+        String info = RespProbe.ask(clientPort, "INFO");
+        removed = InfoParser.field(info, "role").equals("removed");
+        boolean awaitsGroups = InfoParser.field(info, "redis_mode").equals("cluster")
+                && !(InfoParser.field(info, "ready").equals("yes")
+                        && InfoParser.field(info, "groups_without_leader").equals("0"));
+        return removed || (!info.isEmpty() && !awaitsGroups && RespProbe.ask(clientPort, "DBSIZE").startsWith(":"));
+    }
+
+    /** Queries a host for its share of the groups. */
+    String describeGroups() {
+        String info = RespProbe.ask(clientPort, "INFO");
+        return "holds " + InfoParser.field(info, "groups_hosted") + " of " + InfoParser.field(info, "groups")
+                + " groups, leads " + InfoParser.field(info, "groups_led");
     }
 
     /** Returns whether the last {@link #probe} found the node removed. */

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,33 @@ class DemoIT {
         assertTrue(text(out).strip().endsWith("Stopped the demo. Its data and logs stay in " + data), text(out));
         for (ProcessHandle node : nodes) {
             KvCluster.await("end of " + node.pid(), () -> !node.isAlive());
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void suggestedCommandsShowARedirectAndSurviveAKill() throws Exception {
+        Path out = home.resolve("demo.out");
+        List<String> arguments = List.of("demo", "--groups=8", "--base-port=" + basePort(), "--dir=" + home.resolve("data"));
+        ProcessBuilder builder = new ProcessBuilder(KvCluster.java(arguments));
+        builder.environment().put("JAVA_TOOL_OPTIONS", "-Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+        Process demo = builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();
+        try {
+            KvCluster.await("welcome", () -> text(out).contains("Ctrl-C") || !demo.isAlive());
+            String welcome = text(out);
+            assertTrue(welcome.contains("4 nodes are running") && welcome.contains("holds 6 of 8 groups"), welcome);
+            assertStatusPageAnswers(welcome);
+            RedisPrograms.require("redis-cli", "/usr/bin/env", "redis-cli", "--version");
+            List<String> commands = welcome.lines().filter(line -> line.matches("  (redis-cli|kill) .*")).toList();
+            assertEquals(5, commands.size(), welcome);
+            assertEquals("OK", Tools.run("sh", "-c", commands.get(0)).output());
+            assertTrue(Tools.run("sh", "-c", commands.get(1)).output().startsWith("MOVED 12714 127.0.0.1:"));
+            assertEquals(4, Tools.run("sh", "-c", commands.get(2)).output().lines().count());
+            Tools.must("sh", "-c", commands.get(3));
+            KvCluster.await("the read", () -> Tools.run("sh", "-c", commands.get(4)).output().equals("hello"));
+        } finally {
+            demo.destroy();
+            demo.onExit().join();
         }
     }
 

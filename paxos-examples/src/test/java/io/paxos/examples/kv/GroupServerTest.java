@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.PaxosNode;
+import io.paxos.model.ClusterId;
+import io.paxos.model.HashSlots;
+import io.paxos.model.NodeId;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The options, limits and failures of {@code server --groups}. Most tests need only one replica of each group. */
+@Timeout(120)
+class GroupServerTest {
+
+    @TempDir
+    Path home;
+
+    private KvHosts hostsOf(int count, String... options) {
+        Stream<String> common = Stream.of("--groups=2", "--replicas=1", "--heartbeat=20ms", "--election-timeout=100ms");
+        return new KvHosts(home, count, Stream.concat(common, Stream.of(options)).toArray(String[]::new));
+    }
+
+    private CommandRun server(Map<String, String> environment, String options) {
+        int[] ports = KvCluster.freePorts(2);
+        String cluster = "--cluster=n1=127.0.0.1:" + ports[0];
+        Stream<String> required = Stream.of("server", "--id=n1", cluster, "--port=" + ports[1], "--data=" + home.resolve("n1"));
+        return CommandRun.of(environment, Stream.concat(required, Stream.of(options.split(" ", -1))).toArray(String[]::new));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --groups=0                                          | 2 | --groups
+            --groups=2                                          | 2 | [n1] are too few for 3 replicas
+            --groups=2 --replicas=2                             | 2 | --replicas: 2 is not 1, 3 or 5
+            --replicas=1                                        | 2 | --replicas needs --groups
+            --restoring                                         | 2 | --restoring needs --groups
+            --groups=2 --preferred-leaders=n1                   | 2 | --preferred-leaders is for one log
+            --groups=2 --learners=n2=127.0.0.1:1                | 2 | --learners is for one log
+            --groups=2 --replicas=1 --zones=n2=a                | 2 | --zones: 'n2' is not among
+            --groups=2 --replicas=1 --zones=n1                  | 2 | is not of the form n1=zone
+            --groups=2 --replicas=1 --advertise-redis=0.0.0.0:1 | 2 | clients cannot connect to
+            --groups=2 --replicas=1 --no-format                 | 4 | holds no log, and --no-format is set
+            """)
+    void mistakeIsNamedBeforeAnythingIsWritten(String options, int exitCode, String message) {
+        server(Map.of(), options).assertFailed(exitCode, message);
+        assertFalse(Files.exists(home.resolve("n1")));
+    }
+
+    @Test
+    void optionsComeFromTheEnvironment() {
+        server(Map.of("PAXOS_KV_GROUPS", "2", "PAXOS_KV_ZONES", "n1=a,n1=b"), "--replicas=1")
+                .assertFailed(2, "--zones: n1 appears twice (--zones comes from PAXOS_KV_ZONES)");
+    }
+
+    @Test
+    void directoryOfOneLogIsRefusedWithGroups() {
+        PaxosNode.format(home.resolve("n1"), new ClusterId("paxos-kv"), new NodeId(1));
+        server(Map.of(), "--groups=2 --replicas=1").assertFailed(4, "holds one log; start without --groups");
+    }
+
+    @Test
+    void storesOnDiskSurviveARestartWithoutTheOption() throws Exception {
+        try (KvHosts hosts = hostsOf(1, "--zones=n1=east")) {
+            hosts.embed(1, "--store=disk");
+            hosts.awaitReady();
+            assertEquals("east", hosts.host(1).layout().hosts().get(0).zone());
+            String[] writes = {"INCR " + hosts.tagOf(1), "INCR " + hosts.tagOf(2), "DBSIZE"};
+            assertEquals(":1 | :1 | :2", hosts.ask(1, writes));
+            hosts.stop(1);
+            server(Map.of(), "--store=memory --groups=2 --replicas=1").assertFailed(1, "holds this node's state on disk");
+            server(Map.of(), "--no-format").assertFailed(4, "holds groups; start with --groups");
+            hosts.embed(1, "--no-format");
+            hosts.awaitReady();
+            assertEquals(":2 | :2 | :2", hosts.ask(1, writes));
+            assertTrue(hosts.host(1).group(2).orElseThrow().stateMachine() instanceof DiskKvStateMachine);
+        }
+    }
+
+    @Test
+    void storeBytesAndUserSessionsAreLimitedOverAllGroups() throws Exception {
+        Path users = Files.writeString(home.resolve("users"), SecuredServer.USERS);
+        try (KvHosts hosts = hostsOf(1, "--store-bytes-max=1000", "--users=" + users, "--user-sessions=1")) {
+            hosts.embedAll();
+            String one = hosts.tagOf(1);
+            String two = hosts.tagOf(2);
+            try (RespSocket client = hosts.connect(1)) {
+                assertTrue(client.ask("CLUSTER SLOTS").startsWith("-NOAUTH"));
+                assertEquals("+OK", client.ask("AUTH reader " + SecuredServer.PASSWORD));
+                assertTrue(client.ask("CLUSTER SLOTS").startsWith("*2 "));
+                assertTrue(client.ask("INCR " + one).startsWith("-NOPERM"));
+                assertEquals("+OK | :1", client.ask("AUTH writer " + SecuredServer.PASSWORD, "ONCE " + one + " 1 INCR " + one));
+                assertTrue(client.ask("ONCE " + two + " 1 INCR " + two).startsWith("-OVERLOADED too many clients of"));
+                assertEquals("+OK", client.ask("SET " + one + " " + "v".repeat(1_000)));
+                assertTrue(client.ask("SET " + two + " v").startsWith("-OOM"));
+                assertEquals(":1", client.ask("DEL " + one));
+                assertEquals("+OK", client.ask("SET " + two + " v"));
+            }
+            assertEquals(1, hosts.server(1).backend().sessionCount());
+        }
+    }
+
+    @Test
+    void groupWithoutAReachableVoterIsDownWhileOthersServe() throws Exception {
+        try (KvHosts hosts = hostsOf(2)) {
+            hosts.embed(1, "--advertise-redis=first.test:7");
+            assertTrue(hosts.ask(1, "GET k").startsWith("-LOADING"));
+            assertTrue(hosts.ask(1, "ONCE k 1 INCR k").startsWith("-UNKNOWN"));
+            assertTrue(hosts.ask(1, "CLUSTER INFO").contains("cluster_state:fail"));
+            hosts.embed(2);
+            hosts.awaitReady();
+            int own = hosts.host(2).groups().get(0).number();
+            String absent = hosts.tagOf(3 - own);
+            assertEquals("-MOVED " + HashSlots.of(absent) + " first.test:7", hosts.ask(2, "GET " + absent));
+            hosts.stop(1);
+            KvCluster.await("the loss of n1", () -> !hosts.host(2).isReachable(new NodeId(1)));
+            assertTrue(hosts.ask(2, "INCR " + absent).startsWith("-CLUSTERDOWN not applied: group " + (3 - own)));
+            assertEquals(":1", hosts.ask(2, "INCR " + hosts.tagOf(own)));
+            assertTrue(hosts.ask(2, "CLUSTER INFO").contains("cluster_state:ok"));
+            assertTrue(hosts.ask(2, "CLUSTER INFO").contains("cluster_slots_fail:8192"));
+            assertTrue(hosts.ask(2, "CLUSTER SLOTS").startsWith("*2 "));
+            assertTrue(hosts.ask(2, "CLUSTER NODES").contains("first.test:7@0 master,fail - 0 0 1 disconnected\n"));
+        }
+    }
+
+    @Test
+    void restoringClusterListsItsStoppedGroupsAndRefusesTheirKeys() throws Exception {
+        try (KvHosts hosts = hostsOf(1, "--restoring")) {
+            hosts.embed(1);
+            KvCluster.await("the plan", () -> hosts.ask(1, "CLUSTER SLOTS").startsWith("*2 "));
+            String stopped = "-CLUSTERDOWN not applied: group 1 is stopped; run group restore";
+            assertEquals(stopped + " | " + stopped, hosts.ask(1, "INCR " + hosts.tagOf(1), "DBSIZE"));
+        }
+    }
+
+    @Test
+    void storesOfAHostShareOneBoundForTheirWriteBuffers() throws Exception {
+        RocksLibrary.load(home);
+        List<RocksStore> stores = new ArrayList<>();
+        try (RocksMemory memory = RocksMemory.sharedBy(64, 8 << 20)) {
+            for (int i = 0; i < 3; i++) {
+                RocksStore store = new RocksStore(memory);
+                Path directory = Files.createDirectory(home.resolve("store" + i));
+                store.createIfEmpty(directory, new byte[1], new byte[1]);
+                store.open(directory);
+                stores.add(store);
+                for (int row = 0; row < 80; row++) {
+                    store.put(KvCommand.bytesOf(row), new byte[200 << 10]);
+                    store.commit();
+                }
+                store.flush();
+                store.put(new byte[1], new byte[1 << 20]);
+                store.commit();
+                assertTrue(memory.sharedBytes() >= (i + 1L) << 20, "each store is charged");
+                assertTrue(memory.sharedBytes() <= (i + 1L) * (8 << 20), () -> memory.sharedBytes() + " bytes");
+            }
+        } finally {
+            for (RocksStore store : stores) {
+                store.close();
+            }
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void hostsJoinAndRejoinAndOnceFollowsItsGroup() throws Exception {
+        try (KvHosts hosts = new KvHosts(home, 3, "--groups=2", "--store=disk")) {
+            hosts.embedAll();
+            String key = hosts.tagOf(1);
+            assertEquals(":1", hosts.ask(3, "ONCE " + key + " 1 INCR " + key));
+            hosts.embed(4, "--join", "--advertise=" + hosts.memberAddress(4));
+            hosts.host(1).addHost(new NodeId(4), hosts.memberAddress(4), "", KvHosts.TIMEOUT).join();
+            hosts.awaitReady();
+            hosts.move(1, 4, 1, 2);
+            String moved = "-MOVED " + HashSlots.of(key) + " 127.0.0.1:" + hosts.port(4);
+            assertEquals(moved, hosts.ask(3, "ONCE " + key + " 1 INCR " + key));
+            assertEquals(":1", hosts.ask(4, "ONCE " + key + " 1 INCR " + key));
+            hosts.move(1, 4, 1, 3);
+            assertEquals(":2", hosts.ask(3, "ONCE " + key + " 2 INCR " + key));
+
+            hosts.stop(3);
+            Files.move(hosts.directory(3), home.resolve("lost"));
+            hosts.embed(3, "--rejoin");
+            KvCluster.await("the lost vote", () -> hosts.ask(3, "GET " + key).equals(moved));
+            hosts.host(1).replaceHost(new NodeId(3), KvHosts.TIMEOUT).join();
+            KvCluster.await("the new vote", () -> hosts.ask(3, "GET " + key).equals("$1 2"));
+
+            hosts.stop(4);
+            hosts.embed(4, "--advertise=" + hosts.memberAddress(4));
+            KvCluster.await("the restart", () -> hosts.ask(4, "GET " + key).equals("$1 2"));
+        }
+    }
+}
