@@ -5,6 +5,7 @@ import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.model.NodeId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which host serves a hash slot. Thread-safe.
  *
- * <p>A host with a running voter of the group serves the slot, and never redirects. Other hosts redirect to the group's
- * <em>owner</em>: the leader in the layout, or else the first voter that they can reach.
+ * <p>A host with a running voter of the group serves the slot. Other hosts redirect to the group's <em>owner</em>: the
+ * leader in the layout, or else the first voter that they can reach.
+ *
+ * <p>A voter that a move will remove is <em>leaving</em>. It redirects too, and becomes the owner only as a last resort.
+ * A removed replica never learns the outcome of its writes in flight, so it must have none by then.
  */
 final class ClusterRoutes {
 
@@ -58,8 +62,24 @@ final class ClusterRoutes {
         GroupLayout group = current == null
                 ? null
                 : current.host.layout().groupOfHashSlot(slot).orElse(null);
-        KvReplica replica = current == null || group == null ? null : current.find(group.number());
-        if (group == null || replica == null || replica.node.clients().isRemoved()) {
+        if (current == null || group == null) {
+            return null;
+        }
+        boolean isRelieved = isLeaving(group, self)
+                && servingVoters(current.host.layout(), group)
+                        .findFirst()
+                        .filter(owner -> !owner.equals(self))
+                        .isPresent();
+        return isRelieved ? null : runningVoter(group);
+    }
+
+    private static boolean isLeaving(GroupLayout group, NodeId host) {
+        return group.state() == GroupLayout.State.MOVING && !group.target().contains(host);
+    }
+
+    private @Nullable KvReplica runningVoter(GroupLayout group) {
+        KvReplica replica = Objects.requireNonNull(replicas).find(group.number());
+        if (replica == null || replica.node.clients().isRemoved()) {
             return null;
         }
         return hasVote(group, self) || replica.votes() ? replica : null;
@@ -94,10 +114,11 @@ final class ClusterRoutes {
                 };
     }
 
-    /** Returns the voters to which clients may be sent, the leader first. */
+    /** Returns the voters to which clients may be sent: the leader first, and leaving voters last. */
     private Stream<NodeId> servingVoters(ClusterLayout layout, GroupLayout group) {
         return Stream.concat(group.leader().stream(), group.voters().stream())
                 .filter(host -> hasVote(group, host))
+                .sorted(Comparator.comparing(host -> isLeaving(group, host)))
                 .filter(host -> host.equals(self)
                         ? keepsOwnership(group)
                         : isReachable(host) && addressOf(layout, host).isPresent());
@@ -108,7 +129,7 @@ final class ClusterRoutes {
      * hosts, they would otherwise redirect to each other indefinitely.
      */
     private boolean keepsOwnership(GroupLayout group) {
-        return replicaFor(group.firstHashSlot()) != null
+        return runningVoter(group) != null
                 || Objects.requireNonNull(replicas).host.failedGroups().containsKey(group.number());
     }
 

@@ -185,7 +185,7 @@ final class HostBackend implements KvBackend {
 
         @Override
         public NettyClientEndpointBuilder connect(NettyClientEndpointBuilder endpoint) {
-            throw new IllegalStateException("--client-port is refused with --groups");
+            return endpoint.gateways(host.clients());
         }
 
         @Override

@@ -76,10 +76,9 @@ final class KvReplicas implements AutoCloseable {
         return bytes;
     }
 
+    /** Counts the sessions of clients. Each group also has sessions of its own nodes. */
     int sessionCount() {
-        return byGroup.values().stream()
-                .mapToInt(replica -> replica.node.clients().sessionCount())
-                .sum();
+        return census().size();
     }
 
     private SessionCensus census() {

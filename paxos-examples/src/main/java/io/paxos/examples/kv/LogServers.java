@@ -5,8 +5,10 @@ import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
 import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.login.LoginOptions;
+import io.paxos.placement.PlacementSettings;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import io.paxos.transport.netty.client.RemoteReadException;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,6 +38,9 @@ final class LogServers {
             description = "The --client-port addresses of all nodes, separated by commas.")
     private List<String> servers = new ArrayList<>();
 
+    @Option(names = "--group", paramLabel = "N", description = "The group whose log to use, if the servers run with --groups.")
+    private @Nullable Integer group;
+
     @Mixin
     LoginOptions login = new LoginOptions();
 
@@ -43,8 +49,11 @@ final class LogServers {
 
     /** Runs the task with a new client, and returns its exit code. */
     int run(CommandLine command, ReaderTask task) throws IOException, InterruptedException, OperatorException {
+        if (group != null) {
+            OptionRange.require(command, "--group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
+        }
         try (PaxosClient client = connect()) {
-            return runUnwrapped(task, client.reader());
+            return runUnwrapped(task, (group == null ? client : client.group(group)).reader());
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(command, invalid.getMessage(), invalid);
         } catch (LogTrimmedException | RemoteReadException failed) {
@@ -74,6 +83,7 @@ final class LogServers {
     private static String withOptionNames(Exception failure) {
         return String.valueOf(failure.getMessage())
                 .replace("call logReads(true)", "start it with --log-reads")
+                .replace("call forKey or group", "choose one with --group")
                 .replace("this node needs a login", "this node needs a login; set --user and --password-file")
                 .replace("logRetainedBytes", "--log-retained-bytes");
     }

@@ -9,6 +9,7 @@ import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionOpening;
+import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -299,7 +300,6 @@ final class ServerCommand implements Callable<Integer> {
         return Stream.of(
                         learners == null ? "" : "--learners",
                         protocol.hasQuorums() ? "--quorums" : "",
-                        clientPort == 0 ? "" : "--client-port",
                         preferredLeaders.isBlank() ? "" : "--preferred-leaders")
                 .filter(option -> !option.isEmpty())
                 .toList();

@@ -79,7 +79,8 @@ class DemoIT {
     @Tag("thorough")
     void suggestedCommandsShowARedirectAndSurviveAKill() throws Exception {
         Path out = home.resolve("demo.out");
-        List<String> arguments = List.of("demo", "--groups=8", "--base-port=" + basePort(), "--dir=" + home.resolve("data"));
+        int port = basePort() - 1; // four hosts then avoid the reserved ports too
+        List<String> arguments = List.of("demo", "--groups=8", "--base-port=" + port, "--admin-port=" + (port + 7), "--dir=" + home.resolve("data"));
         ProcessBuilder builder = new ProcessBuilder(KvCluster.java(arguments));
         builder.environment().put("JAVA_TOOL_OPTIONS", "-Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         Process demo = builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();

@@ -9,11 +9,19 @@ import io.paxos.PaxosNode;
 import io.paxos.model.ClusterId;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.admin.HttpAnswer;
+import io.paxos.transport.netty.client.PaxosClient;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,6 +122,27 @@ class GroupServerTest {
     }
 
     @Test
+    void clientPortLogCommandsAndAdminPortServeTheGroups() throws Exception {
+        try (KvHosts hosts = hostsOf(1, "--log-reads")) {
+            hosts.embed(1, "--client-port=" + hosts.sparePort(1), "--admin-port=" + hosts.sparePort(2));
+            hosts.awaitReady();
+            String key = hosts.tagOf(2);
+            byte[] increment = KvCommand.add(key.getBytes(StandardCharsets.UTF_8), 7).encode();
+            try (PaxosClient client = PaxosClient.builder().address("127.0.0.1", hosts.sparePort(1)).connect()) {
+                assertEquals(":7\r\n", OptionParser.text(client.forKey(key).submitAndWait(increment, KvHosts.TIMEOUT)));
+            }
+            assertEquals("$1 7", hosts.ask(1, "GET " + key));
+            String servers = "--servers=127.0.0.1:" + hosts.sparePort(1);
+            assertTrue(CommandRun.of("log", "tail", servers, "--group=2").assertSucceeded().contains("ADD"));
+            assertEquals("", CommandRun.of("log", "tail", servers, "--group=1").assertSucceeded());
+            CommandRun.of("log", "tail", servers).assertFailed(1, "choose one with --group");
+            CommandRun.of("log", "tail", servers, "--group=3").assertFailed(1, "group 3");
+            assertTrue(HttpAnswer.get(hosts.sparePort(2), "/metrics").is(200, "paxos_groups_hosted"));
+            assertTrue(HttpAnswer.get(hosts.sparePort(2), "/status").is(200, "groups_hosted"));
+        }
+    }
+
+    @Test
     void groupWithoutAReachableVoterIsDownWhileOthersServe() throws Exception {
         try (KvHosts hosts = hostsOf(2)) {
             hosts.embed(1, "--advertise-redis=first.test:7");
@@ -172,6 +201,55 @@ class GroupServerTest {
                 store.close();
             }
         }
+    }
+
+    @Test
+    @Tag("thorough")
+    void leavingVoterRedirectsEarlySoThatMovesFailNoWrite() throws Exception {
+        try (KvHosts hosts = new KvHosts(home, 4, "--groups=1", "--election-timeout=1s")) {
+            hosts.embedAll();
+            hosts.move(1, 1, 2, 3);
+            AtomicBoolean stop = new AtomicBoolean();
+            ExecutorService threads = Executors.newCachedThreadPool();
+            List<Future<Integer>> counts = IntStream.rangeClosed(1, 4)
+                    .mapToObj(host -> threads.submit(() -> incrementThrough(hosts, host, stop)))
+                    .toList();
+            try {
+                for (int first = 1; first <= 8; first++) { // each move removes the leader
+                    hosts.move(1, first % 4 + 1, (first + 1) % 4 + 1, (first + 2) % 4 + 1);
+                }
+            } finally {
+                stop.set(true);
+                threads.shutdown();
+            }
+            int total = 0;
+            for (Future<Integer> count : counts) {
+                total += count.get();
+            }
+            assertEquals(":" + total, hosts.ask(1, "INCRBY n 0"));
+
+            hosts.stop(4); // the next move cannot finish
+            hosts.host(1).moveGroup(1, KvHosts.nodes(1, 2, 4), KvHosts.TIMEOUT).join();
+            KvCluster.await("the redirect", () -> hosts.ask(3, "GET n").endsWith(" 127.0.0.1:" + hosts.port(1)));
+            assertTrue(hosts.host(3).layout().group(1).orElseThrow().voters().contains(new NodeId(3)));
+        }
+    }
+
+    /** Returns the number of applied increments. All others must be redirected. */
+    private static int incrementThrough(KvHosts hosts, int host, AtomicBoolean stop) throws Exception {
+        int applied = 0;
+        try (RespSocket client = hosts.connect(host)) {
+            while (!stop.get()) {
+                String reply = client.ask("INCR n");
+                if (reply.startsWith(":")) {
+                    applied++;
+                } else {
+                    assertTrue(reply.startsWith("-MOVED "), reply);
+                    Thread.sleep(5); // saves the processor for the hosts
+                }
+            }
+        }
+        return applied;
     }
 
     @Test
