@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A host with a running voter of the group serves the slot. Other hosts redirect to the group's <em>owner</em>: the
  * leader in the layout, or else the first voter that they can reach.
  *
- * <p>A voter that a move will remove is <em>leaving</em>. It redirects too, and becomes the owner only as a last resort.
- * A removed replica never learns the outcome of its writes in flight, so it must have none by then.
+ * <p>A voter that a move will remove is <em>leaving</em>. It redirects too, and becomes the owner only as a last
+ * resort. A removed replica never learns the outcome of its writes in flight, so it must have none by then.
  */
 final class ClusterRoutes {
 
@@ -73,8 +73,9 @@ final class ClusterRoutes {
         return isRelieved ? null : runningVoter(group);
     }
 
+    /** Stays true after the move, because the replica can learn of its removal later than the layout does. */
     private static boolean isLeaving(GroupLayout group, NodeId host) {
-        return group.state() == GroupLayout.State.MOVING && !group.target().contains(host);
+        return !group.target().contains(host);
     }
 
     private @Nullable KvReplica runningVoter(GroupLayout group) {

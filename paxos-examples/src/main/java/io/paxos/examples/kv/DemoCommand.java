@@ -79,7 +79,8 @@ final class DemoCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Number of nodes, 1..7 (default: those with data in DIR, or else ${DEFAULT-VALUE}, or " + HOSTS_DEFAULT + " with --groups).")
+            description = "Number of nodes, 1..7 (default: those with data in DIR, or else ${DEFAULT-VALUE}, or "
+                    + HOSTS_DEFAULT + " with --groups).")
     private int nodes;
 
     @Option(
@@ -313,12 +314,14 @@ final class DemoCommand implements Callable<Integer> {
             String role = member.isRemoved() ? "removed" : member.describeGroups();
             print("  %s  pid %-8d redis-cli -c -p %d   %s%n", member.id(), member.pid(), member.clientPort(), role);
         }
-        List<DemoNode> hosts = members.stream().filter(member -> !member.isRemoved()).toList();
+        List<DemoNode> hosts =
+                members.stream().filter(member -> !member.isRemoved()).toList();
         if (hosts.isEmpty()) {
             return null;
         }
         Optional<DemoNode> redirecting = hosts.stream()
-                .filter(host -> RespProbe.ask(host.clientPort(), "EXISTS greeting").startsWith("-MOVED"))
+                .filter(host ->
+                        RespProbe.ask(host.clientPort(), "EXISTS greeting").startsWith("-MOVED"))
                 .findFirst();
         DemoNode example = redirecting.orElse(hosts.get(0));
         int port = example.clientPort();

@@ -139,7 +139,10 @@ final class DemoNode {
         boolean awaitsGroups = InfoParser.field(info, "redis_mode").equals("cluster")
                 && !(InfoParser.field(info, "ready").equals("yes")
                         && InfoParser.field(info, "groups_without_leader").equals("0"));
-        return removed || (!info.isEmpty() && !awaitsGroups && RespProbe.ask(clientPort, "DBSIZE").startsWith(":"));
+        return removed
+                || (!info.isEmpty()
+                        && !awaitsGroups
+                        && RespProbe.ask(clientPort, "DBSIZE").startsWith(":"));
     }
 
     /** Queries a host for its share of the groups. */

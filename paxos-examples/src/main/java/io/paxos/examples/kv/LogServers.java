@@ -38,7 +38,10 @@ final class LogServers {
             description = "The --client-port addresses of all nodes, separated by commas.")
     private List<String> servers = new ArrayList<>();
 
-    @Option(names = "--group", paramLabel = "N", description = "The group whose log to use, if the servers run with --groups.")
+    @Option(
+            names = "--group",
+            paramLabel = "N",
+            description = "The group whose log to use, if the servers run with --groups.")
     private @Nullable Integer group;
 
     @Mixin

@@ -9,7 +9,6 @@ import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionOpening;
-import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

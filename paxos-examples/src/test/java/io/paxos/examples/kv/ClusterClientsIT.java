@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
@@ -71,7 +72,7 @@ class ClusterClientsIT {
                 String result;
                 try {
                     result = round.run(Integer.toString(value));
-                } catch (Exception e) {
+                } catch (Exception | AssertionError e) {
                     result = e.toString();
                 }
                 if (OK.equals(result)) {
@@ -107,7 +108,11 @@ class ClusterClientsIT {
                 hosts.kill(4); // it owns groups 1 and 3
                 List<String> duringKill = awaitRounds();
                 System.out.println("problems after the kill: " + duringKill);
-                assertEquals(List.of(), duringKill.stream().filter(each -> each.matches("(?s).*(wrong value|Assertion).*")).toList());
+                assertEquals(
+                        List.of(),
+                        duringKill.stream()
+                                .filter(each -> each.matches("(?s).*(wrong value|Assertion).*"))
+                                .toList());
                 assertEquals(List.of(), awaitRounds());
             } finally {
                 stopClients();
@@ -120,11 +125,16 @@ class ClusterClientsIT {
         workers.forEach(worker -> worker.successes.set(0));
         List<String> problems = new ArrayList<>();
         for (Worker worker : workers) {
-            KvCluster.await("the rounds of " + worker.getName(), () -> worker.successes.get() >= 3 || worker.problems.size() > 10_000);
+            KvCluster.await(
+                    "the rounds of " + worker.getName(),
+                    () -> worker.successes.get() >= 3 || worker.problems.size() > 10_000);
             assertTrue(worker.successes.get() >= 3, () -> worker.problems.peek());
         }
         for (Worker worker : workers) {
-            Stream.generate(worker.problems::poll).takeWhile(Objects::nonNull).distinct().forEach(problems::add);
+            Stream.generate(worker.problems::poll)
+                    .takeWhile(Objects::nonNull)
+                    .distinct()
+                    .forEach(problems::add);
         }
         return problems;
     }
@@ -137,8 +147,10 @@ class ClusterClientsIT {
         String node = RedisPrograms.require("ioredis", "node", "-e", "require.resolve(process.argv[1])", module);
         workers.add(new Worker("redis-cli", value -> runCli(cli, port, value)));
         workers.add(new Worker("redis-benchmark", value -> runBenchmark(benchmark, port)));
-        workers.add(new Worker("redis-py", script(python, RedisPrograms.resource("cluster.py").toString(), "" + port)));
-        workers.add(new Worker("ioredis", script(node, RedisPrograms.resource("cluster.js").toString(), module, "" + port)));
+        workers.add(new Worker(
+                "redis-py", script(python, RedisPrograms.resource("cluster.py").toString(), "" + port)));
+        workers.add(new Worker(
+                "ioredis", script(node, RedisPrograms.resource("cluster.js").toString(), module, "" + port)));
 
         var jedis = redis.clients.jedis.RedisClusterClient.create(new HostAndPort(HOST, port));
         clients.add(jedis);
@@ -164,7 +176,9 @@ class ClusterClientsIT {
     private static Round library(String name, BiConsumer<String, String> set, UnaryOperator<String> get) {
         return value -> {
             IntStream.range(0, KEYS).forEach(key -> set.accept(name + ":" + key, value));
-            List<String> values = IntStream.range(0, KEYS).mapToObj(key -> get.apply(name + ":" + key)).toList();
+            List<String> values = IntStream.range(0, KEYS)
+                    .mapToObj(key -> get.apply(name + ":" + key))
+                    .toList();
             return values.equals(Collections.nCopies(KEYS, value)) ? OK : "wrong value: " + values + ", not " + value;
         };
     }
@@ -183,15 +197,31 @@ class ClusterClientsIT {
 
     /** Sends all commands through one process, which changes its host at each redirect. */
     private String runCli(String program, int port, String value) throws IOException {
-        Stream<String> lines = IntStream.range(0, KEYS).boxed().flatMap(key -> Stream.of("SET cli:" + key + " " + value, "GET cli:" + key));
+        Stream<String> lines = IntStream.range(0, KEYS)
+                .boxed()
+                .flatMap(key -> Stream.of("SET cli:" + key + " " + value, "GET cli:" + key));
         Path input = Files.write(home.resolve("commands"), lines.toList());
-        String output = Tools.run("sh", "-c", "exec \"$0\" -c -p $1 < \"$2\"", program, "" + port, input.toString()).output();
-        String replies = output.lines().filter(line -> !line.startsWith("-> Redirected")).collect(Collectors.joining(" ", "", " "));
+        String output = Tools.run("sh", "-c", "exec \"$0\" -c -p $1 < \"$2\"", program, "" + port, input.toString())
+                .output();
+        String replies = output.lines()
+                .filter(line -> !line.startsWith("-> Redirected"))
+                .collect(Collectors.joining(" ", "", " "));
         return replies.equals(("OK " + value + " ").repeat(KEYS)) ? OK : replies;
     }
 
-    private static String runBenchmark(String program, int port) {
-        Tools.Run run = Tools.run(program, "--cluster", "-p", "" + port, "-t", "set,get", "-n", "2000", "-c", "8", "-q");
-        return run.isFine() && run.output().matches("(?s).*GET: [\\d.]+ requests per second.*") ? OK : run.output();
+    /** The program never reconnects, so a run that loses its host fails or hangs. The next run must succeed. */
+    private String runBenchmark(String program, int port) throws IOException, InterruptedException {
+        Path log = home.resolve("benchmark.log");
+        Process process = new ProcessBuilder(
+                        program, "--cluster", "-p", "" + port, "-t", "set,get", "-n", "400", "-c", "8", "--csv")
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        boolean hasEnded = process.waitFor(30, TimeUnit.SECONDS);
+        KvCluster.kill(process);
+        String output = Files.readString(log);
+        return hasEnded && process.exitValue() == 0 && output.contains("\"GET\",")
+                ? OK
+                : (hasEnded ? "" : "hangs: ") + output;
     }
 }

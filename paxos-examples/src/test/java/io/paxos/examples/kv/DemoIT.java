@@ -80,23 +80,34 @@ class DemoIT {
     void suggestedCommandsShowARedirectAndSurviveAKill() throws Exception {
         Path out = home.resolve("demo.out");
         int port = basePort() - 1; // four hosts then avoid the reserved ports too
-        List<String> arguments = List.of("demo", "--groups=8", "--base-port=" + port, "--admin-port=" + (port + 7), "--dir=" + home.resolve("data"));
+        List<String> arguments = List.of(
+                "demo",
+                "--groups=8",
+                "--base-port=" + port,
+                "--admin-port=" + (port + 7),
+                "--dir=" + home.resolve("data"));
         ProcessBuilder builder = new ProcessBuilder(KvCluster.java(arguments));
         builder.environment().put("JAVA_TOOL_OPTIONS", "-Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        Process demo = builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();
+        Process demo =
+                builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();
         try {
             KvCluster.await("welcome", () -> text(out).contains("Ctrl-C") || !demo.isAlive());
             String welcome = text(out);
             assertTrue(welcome.contains("4 nodes are running") && welcome.contains("holds 6 of 8 groups"), welcome);
             assertStatusPageAnswers(welcome);
             RedisPrograms.require("redis-cli", "/usr/bin/env", "redis-cli", "--version");
-            List<String> commands = welcome.lines().filter(line -> line.matches("  (redis-cli|kill) .*")).toList();
+            List<String> commands = welcome.lines()
+                    .filter(line -> line.matches("  (redis-cli|kill) .*"))
+                    .toList();
             assertEquals(5, commands.size(), welcome);
             assertEquals("OK", Tools.run("sh", "-c", commands.get(0)).output());
             assertTrue(Tools.run("sh", "-c", commands.get(1)).output().startsWith("MOVED 12714 127.0.0.1:"));
-            assertEquals(4, Tools.run("sh", "-c", commands.get(2)).output().lines().count());
+            assertEquals(
+                    4, Tools.run("sh", "-c", commands.get(2)).output().lines().count());
             Tools.must("sh", "-c", commands.get(3));
-            KvCluster.await("the read", () -> Tools.run("sh", "-c", commands.get(4)).output().equals("hello"));
+            KvCluster.await(
+                    "the read",
+                    () -> Tools.run("sh", "-c", commands.get(4)).output().equals("hello"));
         } finally {
             demo.destroy();
             demo.onExit().join();

@@ -34,6 +34,7 @@ class GroupOptionsFuzzTest {
             return;
         }
         assertTrue(HOSTS.containsAll(zones.keySet()), zones::toString);
-        zones.forEach((host, zone) -> assertEquals(zone, new PlannedHost(host, zone, "", PlannedHost.Goal.SERVE).zone()));
+        zones.forEach(
+                (host, zone) -> assertEquals(zone, new PlannedHost(host, zone, "", PlannedHost.Goal.SERVE).zone()));
     }
 }

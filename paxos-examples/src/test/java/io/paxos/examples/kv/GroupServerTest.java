@@ -39,14 +39,18 @@ class GroupServerTest {
 
     private KvHosts hostsOf(int count, String... options) {
         Stream<String> common = Stream.of("--groups=2", "--replicas=1", "--heartbeat=20ms", "--election-timeout=100ms");
-        return new KvHosts(home, count, Stream.concat(common, Stream.of(options)).toArray(String[]::new));
+        return new KvHosts(
+                home, count, Stream.concat(common, Stream.of(options)).toArray(String[]::new));
     }
 
     private CommandRun server(Map<String, String> environment, String options) {
         int[] ports = KvCluster.freePorts(2);
         String cluster = "--cluster=n1=127.0.0.1:" + ports[0];
-        Stream<String> required = Stream.of("server", "--id=n1", cluster, "--port=" + ports[1], "--data=" + home.resolve("n1"));
-        return CommandRun.of(environment, Stream.concat(required, Stream.of(options.split(" ", -1))).toArray(String[]::new));
+        Stream<String> required =
+                Stream.of("server", "--id=n1", cluster, "--port=" + ports[1], "--data=" + home.resolve("n1"));
+        return CommandRun.of(
+                environment,
+                Stream.concat(required, Stream.of(options.split(" ", -1))).toArray(String[]::new));
     }
 
     @ParameterizedTest
@@ -89,7 +93,8 @@ class GroupServerTest {
             String[] writes = {"INCR " + hosts.tagOf(1), "INCR " + hosts.tagOf(2), "DBSIZE"};
             assertEquals(":1 | :1 | :2", hosts.ask(1, writes));
             hosts.stop(1);
-            server(Map.of(), "--store=memory --groups=2 --replicas=1").assertFailed(1, "holds this node's state on disk");
+            server(Map.of(), "--store=memory --groups=2 --replicas=1")
+                    .assertFailed(1, "holds this node's state on disk");
             server(Map.of(), "--no-format").assertFailed(4, "holds groups; start with --groups");
             hosts.embed(1, "--no-format");
             hosts.awaitReady();
@@ -110,7 +115,9 @@ class GroupServerTest {
                 assertEquals("+OK", client.ask("AUTH reader " + SecuredServer.PASSWORD));
                 assertTrue(client.ask("CLUSTER SLOTS").startsWith("*2 "));
                 assertTrue(client.ask("INCR " + one).startsWith("-NOPERM"));
-                assertEquals("+OK | :1", client.ask("AUTH writer " + SecuredServer.PASSWORD, "ONCE " + one + " 1 INCR " + one));
+                assertEquals(
+                        "+OK | :1",
+                        client.ask("AUTH writer " + SecuredServer.PASSWORD, "ONCE " + one + " 1 INCR " + one));
                 assertTrue(client.ask("ONCE " + two + " 1 INCR " + two).startsWith("-OVERLOADED too many clients of"));
                 assertEquals("+OK", client.ask("SET " + one + " " + "v".repeat(1_000)));
                 assertTrue(client.ask("SET " + two + " v").startsWith("-OOM"));
@@ -127,13 +134,18 @@ class GroupServerTest {
             hosts.embed(1, "--client-port=" + hosts.sparePort(1), "--admin-port=" + hosts.sparePort(2));
             hosts.awaitReady();
             String key = hosts.tagOf(2);
-            byte[] increment = KvCommand.add(key.getBytes(StandardCharsets.UTF_8), 7).encode();
-            try (PaxosClient client = PaxosClient.builder().address("127.0.0.1", hosts.sparePort(1)).connect()) {
+            byte[] increment =
+                    KvCommand.add(key.getBytes(StandardCharsets.UTF_8), 7).encode();
+            try (PaxosClient client = PaxosClient.builder()
+                    .address("127.0.0.1", hosts.sparePort(1))
+                    .connect()) {
                 assertEquals(":7\r\n", OptionParser.text(client.forKey(key).submitAndWait(increment, KvHosts.TIMEOUT)));
             }
             assertEquals("$1 7", hosts.ask(1, "GET " + key));
             String servers = "--servers=127.0.0.1:" + hosts.sparePort(1);
-            assertTrue(CommandRun.of("log", "tail", servers, "--group=2").assertSucceeded().contains("ADD"));
+            assertTrue(CommandRun.of("log", "tail", servers, "--group=2")
+                    .assertSucceeded()
+                    .contains("ADD"));
             assertEquals("", CommandRun.of("log", "tail", servers, "--group=1").assertSucceeded());
             CommandRun.of("log", "tail", servers).assertFailed(1, "choose one with --group");
             CommandRun.of("log", "tail", servers, "--group=3").assertFailed(1, "group 3");
@@ -260,7 +272,9 @@ class GroupServerTest {
             String key = hosts.tagOf(1);
             assertEquals(":1", hosts.ask(3, "ONCE " + key + " 1 INCR " + key));
             hosts.embed(4, "--join", "--advertise=" + hosts.memberAddress(4));
-            hosts.host(1).addHost(new NodeId(4), hosts.memberAddress(4), "", KvHosts.TIMEOUT).join();
+            hosts.host(1)
+                    .addHost(new NodeId(4), hosts.memberAddress(4), "", KvHosts.TIMEOUT)
+                    .join();
             hosts.awaitReady();
             hosts.move(1, 4, 1, 2);
             String moved = "-MOVED " + HashSlots.of(key) + " 127.0.0.1:" + hosts.port(4);
