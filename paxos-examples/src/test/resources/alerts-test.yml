@@ -76,3 +76,19 @@ tests:
       - expr: count(ALERTS{alertname="PaxosStateDiverged",alertstate="firing"}) or vector(0)
         eval_time: 40m30s
         exp_samples: [{labels: "{}", value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'paxos_leader{cluster="a",node="n1",group="1"}', values: 1+0x60}
+      - {series: 'paxos_leader{cluster="a",node="n1",group="2"}', values: 1+0x60}
+      - {series: 'paxos_leader{cluster="a",node="n1",group="3"}', values: 0+0x60}
+      - {series: 'paxos_disk_free_bytes{cluster="a",node="n1"}', values: 2000000000+0x60}
+      - {series: 'paxos_snapshot_bytes{cluster="a",node="n1",group="1"}', values: 1000000000+0x60}
+      - {series: 'paxos_snapshot_bytes{cluster="a",node="n1",group="2"}', values: 1000+0x60}
+      - {series: 'paxos_groups_failed{cluster="a",node="n1"}', values: 1+0x60}
+    promql_expr_test:
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 40m30s
+        exp_samples:
+          - {labels: '{alertname="PaxosNoSingleLeader",group="3"}', value: 1}
+          - {labels: '{alertname="PaxosLowDiskSpace"}', value: 1}
+          - {labels: '{alertname="PaxosGroupFailed"}', value: 1}

@@ -86,6 +86,11 @@ class AdminCommandsTest {
     }
 
     @Test
+    void theCommandsForGroupsNameTheOneForASingleLog() {
+        CommandRun.of("host", "drain", "n3", "--server", url(1)).assertFailed(1, "use the command member");
+    }
+
+    @Test
     void transferFindsTheLeader() {
         PaxosNode successor = cluster.followers().get(0);
         String id = successor.status().node().toString();

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.transport.netty.admin.HttpAnswer;
@@ -10,6 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -120,7 +124,7 @@ class GroupCommandsTest {
                 "n4 +serving +<b>,x=\"y ", operator.run("host list --server @2").assertSucceeded());
         assertTrue(get(0, "/").is(200, "&lt;b&gt;,x=&quot;y"));
 
-        assertHas("n2 is no host", operator.run("host drain n2 --server @2").assertSucceeded());
+        assertHas("runs without n2", operator.run("host drain n2 --server @2").assertSucceeded());
         operator.run("group unpin 1 --server @2").assertFailed(1, "removed from the cluster");
         cluster.stop(1);
         operator.await("status @1,@3,@4", 0);
@@ -143,10 +147,40 @@ class GroupCommandsTest {
         cluster.stop(2);
         embed(4, cluster.joinOptions(4));
         assertHas(
-                "n5 votes in 4 of 4 groups. n3 is no host",
+                "n5 votes in 4 of 4 groups; the cluster runs without n3",
                 operator.run("host replace n3 n5 " + cluster.memberAddress(4) + " --server @3,@1")
                         .assertSucceeded());
         operator.assertValues(4, 4, group -> "kept");
+    }
+
+    @Test
+    @Tag("thorough")
+    void aWaitingCommandDoesNotUndoALaterOne() throws Exception {
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        try {
+            Future<CommandRun> add = thread.submit(
+                    () -> operator.run("host add n4 " + cluster.memberAddress(3) + " --wait 60 --server @1"));
+            KvCluster.await(
+                    "n4 in the layout",
+                    () -> operator.run("host list --server @2").out().contains("n4"));
+            operator.run("host drain n4 --server @2").assertSucceeded();
+            add.get().assertFailed(1, "another command may have replaced it");
+        } finally {
+            thread.shutdownNow();
+        }
+        assertFalse(operator.run("host list --server @1").assertSucceeded().contains("n4"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aHostWithoutMemberCommandsAllowsOnlyListsAndBackups() {
+        cluster.stop(0);
+        embed(0, List.of("--member-commands=off"));
+        operator.await("status @1,@2,@3", 0);
+        operator.run("backup --data ~/n1 --to ~/all --server @1").assertSucceeded();
+        operator.run("group restore 1 --from ~/all --server @1").assertFailed(1, "--member-commands off");
+        operator.run("host replace n1 --server @1").assertFailed(1, "--member-commands off");
+        operator.run("host replace n1 --server @1,@2").assertSucceeded();
     }
 
     @Test

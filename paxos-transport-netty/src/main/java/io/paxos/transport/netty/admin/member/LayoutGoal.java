@@ -85,7 +85,7 @@ sealed interface LayoutGoal {
             }
             MemberReply departure = layout.ofLeaving(node);
             return departure.kind() == MemberReply.Kind.DONE
-                    ? MemberReply.done(arrival.text() + ". " + departure.text())
+                    ? MemberReply.done(arrival.text() + "; " + departure.text())
                     : departure;
         }
 

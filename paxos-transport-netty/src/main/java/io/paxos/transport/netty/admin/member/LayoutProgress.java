@@ -74,8 +74,7 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
     MemberReply ofLeaving(NodeId node) {
         HostLayout host = report.host(node).orElse(null);
         if (host == null) {
-            return MemberReply.done(
-                    node + " is no host of this cluster. If it was one, stop it and delete its directory");
+            return MemberReply.done("the cluster runs without " + node + "; stop it, and delete its directory");
         }
         if (host.state() != HostLayout.State.DRAINING) {
             return cancelled();

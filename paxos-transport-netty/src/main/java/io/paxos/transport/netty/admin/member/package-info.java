@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lists and changes the members by commands in text form. The admin port and the Redis command {@code MEMBER} share
- * them. Internal: applications must not depend on this package.
+ * Lists and changes the members, hosts and groups by commands in text form. The admin port shares them with the Redis
+ * commands {@code MEMBER}, {@code HOST} and {@code GROUP}. Internal: applications must not depend on it.
  */
 @NullMarked
 package io.paxos.transport.netty.admin.member;
