@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The operator's commands against hosts in this process. */
+@Tag("thorough")
 class GroupCommandsTest {
     private static final String SECRET = "the-secret-of-this-test";
 
@@ -112,7 +113,6 @@ class GroupCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void hostsAreAddedDrainedAndReplaced() throws IOException {
         operator.write(0, "kept");
         String add = "host add n4 " + cluster.memberAddress(3) + " --zone <b>,x=\"y --server @1";
@@ -154,7 +154,6 @@ class GroupCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void aWaitingCommandDoesNotUndoALaterOne() throws Exception {
         ExecutorService thread = Executors.newSingleThreadExecutor();
         try {
@@ -172,7 +171,6 @@ class GroupCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void aHostWithoutMemberCommandsAllowsOnlyListsAndBackups() {
         cluster.stop(0);
         embed(0, List.of("--member-commands=off"));
@@ -184,7 +182,6 @@ class GroupCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void aGroupWithoutAMajorityIsRestoredFromItsLastReplica() {
         for (int node : List.of(3, 4)) {
             embed(node, cluster.joinOptions(node));
@@ -215,7 +212,6 @@ class GroupCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void theToolsForOneLogWorkOrNameTheRightCommand() throws IOException {
         operator.run("backup --data ~/n1 --to ~/empty").assertSucceeded();
         operator.write(0, "kept");
