@@ -88,7 +88,11 @@ public final class HostAgent {
         replicas.computeIfAbsent(group, number -> newReplica(number, null)).offerRestored(assignment);
     }
 
-    /** @throws IOException if the placement belongs to another cluster than the replicas. The host must stop */
+    /**
+     * Begins all work that is due.
+     *
+     * @throws IOException if the placement belongs to another cluster than the replicas. The host must stop
+     */
     public void step(long nowMillis) throws IOException {
         DriverStatus placementNode = ports.placementNode().status(); // The placement must be at least as new.
         Placement placement = bind(placementNode.replica().founding()) ? ports.placement() : Placement.EMPTY;

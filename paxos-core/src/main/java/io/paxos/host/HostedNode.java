@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** A started replica, or the node of group 0, as the {@link HostAgent} sees it. Only {@link #close} may block. */
 public interface HostedNode {
 
-    /** @param needsOperator whether a restart would fail in the same way, or would be unsafe */
+    /** Why a node has stopped. It needs an operator if a restart would fail in the same way, or would be unsafe. */
     record Failure(String reason, boolean needsOperator) {}
 
     /** Returns a recent status. */

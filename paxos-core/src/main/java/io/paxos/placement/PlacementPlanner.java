@@ -25,7 +25,7 @@ public final class PlacementPlanner {
     private final Placement placement;
     private final PlacementSettings settings;
 
-    /** @param placement a placement after the first plan */
+    /** Creates a planner for a placement after the first plan. */
     public PlacementPlanner(Placement placement) {
         PlacementSettings fixed = placement.settings();
         if (fixed == null) {
@@ -35,7 +35,7 @@ public final class PlacementPlanner {
         this.settings = fixed;
     }
 
-    /** @param isRestoring whether the groups wait for a restore instead of starting empty */
+    /** Returns the plan that creates the groups. When restoring, they wait for a restore instead of starting empty. */
     public static Plan firstPlan(PlacementSettings settings, List<PlannedHost> hosts, boolean isRestoring) {
         TargetBalancer balancer = new TargetBalancer(hosts, settings.replicas());
         for (int group = 1; group <= settings.groups(); group++) {
@@ -73,7 +73,7 @@ public final class PlacementPlanner {
                 Goal.SERVE);
     }
 
-    /** @param isAbandoned whether the host never starts again; see {@link Goal#ABANDON} */
+    /** Moves all replicas off a host. An abandoned host never starts again; see {@link Goal#ABANDON}. */
     public Plan drainHost(NodeId node, boolean isAbandoned) {
         HostRecord host = placement.hosts().get(node);
         if (host == null || host.plan().goal() == Goal.ABANDON) {
@@ -129,7 +129,7 @@ public final class PlacementPlanner {
                 : plan(List.of(), List.of());
     }
 
-    /** @param silentHosts hosts to avoid, because a new group waits for all of its hosts */
+    /** Adds a group. It avoids the silent hosts, because a new group waits for all of its hosts. */
     public Plan createGroup(int group, Set<NodeId> silentHosts) {
         AllowedRange.require("group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
         if (placement.groups().containsKey(group)) {

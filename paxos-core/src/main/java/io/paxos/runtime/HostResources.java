@@ -15,7 +15,7 @@ public final class HostResources {
     private final Semaphore snapshotWriters;
     private final Supplier<OptionalLong> diskFreeBytes;
 
-    /** @param onFailure stops the host, because a shared thread has failed */
+    /** Starts no thread yet. If a shared thread fails later, {@code onFailure} must stop the host. */
     public HostResources(
             String host,
             long heartbeatMillis,

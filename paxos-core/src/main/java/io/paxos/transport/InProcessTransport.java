@@ -164,9 +164,9 @@ public final class InProcessTransport implements Transport {
     /** Delivers the frame, unless this transport is closed or the frame names another sender. */
     private boolean deliver(Introduction from, Frame frame) {
         Member self = member.get();
-        boolean isOfSender = carriesGroups && frame.group() > 0
+        boolean isOfSender = (carriesGroups && frame.group() > 0)
                 ? frame.sender().node().equals(from.self().node())
-                : frame.sender().equals(from.self()) && frame.boot() == from.boot();
+                : (frame.sender().equals(from.self()) && frame.boot() == from.boot());
         if (self == null || !isOfSender || !deliveryLock.readLock().tryLock()) {
             return false;
         }

@@ -72,7 +72,7 @@ public final class ScalingModel {
 
         /** Returns the time at which a request that arrives at the given time is done. */
         long serve(long arrivalMicros, double costMicros) {
-            freeMicros = Math.max(freeMicros, arrivalMicros) + costMicros;
+            freeMicros = Math.max(freeMicros, (double) arrivalMicros) + costMicros;
             return costMicros == 0 ? arrivalMicros : (long) freeMicros;
         }
     }
@@ -91,7 +91,7 @@ public final class ScalingModel {
 
         @Override
         public long applyMicros(long commands) {
-            return processors.serve(scheduler.nowMicros(), commands * costs.applyMicros) - scheduler.nowMicros();
+            return processors.serve(scheduler.nowMicros(), (double) commands * costs.applyMicros) - scheduler.nowMicros();
         }
 
         void send(int bytes, Machine receiver, Runnable delivery) {

@@ -40,7 +40,7 @@ public final class HostProcess {
     static final String ANSWER = "answer ";
     static final int HOSTS_MAX = 20;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** Stands for the processor of a machine: one command is applied at a time. */
     private static final Semaphore PROCESSOR = new Semaphore(1, true);
@@ -124,6 +124,7 @@ public final class HostProcess {
                 NettyClientEndpoint endpoint = NettyClientEndpoint.on("127.0.0.1", clientPort(firstPort, self))
                         .gateways(host.clients())
                         .start()) {
+            System.out.println("clients connect to " + endpoint);
             BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 System.out.println(ANSWER + answer(host, firstPort, line.split(" ", -1)));
