@@ -44,6 +44,30 @@ final class AddressFaults implements FaultScheduler.Fault {
     @Override
     public void end() {
         faultScheduler.end();
+        if (cluster.config().has(FaultClass.MOVING_ADDRESSES)) {
+            cluster.liveMembers().stream().filter(this::needsOperator).forEach(this::restartWithNewPeerList);
+        }
+    }
+
+    /** A new learner knows only moved voters, and a crash has kept its own address out of the log. */
+    private boolean needsOperator(SimulatedNode node) {
+        return node.isJoining()
+                && node.knownChosenDurably() == 0
+                && cluster.history().current().isLearner(node.id())
+                && cluster.history().voterNodes().stream().noneMatch(voter -> addresses.listsCurrentAddress(node, voter))
+                && cluster.nodes().stream().noneMatch(other -> knowsAddress(other, node));
+    }
+
+    private boolean knowsAddress(SimulatedNode node, SimulatedNode peer) {
+        SimulatedProcess process = node.process();
+        return process != null
+                && cluster.history().hasVoter(node.member())
+                && process.transport().connectsTo(peer.id(), addresses.addressOf(peer.id()));
+    }
+
+    private void restartWithNewPeerList(SimulatedNode node) {
+        node.crash(false);
+        updatePeerList(node);
     }
 
     private void moveSomeNodes() {
