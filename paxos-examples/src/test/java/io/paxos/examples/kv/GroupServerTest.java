@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -175,6 +176,26 @@ class GroupServerTest {
             assertTrue(hosts.ask(2, "CLUSTER SLOTS").startsWith("*2 "));
             assertTrue(hosts.ask(2, "CLUSTER NODES").contains("first.test:7@0 master,fail - 0 0 1 disconnected\n"));
         }
+    }
+
+    @Test
+    void hostsWithTheSameRedisAddressReportItInsteadOfRedirectingInACircle() throws Exception {
+        try (KvHosts hosts = hostsOf(2, "--advertise-redis=127.0.0.1:7")) {
+            hosts.embedAll();
+            String absent = hosts.tagOf(hosts.host(2).groups().get(0).number());
+            assertTrue(hosts.ask(1, "GET " + absent).startsWith("-CLUSTERDOWN"));
+            assertTrue(hosts.ask(1, "INFO").contains("n2 also advertises 127.0.0.1:7 to Redis clients"));
+        }
+    }
+
+    @Test
+    void onlyAClusterWithGroupsMayListAHundredHosts() {
+        String hundred = IntStream.rangeClosed(1, 100)
+                .mapToObj(host -> "n" + host + "=127.0.0.1:" + host)
+                .collect(Collectors.joining(",", "server --id=n1 --port=101 --cluster=", ""));
+        Map<String, String> data = Map.of("PAXOS_KV_DATA", home.toString());
+        CommandRun.of(data, hundred.split(" ", -1)).assertFailed(2, "100 members are outside the allowed range 1..7");
+        CommandRun.of(data, (hundred + " --groups=2 --zones=n101=a").split(" ", -1)).assertFailed(2, "'n101' is not");
     }
 
     @Test
