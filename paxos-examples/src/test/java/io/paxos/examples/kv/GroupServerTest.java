@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.PaxosNode;
+import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.model.ClusterId;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -30,6 +32,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
 
 /** The options, limits and failures of {@code server --groups}. Most tests need only one replica of each group. */
 @Timeout(120)
@@ -195,7 +199,8 @@ class GroupServerTest {
                 .collect(Collectors.joining(",", "server --id=n1 --port=101 --cluster=", ""));
         Map<String, String> data = Map.of("PAXOS_KV_DATA", home.toString());
         CommandRun.of(data, hundred.split(" ", -1)).assertFailed(2, "100 members are outside the allowed range 1..7");
-        CommandRun.of(data, (hundred + " --groups=2 --zones=n101=a").split(" ", -1)).assertFailed(2, "'n101' is not");
+        CommandRun.of(data, (hundred + " --groups=2 --zones=n101=a").split(" ", -1))
+                .assertFailed(2, "'n101' is not");
     }
 
     @Test
@@ -265,6 +270,27 @@ class GroupServerTest {
             hosts.host(1).moveGroup(1, KvHosts.nodes(1, 2, 4), KvHosts.TIMEOUT).join();
             KvCluster.await("the redirect", () -> hosts.ask(3, "GET n").endsWith(" 127.0.0.1:" + hosts.port(1)));
             assertTrue(hosts.host(3).layout().group(1).orElseThrow().voters().contains(new NodeId(3)));
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    @SuppressWarnings("deprecation") // the replacement takes only a key store
+    void clusterClientLogsInOverTls() throws Exception {
+        try (SecuredServer server = new SecuredServer(home, "--groups=2", "--replicas=1")) {
+            var login = DefaultJedisClientConfig.builder()
+                    .user("writer")
+                    .password(SecuredServer.PASSWORD)
+                    .timeoutMillis(30_000)
+                    .ssl(true)
+                    .sslSocketFactory(server.trust().getSocketFactory());
+            try (var client = new redis.clients.jedis.JedisCluster(
+                    Set.of(new HostAndPort(SecuredServer.HOST, server.port)), login.build())) {
+                assertEquals(List.of(1L, 1L), List.of(client.incr("a"), client.incr("b")));
+            }
+            try (RespSocket plain = new RespSocket(server.port)) {
+                assertEquals("-ERR this port requires TLS", plain.ask("CLUSTER SLOTS"));
+            }
         }
     }
 
