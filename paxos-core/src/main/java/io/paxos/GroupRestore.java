@@ -3,6 +3,7 @@ package io.paxos;
 
 import io.paxos.host.ReplicaDirectories;
 import io.paxos.host.ReplicaDirectory;
+import io.paxos.host.RestoredDirectory;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Founding;
@@ -12,7 +13,7 @@ import io.paxos.placement.GroupRecord;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.Plan;
 import io.paxos.placement.ReplicaRecord;
-import io.paxos.storage.FileStorage;
+import io.paxos.runtime.FileHostStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,26 +26,52 @@ import java.util.function.Predicate;
 /**
  * Replaces the log of one group. This is the only way in which a group gets a second founding, so all old replicas
  * stop first.
+ *
+ * @param attempt differs from that of all earlier restores in this process
  */
-record GroupRestore(HostRuntime<?> host, PlanSubmitter plans, int group, Duration timeout, BackupListener listener) {
+record GroupRestore(
+        HostRuntime<?> host, PlanSubmitter plans, int group, long attempt, Duration timeout, BackupListener listener) {
 
     RestoreReport run(Path source) throws IOException, InterruptedException {
         await(planner -> planner.checkRestore(group, self()));
-        Path staged = host.directory.replicas().pathOf(ReplicaDirectories.restoreName(group));
+        boolean isOffered = false;
         try {
             RestoreReport report;
             if (isOwnReplica(source)) {
                 stopReplicas();
-                report = stage(keptPathOf(source), staged);
+                report = stage(keptPathOf(source));
             } else {
-                report = stage(source, staged); // A bad source must not stop the group.
+                report = stage(source); // A bad source must not stop the group.
                 stopReplicas();
             }
-            publish(Objects.requireNonNull(
-                    SurvivingLog.ownerOf(new FileStorage(staged)).founding()));
+            Founding founding = Objects.requireNonNull(
+                    SurvivingLog.ownerOf(replicas().directory(stagedName())).founding());
+            deleteEarlierAttempts();
+            await(planner -> planner.restoreGroup(group, self()));
+            isOffered = offer();
+            awaitConfirmation(founding);
             return report;
         } finally {
-            host.directory.replicas().delete(ReplicaDirectories.restoreName(group));
+            if (!isOffered) { // Otherwise the agent may be renaming it.
+                replicas().delete(stagedName());
+            }
+        }
+    }
+
+    private FileHostStorage replicas() {
+        return host.directory.replicas();
+    }
+
+    private String stagedName() {
+        return ReplicaDirectories.restoreName(group, attempt);
+    }
+
+    /** The agent has confirmed the stop, so it no longer uses them. */
+    private void deleteEarlierAttempts() throws IOException {
+        for (String name : replicas().list()) {
+            if (name.startsWith(ReplicaDirectories.restorePrefix(group)) && !name.equals(stagedName())) {
+                replicas().delete(name);
+            }
         }
     }
 
@@ -56,14 +83,20 @@ record GroupRestore(HostRuntime<?> host, PlanSubmitter plans, int group, Duratio
         Path absolute = source.toAbsolutePath().normalize();
         String name = String.valueOf(absolute.getFileName());
         Path parent = absolute.getParent();
-        Path replicas = host.directory.replicas().pathOf("");
+        Path replicas = replicas().pathOf("");
         return ReplicaDirectory.named(name)
                         .filter(found -> found.group() == group)
                         .isPresent()
-                && (Files.isDirectory(absolute) || Files.isDirectory(keptPathOf(absolute)))
+                && (Files.isDirectory(absolute) || (isStopped() && Files.isDirectory(keptPathOf(absolute))))
                 && parent != null
                 && Files.isDirectory(replicas)
                 && Files.isSameFile(parent, replicas);
+    }
+
+    /** An interrupted restore has already renamed its source. A finished one must not be repeated by mistake. */
+    private boolean isStopped() {
+        GroupRecord known = host.placement().groups().get(group);
+        return known != null && known.log() == null;
     }
 
     private static Path keptPathOf(Path replica) {
@@ -71,8 +104,8 @@ record GroupRestore(HostRuntime<?> host, PlanSubmitter plans, int group, Duratio
         return absolute.resolveSibling(absolute.getFileName() + ReplicaDirectories.KEPT_SUFFIX);
     }
 
-    private RestoreReport stage(Path source, Path staged) throws IOException {
-        host.directory.replicas().delete(ReplicaDirectories.restoreName(group));
+    private RestoreReport stage(Path source) throws IOException {
+        Path staged = replicas().pathOf(stagedName());
         int hashSlotGroups = Objects.requireNonNull(host.placement().settings()).groups();
         GroupName name = new GroupName(host.configuration.cluster, group, hashSlotGroups);
         return Backup.restore(source, staged, name.toClusterId(), self(), listener, old -> requireSameKeys(old, name));
@@ -100,12 +133,15 @@ record GroupRestore(HostRuntime<?> host, PlanSubmitter plans, int group, Duratio
         }
     }
 
-    private void publish(Founding founding) throws IOException, InterruptedException {
-        await(planner -> planner.restoreGroup(group, self()));
+    private boolean offer() {
         ReplicaRecord replica = host.placement().replicaOf(group, self());
         if (replica != null) {
-            host.thread.execute(agent -> agent.offerRestored(group, replica.assignment()));
+            host.thread.execute(agent -> agent.offer(new RestoredDirectory(group, replica.assignment(), stagedName())));
         }
+        return replica != null;
+    }
+
+    private void awaitConfirmation(Founding founding) throws IOException, InterruptedException {
         var unused = awaitGroup(known -> known.phase() != GroupRecord.Phase.RESTORING);
         GroupRecord known = host.placement().groups().get(group);
         GroupRecord.Log log = known == null ? null : known.log();

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -19,6 +18,9 @@ import java.util.stream.Collectors;
 final class HostHealth {
     /** The most groups that one reason names, and the most reasons about groups. */
     private static final int NAMED_MAX = 20;
+
+    /** A state machine that has not returned for this long no longer keeps the host from being ready. */
+    private static final long HANG_MILLIS_MIN = 2_000;
 
     private final HostRuntime<?> host;
     private final NodeId self;
@@ -49,8 +51,18 @@ final class HostHealth {
         if (ofGroups.size() > NAMED_MAX) {
             reasons.add((ofGroups.size() - NAMED_MAX) + " further reasons concern groups");
         }
-        hasLoaded = hasLoaded || allReplicas(placement, status -> !status.loading());
-        return new NodeHealth(true, hasLoaded && !isDrained, reasons);
+        return new NodeHealth(true, hasLoaded() && !isDrained, reasons);
+    }
+
+    private boolean hasLoaded() {
+        if (!hasLoaded && allReplicas(host.placement(), status -> !status.loading())) {
+            hasLoaded = true;
+        }
+        return hasLoaded;
+    }
+
+    private static boolean hangs(HostedGroup<?> replica) {
+        return replica.node().status().applyStalledMillis() >= HANG_MILLIS_MIN;
     }
 
     private boolean isDrained(Placement placement) {
@@ -81,15 +93,16 @@ final class HostHealth {
     /** Groups often share a reason, so each reason appears once. */
     private Map<String, List<Integer>> reasonsOfGroups(Placement placement) {
         Map<String, List<Integer>> groupsByReason = new LinkedHashMap<>();
+        Set<Integer> failed = host.problems().keySet();
         for (GroupRecord group : placement.groups().values()) {
             List<String> reasons = new ArrayList<>(reasonsInPlacement(placement, group));
-            if (group.voters().contains(self) && !group.hasLostVote(self)) {
-                host.group(group.number())
-                        .ifPresent(local -> reasons.addAll(NodeHealth.of(
-                                        local.node().status())
-                                .withReasons(
-                                        local.node().runtime().leaderTasks().problems())
-                                .reasons()));
+            boolean votes = group.voters().contains(self) && !group.hasLostVote(self);
+            HostedGroup<?> local = host.group(group.number()).orElse(null);
+            if (local != null && (votes || hangs(local))) {
+                reasons.addAll(NodeHealth.of(local.node().status()).reasons());
+                reasons.addAll(local.node().runtime().leaderTasks().problems());
+            } else if (votes && !failed.contains(group.number())) {
+                reasons.add("the replica is starting");
             }
             for (String reason : reasons) {
                 groupsByReason
@@ -120,8 +133,17 @@ final class HostHealth {
         return (groups.size() == 1 ? "group " : "groups ") + named + more;
     }
 
+    /** Returns whether the replicas have replayed their logs, and at least one log has a leader. */
+    boolean servesSomeCommands() {
+        return hasLoaded()
+                && (placementStatus().ready()
+                        || host.groups().stream()
+                                .anyMatch(
+                                        local -> local.node().runtime().status().ready()));
+    }
+
     /** Returns whether a command is likely to succeed in every group that has not failed. */
-    boolean servesCommands() {
+    boolean servesAllCommands() {
         Placement placement = host.placement();
         return allReplicas(placement, DriverStatus::ready)
                 && placement.groups().values().stream().allMatch(HostHealth::hasHadLeader);
@@ -137,7 +159,7 @@ final class HostHealth {
         return group.phase() == GroupRecord.Phase.FOUNDING && group.hashSlots().count() > 0;
     }
 
-    /** Returns whether each replica that should vote here has failed, or runs and meets the condition. */
+    /** Returns whether each replica that should vote here has failed, hangs, or meets the condition. */
     private boolean allReplicas(Placement placement, Predicate<DriverStatus> condition) {
         if (!placement.hosts().containsKey(self) || placementStatus().loading()) {
             return false;
@@ -147,9 +169,8 @@ final class HostHealth {
             boolean isNeeded = group.voters().contains(self)
                     || (isAwaited(group) && group.target().contains(self));
             if (isNeeded && !failed.contains(group.number())) {
-                Optional<DriverStatus> status = host.group(group.number())
-                        .map(local -> local.node().runtime().status());
-                if (status.filter(condition).isEmpty()) {
+                HostedGroup<?> local = host.group(group.number()).orElse(null);
+                if (local == null || !(condition.test(local.node().runtime().status()) || hangs(local))) {
                     return false;
                 }
             }

@@ -8,7 +8,6 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.placement.HostRecord;
 import io.paxos.placement.Placement;
-import io.paxos.runtime.AgentThread;
 import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +43,15 @@ import org.jspecify.annotations.Nullable;
  * @param <M> the type of the state machines
  */
 public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
+    private static final int READY_ELECTIONS_MAX = 10;
+
     private record CachedLayout(@Nullable MembershipHistory members, ClusterLayout layout) {}
 
     private final HostRuntime<M> runtime;
     private final PlanSubmitter plans;
     private final HostHealth health;
     private final AtomicBoolean isRestoring = new AtomicBoolean();
+    private final AtomicLong restores = new AtomicLong();
     private volatile @Nullable CachedLayout cachedLayout;
     private final Object metricsLock = new Object();
     private @Nullable HostMetrics metrics;
@@ -259,7 +262,7 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
             throw new IOException(node() + " is already restoring a group; wait for it, or use another host");
         }
         try {
-            return new GroupRestore(runtime, plans, group, timeout, listener).run(source);
+            return new GroupRestore(runtime, plans, group, restores.incrementAndGet(), timeout, listener).run(source);
         } finally {
             isRestoring.set(false);
         }
@@ -279,13 +282,18 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
     // ---- monitoring and the end ----
 
     /**
-     * Waits until a command is likely to succeed in each group that has not failed.
+     * Waits until the replicas have replayed their logs, and commands are likely to succeed. A group that has failed,
+     * hangs or finds no leader delays this by at most ten election timeouts.
      *
      * @throws NoLeaderException after the timeout or an interrupt. The message states what is missing
      */
     public void awaitReady(Duration timeout) {
         try {
-            if (await(() -> runtime.end() == null && health.servesCommands(), timeout)) {
+            if (await(() -> runtime.end() == null && health.servesSomeCommands(), timeout)) {
+                long electionsMillis =
+                        READY_ELECTIONS_MAX * runtime.configuration.agentSettings.electionTimeoutMillis();
+                var unused =
+                        runtime.thread.await(health::servesAllCommands, Math.min(electionsMillis, timeout.toMillis()));
                 return;
             }
         } catch (InterruptedException interrupted) {
@@ -338,13 +346,13 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
 
     /**
      * Transfers the leadership of all groups, and ends the host. Idempotent. Waits for the end, unless the caller is
-     * interrupted or is one of the library's own threads.
+     * interrupted or is one of the host's own threads.
      */
     @Override
     public void close() {
         runtime.thread.requestStop();
         try {
-            if (!AgentThread.isLibraryThread()) {
+            if (!runtime.thread.isThreadOfHost()) {
                 runtime.thread.awaitEnd();
             }
         } catch (InterruptedException interrupted) {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** Hosts in one process, whose groups each hold a counter. */
@@ -83,7 +84,11 @@ final class TestHosts implements AutoCloseable {
     }
 
     HostBuilder<Counter> builder(int host) {
-        return PaxosHost.builder(group -> new Counter())
+        return builder(host, group -> new Counter());
+    }
+
+    HostBuilder<Counter> builder(int host, IntFunction<Counter> stateMachines) {
+        return PaxosHost.builder(stateMachines)
                 .cluster("test")
                 .node(new NodeId(host))
                 .hosts(nodes(IntStream.rangeClosed(1, firstHosts).toArray()))

@@ -83,9 +83,10 @@ public final class HostAgent {
         services = addresses;
     }
 
-    /** States that a restore has written its directory for this assignment. */
-    public void offerRestored(int group, long assignment) {
-        replicas.computeIfAbsent(group, number -> newReplica(number, null)).offerRestored(assignment);
+    /** Takes the result of a restore. The caller must not change that directory any more. */
+    public void offer(RestoredDirectory restored) {
+        replicas.computeIfAbsent(restored.group(), number -> newReplica(number, null))
+                .offer(restored);
     }
 
     /**

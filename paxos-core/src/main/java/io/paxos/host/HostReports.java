@@ -62,7 +62,9 @@ final class HostReports {
             var foundingId = new FoundingId(random.nextLong(1, Long.MAX_VALUE), random.nextLong());
             reports.add(new Report.Formatted(assignment, owner.member().incarnation(), foundingId));
         } else {
-            holdsAllVotes &= isCurrent && !group.hasLostVote(self);
+            HostRecord host = placement.hosts().get(self);
+            holdsAllVotes &=
+                    isCurrent && !group.hasLostVote(self) && host != null && local.isCheckedAfter(host.replaceOrder());
         }
     }
 

@@ -7,6 +7,7 @@ import io.paxos.model.Founding;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
+import io.paxos.placement.HostRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.ReplicaRecord;
 import java.util.Objects;
@@ -28,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class LocalReplica {
     private static final long RETRY_MILLIS_MAX = 30_000;
 
-    /** How many election timeouts a new replica may wait for a leader before it stops blocking others. */
+    /** After this time, a start that has not ended counts as a problem of its group. */
+    private static final long START_MILLIS_MAX = 60_000;
+
+    /** How many election timeouts a new replica may make no progress before it stops blocking others. */
     private static final int JOIN_TIMEOUTS_MAX = 10;
 
     private final int group;
@@ -49,9 +53,19 @@ final class LocalReplica {
     private long contactsVersion;
 
     private boolean isIncoming;
+    private long progress;
+    private long progressMillis;
 
-    /** The assignment for which a restore has written a directory, or 0. */
-    private long restoredAssignment;
+    /** Whether the last step was the removal of the directory. */
+    private boolean isRemoving;
+
+    /** When a pending start counts as a problem. */
+    private long startOverdueMillis = Long.MAX_VALUE;
+
+    /** The last order to replace this host after which the directory was read again. */
+    private long checkedOrder;
+
+    private @Nullable RestoredDirectory restored;
 
     LocalReplica(int group, NodeId self, @Nullable ReplicaDirectory found, ReplicaWork work, long timeoutMillis) {
         this.group = group;
@@ -88,11 +102,16 @@ final class LocalReplica {
 
     /** Returns whether a restore waits for an assignment that the placement does not show yet. */
     boolean awaitsAssignment(Placement placement) {
-        return restoredAssignment > placement.revision();
+        return restored != null && restored.assignment() > placement.revision();
     }
 
-    void offerRestored(long assignment) {
-        restoredAssignment = assignment;
+    void offer(RestoredDirectory offered) {
+        restored = offered;
+    }
+
+    /** Returns whether the directory was read after this order. An operator may have moved it away just before. */
+    boolean isCheckedAfter(long order) {
+        return checkedOrder >= order && pending == null;
     }
 
     /** Takes the result of the last step, if that has ended. */
@@ -101,16 +120,19 @@ final class LocalReplica {
         if (finished != null && finished.isDone()) {
             pending = null;
             onResult(finished.join(), nowMillis);
+        } else if (nowMillis >= startOverdueMillis) {
+            startOverdueMillis = Long.MAX_VALUE;
+            problem = "its start has not ended after " + START_MILLIS_MAX / 1_000 + " s; check its state machine";
+            work.ports().onProblem(group, problem);
         }
-        if (isIncoming && pending == null) {
-            isIncoming = directory != null && problem.isEmpty() && isCatchingUp(nowMillis);
-        }
+        isIncoming = isIncoming && problem.isEmpty() && !isAbsent() && isCatchingUp(nowMillis);
     }
 
     private void onResult(ReplicaWork.Result result, long nowMillis) {
         directory = result.directory();
         node = result.node();
         startedMillis = nowMillis;
+        startOverdueMillis = Long.MAX_VALUE;
         needsOperator &= directory != null;
         if (!result.problem().isEmpty()) {
             retryPauseMillis = needsOperator
@@ -133,10 +155,13 @@ final class LocalReplica {
 
     private boolean isCatchingUp(long nowMillis) {
         DriverStatus status = node == null ? null : node.status();
-        if (status == null || status.replica().leader().isNone()) {
-            return nowMillis - startedMillis < JOIN_TIMEOUTS_MAX * timeoutMillis;
+        long reached =
+                status == null ? 0 : status.applied() + status.snapshots().fetchedBytes();
+        if (reached != progress) {
+            progress = reached;
+            progressMillis = nowMillis;
         }
-        return !status.ready();
+        return (status == null || !status.ready()) && nowMillis - progressMillis < JOIN_TIMEOUTS_MAX * timeoutMillis;
     }
 
     /**
@@ -146,10 +171,15 @@ final class LocalReplica {
      * @param mayCatchUp whether the host has capacity for another incoming replica
      */
     void advance(Placement placement, long nowMillis, boolean mayCreate, boolean mayCatchUp, RandomGenerator random) {
-        if (pending != null || nowMillis < retryAtMillis) {
+        if (pending != null || beginCheckIfOrdered(placement)) {
             return;
         }
         ReplicaStep step = ReplicaStep.next(placement, self, group, directory);
+        boolean removes = step == ReplicaStep.DELETE || step == ReplicaStep.KEEP;
+        if (nowMillis < retryAtMillis && removes == isRemoving) {
+            return;
+        }
+        isRemoving = removes;
         if (directory != null) {
             advanceDirectory(step, directory, logOf(placement), nowMillis);
             return;
@@ -164,10 +194,31 @@ final class LocalReplica {
             int hashSlotGroups = Objects.requireNonNull(placement.settings()).groups();
             Incarnation incarnation = new Incarnation(random.nextLong(1, Long.MAX_VALUE));
             isIncoming = joins;
+            progressMillis = nowMillis;
             begin(() -> work.format(wanted, hashSlotGroups, incarnation));
-        } else if (step == ReplicaStep.PUBLISH_RESTORED && restoredAssignment == replica.assignment()) {
-            begin(() -> work.publishRestored(wanted));
+        } else if (step == ReplicaStep.PUBLISH_RESTORED
+                && restored != null
+                && restored.assignment() == replica.assignment()) {
+            String source = restored.name();
+            begin(() -> work.publishRestored(source, wanted));
         }
+    }
+
+    private boolean beginCheckIfOrdered(Placement placement) {
+        HostRecord host = placement.hosts().get(self);
+        ReplicaDirectory current = directory;
+        if (host == null || host.replaceOrder() <= checkedOrder || (isRemoving && current != null)) {
+            return false;
+        }
+        checkedOrder = host.replaceOrder();
+        retryAtMillis = Long.MIN_VALUE;
+        if (current == null) {
+            return false;
+        }
+        HostedNode running = node;
+        String reason = problem;
+        begin(() -> work.check(current, running, reason));
+        return true;
     }
 
     /** Returns the group's log, unless the placement is older than the directory. */
@@ -191,6 +242,7 @@ final class LocalReplica {
             Founding founding = Objects.requireNonNull(log).founding();
             begin(() -> work.adopt(current, founding));
         } else if (step == ReplicaStep.RUN) {
+            startOverdueMillis = nowMillis + START_MILLIS_MAX;
             contactsVersion = log == null ? 0 : log.settled().version();
             begin(() -> work.start(current, log));
         }

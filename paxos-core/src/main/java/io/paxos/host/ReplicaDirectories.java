@@ -42,9 +42,14 @@ public final class ReplicaDirectories {
         this.self = self;
     }
 
-    /** Returns the name of the directory into which a restore writes. A restart deletes it. */
-    public static String restoreName(int group) {
-        return group + "-restore" + NEW_SUFFIX;
+    /** Returns the name of the directory into which one attempt of a restore writes. A restart deletes it. */
+    public static String restoreName(int group, long attempt) {
+        return restorePrefix(group) + attempt + NEW_SUFFIX;
+    }
+
+    /** Returns how the names of all attempts to restore the group begin. */
+    public static String restorePrefix(int group) {
+        return group + "-restore-";
     }
 
     /** Deletes the leftovers of a crash, and returns the replicas by group. */
@@ -105,12 +110,8 @@ public final class ReplicaDirectories {
         publish(temporary, directory);
     }
 
-    /** Makes the result of a restore the group's replica. */
-    void publishRestored(ReplicaDirectory directory) throws IOException {
-        publish(restoreName(directory.group()), directory);
-    }
-
-    private void publish(String temporary, ReplicaDirectory directory) throws IOException {
+    /** Gives a complete directory the name of a replica. */
+    void publish(String temporary, ReplicaDirectory directory) throws IOException {
         if (read(directory) == null) {
             storage.delete(directory.name());
             storage.rename(temporary, directory.name());

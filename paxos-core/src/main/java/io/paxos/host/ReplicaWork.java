@@ -34,8 +34,8 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
         return attempt(null, wanted, () -> directories.format(wanted, hashSlotGroups, incarnation));
     }
 
-    Result publishRestored(ReplicaDirectory wanted) {
-        return attempt(null, wanted, () -> directories.publishRestored(wanted));
+    Result publishRestored(String source, ReplicaDirectory wanted) {
+        return attempt(null, wanted, () -> directories.publish(source, wanted));
     }
 
     Result adopt(ReplicaDirectory directory, Founding founding) {
@@ -65,6 +65,13 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
         return new Result(found, null, found == null ? "" : problem);
     }
 
+    /** Like {@link #close}, but leaves the node running if its directory is still there. */
+    Result check(ReplicaDirectory directory, @Nullable HostedNode node, String problem) {
+        return node != null && directories.read(directory) != null
+                ? new Result(directory, node, "")
+                : close(directory, node, problem);
+    }
+
     /** @param log the group's log in the placement; null if the placement does not know it yet */
     Result start(ReplicaDirectory directory, GroupRecord.@Nullable Log log) {
         try {
@@ -81,7 +88,7 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
             var start = new HostPorts.ReplicaStart(
                     directory.group(), directory.name(), owner.cluster(), founding.id(), contacts);
             return new Result(directory, ports.start(start), "");
-        } catch (IOException | RuntimeException failed) {
+        } catch (IOException | RuntimeException | AssertionError | LinkageError | StackOverflowError failed) {
             return close(directory, null, describe(failed));
         }
     }
@@ -101,9 +108,9 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
         }
     }
 
-    private static String describe(Exception failure) {
+    private static String describe(Throwable failure) {
         return failure instanceof IOException io
                 ? IoFailures.describe(io)
-                : Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+                : failure instanceof Error || failure.getMessage() == null ? failure.toString() : failure.getMessage();
     }
 }

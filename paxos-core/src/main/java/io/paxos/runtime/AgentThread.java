@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -22,8 +21,11 @@ public final class AgentThread {
     /** The pause after each step, so that the events of many replicas share the next one. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    /** Background work that takes longer lets the pool grow, so that hanging starts block no other group. */
+    private static final long BLOCKED_MILLIS = 1_000;
+
     private static final long POLL_MILLIS = 10;
-    private static final long BACKGROUND_END_SECONDS_MAX = 30;
+    private static final long BACKGROUND_END_SECONDS_MAX = 15;
 
     /** The parts of the host that the thread calls. */
     public interface Host {
@@ -36,30 +38,20 @@ public final class AgentThread {
         void shutDown();
     }
 
+    private final String hostPrefix;
     private final String name;
     private final long intervalNanos;
     private final BatchQueue<Consumer<HostAgent>> inputs = new BatchQueue<>();
-    private final ThreadPoolExecutor background;
+    private final WorkerPool background;
     private final CountDownLatch ended = new CountDownLatch(1);
     private final NodeClock clock = new NodeClock();
     private volatile boolean isStopping;
 
     public AgentThread(String host, long intervalMillis) {
-        this.name = "paxos-" + host + "-agent";
+        this.hostPrefix = "paxos-" + host;
+        this.name = hostPrefix + "-agent";
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
-        this.background = newPool(name + "-disk", BACKGROUND_THREADS);
-    }
-
-    private static ThreadPoolExecutor newPool(String threadName, int size) {
-        var pool = new ThreadPoolExecutor(
-                size,
-                size,
-                2,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                body -> new LibraryThread(body, threadName));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        this.background = new WorkerPool(name + "-disk", BACKGROUND_THREADS);
     }
 
     public void start(HostAgent agent, Host host) {
@@ -68,7 +60,12 @@ public final class AgentThread {
 
     private void run(HostAgent agent, Host host) {
         try {
+            long tickMillis = 0;
             while (!isStopping) {
+                if (clock.nowMillis() >= tickMillis) {
+                    tickMillis = clock.nowMillis() + BLOCKED_MILLIS;
+                    background.onTick();
+                }
                 inputs.poll().forEach(input -> input.accept(agent));
                 agent.step(clock.nowMillis());
                 if (!host.afterStep()) {
@@ -83,17 +80,17 @@ public final class AgentThread {
         try {
             isStopping = true;
             background.getQueue().clear();
-            awaitEnd(background);
+            awaitEnd(background, BACKGROUND_END_SECONDS_MAX);
             host.shutDown();
         } finally {
             ended.countDown();
         }
     }
 
-    private static void awaitEnd(ExecutorService pool) {
+    private static void awaitEnd(ExecutorService pool, long secondsMax) {
         pool.shutdown();
         try {
-            boolean unused = pool.awaitTermination(BACKGROUND_END_SECONDS_MAX, TimeUnit.SECONDS);
+            boolean unused = pool.awaitTermination(secondsMax, TimeUnit.SECONDS);
         } catch (InterruptedException ignored) {
             // The shutdown must continue, and an interrupt would close its files.
         }
@@ -112,11 +109,11 @@ public final class AgentThread {
         return CompletableFuture.supplyAsync(work, background).whenComplete((result, failure) -> wake());
     }
 
-    /** Runs a few of the tasks at a time, and waits for them. */
+    /** Runs a few of the tasks at a time, and waits for them. Each must end in a bounded time. */
     public void runAll(List<Runnable> tasks) {
-        ThreadPoolExecutor pool = newPool(name + "-close", 2 * BACKGROUND_THREADS);
+        ThreadPoolExecutor pool = new WorkerPool(name + "-close", 2 * BACKGROUND_THREADS);
         tasks.forEach(pool::execute);
-        awaitEnd(pool);
+        awaitEnd(pool, Long.MAX_VALUE);
     }
 
     /** Returns whether the condition holds within the time. Returns earlier if the host has ended. */
@@ -140,8 +137,11 @@ public final class AgentThread {
     }
 
     /** Returns whether the host's shutdown may wait for the calling thread. */
-    public static boolean isLibraryThread() {
-        return Thread.currentThread() instanceof LibraryThread;
+    public boolean isThreadOfHost() {
+        Thread current = Thread.currentThread();
+        return current instanceof LibraryThread
+                && (current.getName().startsWith(hostPrefix + "-")
+                        || current.getName().startsWith(hostPrefix + "/"));
     }
 
     public void awaitEnd() throws InterruptedException {

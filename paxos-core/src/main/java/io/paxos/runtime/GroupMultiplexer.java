@@ -24,6 +24,8 @@ public final class GroupMultiplexer implements Transport.Receiver {
     /** Fewer bytes of values cost less than a thread switch. */
     private static final int HANDOVER_BYTES_MIN = 64 << 10;
 
+    private static final int INLINE_CORES_MAX = 16;
+
     private final Transport transport;
     private final FrameRouter<ReplicaTransport> router = new FrameRouter<>();
     private final LongAdder unroutedFrames = new LongAdder();
@@ -117,19 +119,21 @@ public final class GroupMultiplexer implements Transport.Receiver {
     }
 
     /**
-     * Runs idle cores on the calling thread, and flushes their answers together. Frames with many values wake a core
-     * thread instead, unless they are the last ones, so that several processors share the work.
+     * Runs the first few idle cores on the calling thread, and flushes their answers together. The core threads run the
+     * others, and those with many values. So several processors share the work, and the transport's thread stays free
+     * for its connections.
      */
     @Override
     public void receive(List<Frame> frames) {
         boolean wasDeferring = defersFlush.get();
         defersFlush.set(true);
         try {
+            int runs = 0;
             for (int from = 0, to = 1; from < frames.size(); from = to++) {
                 while (to < frames.size() && isSameRoute(frames.get(from), frames.get(to))) {
                     to++;
                 }
-                deliver(frames.subList(from, to), to == frames.size());
+                deliver(frames.subList(from, to), to == frames.size(), ++runs <= INLINE_CORES_MAX);
             }
         } finally {
             defersFlush.set(wasDeferring);
@@ -143,7 +147,7 @@ public final class GroupMultiplexer implements Transport.Receiver {
                 && !first.founding().isNone();
     }
 
-    private void deliver(List<Frame> frames, boolean isLast) {
+    private void deliver(List<Frame> frames, boolean isLast, boolean mayRunHere) {
         Transport.Receiver receiver = receiverOf(frames.get(0));
         if (receiver == null) {
             unroutedFrames.add(frames.size() - 1L);
@@ -157,7 +161,7 @@ public final class GroupMultiplexer implements Transport.Receiver {
                     ? accept.proposal().value().length()
                     : 0;
         }
-        if (isLast || valueBytes < HANDOVER_BYTES_MIN) {
+        if (mayRunHere && (isLast || valueBytes < HANDOVER_BYTES_MIN)) {
             receiver.receive(local);
         } else {
             local.forEach(receiver::receive);

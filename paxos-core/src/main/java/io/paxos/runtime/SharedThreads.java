@@ -27,6 +27,9 @@ final class SharedThreads {
     /** The most cores that one thread runs between two flushes. */
     private static final int PASS_CORES_MAX = 64;
 
+    /** The size of the worker pool while no task blocks. It is also the depth of the disk's queue. */
+    private static final int WORKERS = 16;
+
     private final long tickNanos;
     private final GroupMultiplexer multiplexer;
     private final Runnable onTick;
@@ -52,7 +55,7 @@ final class SharedThreads {
         this.onTick = onTick;
         this.onFailure = onFailure;
         this.cores = newCorePool("paxos-" + host + "-cores-");
-        this.workers = new WorkerPool("paxos-" + host + "-workers");
+        this.workers = new WorkerPool("paxos-" + host + "-workers", WORKERS);
         this.timer = new LibraryThread(this::runTimer, "paxos-" + host + "-timer");
     }
 

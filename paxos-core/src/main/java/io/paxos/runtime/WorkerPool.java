@@ -14,19 +14,19 @@ import org.jspecify.annotations.Nullable;
  * hanging task never starves the others. Idle threads end.
  */
 final class WorkerPool extends ThreadPoolExecutor {
-    /** The most tasks that run at once without counting as blocked. It is also the depth of the disk's queue. */
-    private static final int THREADS = 16;
-
     private static final long IDLE_SECONDS = 10;
 
     /** The pool shrinks only this often, so that threads are not ended and started in turn. */
     private static final int SHRINK_TICKS = 128;
 
     private final List<LibraryThread> threads = new CopyOnWriteArrayList<>();
+    private final int unblockedMax;
     private volatile long tick = 1;
 
-    WorkerPool(String name) {
-        super(THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+    /** @param unblockedMax the most tasks that run at once without counting as blocked */
+    WorkerPool(String name, int unblockedMax) {
+        super(unblockedMax, unblockedMax, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+        this.unblockedMax = unblockedMax;
         AtomicInteger count = new AtomicInteger();
         setThreadFactory(body -> {
             LibraryThread thread = new LibraryThread(body, name + "-" + count.incrementAndGet());
@@ -46,12 +46,12 @@ final class WorkerPool extends ThreadPoolExecutor {
         ((LibraryThread) Thread.currentThread()).busySinceTick = 0;
     }
 
-    /** Adjusts the size to the number of tasks that have run for a whole tick. Only the timer calls this method. */
+    /** Adjusts the size to the number of tasks that have run for a whole tick. Only one thread may call this method. */
     void onTick() {
         long previous = tick;
         tick = previous + 1;
         threads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
-        int size = THREADS;
+        int size = unblockedMax;
         for (LibraryThread thread : threads) {
             long since = thread.busySinceTick;
             size += since != 0 && since < previous ? 1 : 0;

@@ -54,7 +54,8 @@ final class AddressFaults implements FaultScheduler.Fault {
         return node.isJoining()
                 && node.knownChosenDurably() == 0
                 && cluster.history().current().isLearner(node.id())
-                && cluster.history().voterNodes().stream().noneMatch(voter -> addresses.listsCurrentAddress(node, voter))
+                && cluster.history().voterNodes().stream()
+                        .noneMatch(voter -> addresses.listsCurrentAddress(node, voter))
                 && cluster.nodes().stream().noneMatch(other -> knowsAddress(other, node));
     }
 

@@ -4,6 +4,7 @@ package io.paxos.simulation;
 import io.paxos.host.PlacementMembers;
 import io.paxos.host.ReplicaDirectories;
 import io.paxos.host.ReplicaDirectory;
+import io.paxos.host.RestoredDirectory;
 import io.paxos.journal.Journal;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.model.ClusterId;
@@ -288,9 +289,9 @@ final class HostOperator {
                 new QuorumSystem.Majority(),
                 cluster.settings().alpha());
         Founding founding = new Founding(NodeSeeds.draw(random).foundingId(), membership);
+        var restored = new RestoredDirectory(group, assignment, ReplicaDirectories.restoreName(group, assignment));
         try {
-            host.storage().delete(ReplicaDirectories.restoreName(group));
-            Storage directory = host.storage().directory(ReplicaDirectories.restoreName(group));
+            Storage directory = host.storage().directory(restored.name());
             ClusterId name = new GroupName(
                             SimulatedCluster.NAME, group, cluster.settings().groups())
                     .toClusterId();
@@ -305,7 +306,7 @@ final class HostOperator {
             throw new IllegalStateException("a new directory cannot be written: " + failed, failed);
         }
         cluster.checks().allowRestored(founding);
-        process.agent().offerRestored(group, assignment);
+        process.agent().offer(restored);
     }
 
     /** Returns what keeps the cluster from its targets, or null. */

@@ -91,7 +91,8 @@ public final class ScalingModel {
 
         @Override
         public long applyMicros(long commands) {
-            return processors.serve(scheduler.nowMicros(), (double) commands * costs.applyMicros) - scheduler.nowMicros();
+            return processors.serve(scheduler.nowMicros(), (double) commands * costs.applyMicros)
+                    - scheduler.nowMicros();
         }
 
         void send(int bytes, Machine receiver, Runnable delivery) {

@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Eventually.eventually;
+import static io.paxos.TestHosts.TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.model.Incarnation;
+import io.paxos.model.NodeId;
+import io.paxos.storage.FileStorage;
+import java.io.Closeable;
+import java.io.File;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One group's failure stays within the group, and an operator can repair it. */
+@Timeout(120)
+class HostFailuresTest {
+    private static final NodeId N3 = new NodeId(3);
+    private static final BackupListener LISTENER = new BackupListener() {};
+
+    @TempDir
+    Path root;
+
+    private static PaxosHost<TestHosts.Counter> startAlone(TestHosts hosts) {
+        PaxosHost<TestHosts.Counter> host = hosts.start(hosts.builder(1).replicas(1));
+        host.awaitReady(TIMEOUT);
+        return host;
+    }
+
+    private Path backUp(TestHosts hosts, int group) throws IOException {
+        hosts.increment(group);
+        hosts.replicaOf(group).node().snapshot().join();
+        Backup.copy(hosts.replicaDirectory(1, group), root.resolve("backup"));
+        return root.resolve("backup");
+    }
+
+    @Test
+    void aReplacementEndsOnlyAfterAReplicaThatWasJustMovedAwayVotes() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
+            Incarnation old =
+                    hosts.host(3).group(1).orElseThrow().node().status().incarnation();
+            Files.move(hosts.replicaDirectory(3, 1), root.resolve("damaged"));
+            hosts.host(3).replaceHost(N3, TIMEOUT).join();
+            hosts.awaitSettled(3);
+            assertNotEquals(
+                    old, hosts.host(3).group(1).orElseThrow().node().status().incarnation());
+            assertEquals(
+                    List.of(), hosts.host(3).layout().group(1).orElseThrow().lostVotes());
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void hangingGroupsKeepNeitherARestartedHostNorANewOneFromServing() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 3, 3).startAll()) {
+            for (int group : List.of(1, 2)) {
+                var unused = hosts.replicaOf(group).node().execute(TestHosts.HANG);
+                eventually(
+                        "the state machine hangs",
+                        () -> hosts.host(3)
+                                        .group(group)
+                                        .orElseThrow()
+                                        .node()
+                                        .status()
+                                        .applyStalledMillis()
+                                > 0);
+            }
+            hosts.stop(3);
+            hosts.start(hosts.builder(3)).awaitReady(TIMEOUT);
+            assertTrue(hosts.host(3).health().isReady());
+
+            hosts.start(hosts.builder(4).join(true));
+            hosts.host(1).replaceHost(N3, new NodeId(4), "", "", TIMEOUT).join();
+            eventually(
+                    "group 3 has moved",
+                    () -> hosts.host(1).layout().group(3).orElseThrow().voters().equals(TestHosts.nodes(1, 2, 4)));
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void startsThatHangOrFailBlockNoOtherGroup() {
+        try (TestHosts hosts = new TestHosts(root, 1, 7)) {
+            PaxosHost<?> host = hosts.start(hosts.builder(1, group -> {
+                        if (group <= 5) {
+                            hosts.release.join();
+                        } else if (group == 6) {
+                            throw new AssertionError("planted");
+                        }
+                        return hosts.new Counter();
+                    })
+                    .replicas(1));
+            assertEquals(1, hosts.increment(7));
+            eventually("group 6 has failed", () -> host.failedGroups().keySet().equals(Set.of(6)));
+            assertTrue(
+                    host.health().reasons().contains("groups 1, 2, 3, 4, 5: the replica is starting"),
+                    host.health()::toString);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aHostBecomesReadyAlthoughOneGroupHasLostItsMajority() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 5, 2).startAll()) {
+            hosts.host(1).moveGroup(1, TestHosts.nodes(1, 2, 3), TIMEOUT).join();
+            hosts.host(1).moveGroup(2, TestHosts.nodes(1, 4, 5), TIMEOUT).join();
+            hosts.awaitSettled(1);
+            List.of(1, 4, 5).forEach(hosts::stop);
+            hosts.start(hosts.builder(1)).awaitReady(TIMEOUT);
+            assertEquals(1, hosts.increment(1));
+        }
+    }
+
+    @Test
+    void aFinishedRestoreIsNotRepeatedFromTheKeptReplica() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+            PaxosHost<?> host = startAlone(hosts);
+            assertEquals(1, hosts.increment(1));
+            Path first = hosts.replicaDirectory(1, 1);
+            host.restoreGroup(1, first, LISTENER, TIMEOUT);
+            assertEquals(2, hosts.increment(1));
+            assertThrows(IOException.class, () -> host.restoreGroup(1, first, LISTENER, TIMEOUT));
+            assertEquals(3, hosts.increment(1));
+        }
+    }
+
+    @Test
+    void aRestoreWaitsForALockedReplicaAndCanBeRepeated() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+            startAlone(hosts);
+            Path backup = backUp(hosts, 1);
+            Path replica = hosts.replicaDirectory(1, 1);
+            hosts.stop(1);
+            Closeable otherProcess = new FileStorage(replica).lock("lock");
+            PaxosHost<?> host = startAlone(hosts);
+            try (otherProcess) {
+                String message = assertThrows(
+                                IOException.class, () -> host.restoreGroup(1, backup, LISTENER, Duration.ofSeconds(1)))
+                        .getMessage();
+                assertTrue(message.contains("[n1] did not confirm"), message);
+                assertEquals(List.of("1-1"), hosts.replicaDirectories(1));
+            }
+            host.restoreGroup(1, backup, LISTENER, TIMEOUT);
+            assertEquals(2, hosts.increment(1));
+        }
+    }
+
+    @Test
+    void aBackupFitsOnlyAClusterWithAsManyGroups() throws Exception {
+        try (TestHosts two = new TestHosts(root.resolve("two"), 1, 2);
+                TestHosts one = new TestHosts(root.resolve("one"), 1, 1)) {
+            startAlone(two);
+            Path backup = backUp(two, 1);
+            PaxosHost<?> host = startAlone(one);
+            assertEquals(
+                    "the source holds group 1 of 2, not group 1 of 1",
+                    assertThrows(IllegalArgumentException.class, () -> host.restoreGroup(1, backup, LISTENER, TIMEOUT))
+                            .getMessage());
+        }
+    }
+
+    @Test
+    void replicasWithoutTheHostsIdentityAreRefused() throws IOException {
+        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+            Files.createDirectories(hosts.directory(1).resolve("groups/1-1"));
+            String message = assertThrows(NodeStartException.class, () -> startAlone(hosts))
+                    .getMessage();
+            assertTrue(message.endsWith("it holds groups, but no identity; move it away"), message);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aReplicaThatProvesToBeACopyStopsAndMarksItsHost() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
+            Path replica = hosts.replicaDirectory(3, 1);
+            hosts.increment(1);
+            hosts.stop(3);
+            Path copy = Files.createDirectory(root.resolve("copy"));
+            for (File file : replica.toFile().listFiles()) {
+                Files.copy(file.toPath(), copy.resolve(file.getName()));
+            }
+            hosts.start(hosts.builder(3)).awaitReady(TIMEOUT);
+            hosts.host(1).moveGroup(1, TestHosts.nodes(3, 1, 2), TIMEOUT).join();
+            eventually(
+                    "n3 leads",
+                    () -> hosts.host(3).group(1).orElseThrow().node().isLeader());
+            hosts.increment(1);
+            hosts.stop(3);
+            Files.move(replica, root.resolve("original"));
+            Files.move(copy, replica);
+
+            PaxosHost<?> host = hosts.start(hosts.builder(3));
+            assertTrue(host.awaitEnd().failed() && host.needsOperator());
+            assertTrue(Files.exists(hosts.directory(3).resolve("placement/stopped-as-copy")));
+        }
+    }
+
+    @Test
+    void aDeletedGroupLeavesNothingInMemory() {
+        try (TestHosts hosts = new TestHosts(root, 1, 0)) {
+            PaxosHost<TestHosts.Counter> host = startAlone(hosts);
+            host.createGroup(5, TIMEOUT).join();
+            hosts.increment(5);
+            var stateMachine = new WeakReference<>(hosts.replicaOf(5).stateMachine());
+            host.deleteGroup(5, TIMEOUT).join();
+            eventually("the state machine is collected", () -> {
+                System.gc();
+                return stateMachine.refersTo(null);
+            });
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aHangingReplicaAboveTheHostsBacklogRefusesCommands() {
+        try (TestHosts hosts = new TestHosts(root, 1, 2)) {
+            PaxosHost<?> host = hosts.start(hosts.builder(1)
+                    .replicas(1)
+                    .backlogBytesMax(16 << 20)
+                    .eachReplica(replica -> replica.submittedBytesMax(1 << 30)));
+            host.awaitReady(TIMEOUT);
+            PaxosNode node = host.group(1).orElseThrow().node();
+            var unusedHang = node.execute(TestHosts.HANG);
+            for (int i = 0; i < 40; i++) {
+                var unused = node.execute(new byte[500_000], TIMEOUT);
+            }
+            eventually("a refusal", () -> node.execute(TestHosts.INCREMENT).getNow(null) instanceof Outcome.Refused);
+            assertEquals(1, hosts.increment(2));
+        }
+    }
+}
