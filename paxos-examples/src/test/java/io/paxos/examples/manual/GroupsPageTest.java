@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.manual;
+
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+
+class GroupsPageTest {
+    private final MarkdownPage page = MarkdownPage.read("docs/groups.md");
+
+    @Test
+    void theSnippetCompiles(@TempDir Path project) throws IOException {
+        SnippetCompiler.compile(List.of("""
+                import io.paxos.*;
+                import io.paxos.model.*;
+                import io.paxos.transport.netty.*;
+                import io.paxos.transport.netty.client.*;
+                import java.nio.file.Path;
+                import java.time.Duration;
+
+                final class Orders implements StateMachine {
+                    public byte[] apply(Entry entry) { return entry.command(); }
+                    long total() { return 0; }
+
+                    static void run(byte[] command) throws Exception {
+                        %s
+                    }
+                }
+                """.formatted(page.codeBlocks("java").get(0))), project);
+    }
+}
