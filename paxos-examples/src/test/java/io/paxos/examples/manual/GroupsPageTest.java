@@ -2,10 +2,10 @@
 package io.paxos.examples.manual;
 
 import java.io.IOException;
-import java.util.List;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class GroupsPageTest {
     private final MarkdownPage page = MarkdownPage.read("docs/groups.md");
