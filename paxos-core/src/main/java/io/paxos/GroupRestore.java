@@ -108,16 +108,19 @@ record GroupRestore(
         Path staged = replicas().pathOf(stagedName());
         int hashSlotGroups = Objects.requireNonNull(host.placement().settings()).groups();
         GroupName name = new GroupName(host.configuration.cluster, group, hashSlotGroups);
-        return Backup.restore(source, staged, name.toClusterId(), self(), listener, old -> requireSameKeys(old, name));
+        return Backup.restore(source, staged, name.toClusterId(), self(), listener, old -> checkSource(old, name));
     }
 
-    private static void requireSameKeys(ClusterId source, GroupName target) {
+    private void checkSource(ClusterId source, GroupName target) {
         GroupName old = GroupName.parse(source)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "the source holds the cluster " + source + ", which has one log and no groups"));
         if (old.group() != target.group() || old.hashSlotGroups() != target.hashSlotGroups()) {
             throw new IllegalArgumentException("the source holds group " + old.group() + " of " + old.hashSlotGroups()
                     + ", not group " + target.group() + " of " + target.hashSlotGroups());
+        }
+        if (!old.cluster().equals(target.cluster()) && !isStopped()) {
+            listener.warning("the source belongs to the cluster " + old.cluster() + ", not to " + target.cluster());
         }
     }
 

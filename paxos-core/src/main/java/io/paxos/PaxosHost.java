@@ -183,6 +183,7 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
         Transport transport = runtime.configuration.transport;
         if (!address.isEmpty()) {
             transport.checkAddress(address);
+            requireUnused(host, address);
         } else if (!runtime.placement().hosts().containsKey(host)
                 && transport
                         .addressedNodes()
@@ -191,6 +192,17 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
             throw new IllegalArgumentException("the new host " + host + " needs an address");
         }
         return address;
+    }
+
+    private void requireUnused(NodeId host, String address) {
+        for (MemberStatus other : runtime.placementNode.status().membership().members()) {
+            if (!other.node().equals(host)
+                    && other.address().equals(Optional.of(address))
+                    && isReachable(other.node())) {
+                throw new IllegalArgumentException(
+                        other.node() + " runs at " + address + "; check the address of " + host);
+            }
+        }
     }
 
     /**

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision the number of commands that have changed the placement
  * @param planVersion the number of accepted plans
  * @param settings null until the first plan
+ * @param formerHosts the hosts that were drained, so that a repeated drain differs from a mistyped one
  * @param deletedGroups numbers that are never used again
  */
 public record Placement(
@@ -23,15 +24,18 @@ public record Placement(
         @Nullable PlacementSettings settings,
         SortedMap<NodeId, HostRecord> hosts,
         SortedMap<Integer, GroupRecord> groups,
+        SortedSet<NodeId> formerHosts,
         SortedSet<Integer> deletedGroups) {
 
     /** The placement before the first plan. */
-    public static final Placement EMPTY = new Placement(0, 0, null, new TreeMap<>(), new TreeMap<>(), new TreeSet<>());
+    public static final Placement EMPTY =
+            new Placement(0, 0, null, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
 
     /** Takes ownership of the collections. */
     public Placement {
         hosts = Collections.unmodifiableSortedMap(hosts);
         groups = Collections.unmodifiableSortedMap(groups);
+        formerHosts = Collections.unmodifiableSortedSet(formerHosts);
         deletedGroups = Collections.unmodifiableSortedSet(deletedGroups);
     }
 

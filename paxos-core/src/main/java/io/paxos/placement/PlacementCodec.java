@@ -97,7 +97,9 @@ public final class PlacementCodec {
                 placement.hosts().values(),
                 host -> out.host(host.plan()).u64(host.replaceOrder()).services(host.services()));
         out.list(placement.groups().values(), group -> write(group, out));
-        return out.list(placement.deletedGroups(), out::u32).toBytes();
+        return out.list(placement.formerHosts(), out::node)
+                .list(placement.deletedGroups(), out::u32)
+                .toBytes();
     }
 
     private static void write(GroupRecord group, PlacementWriter out) {
@@ -128,6 +130,7 @@ public final class PlacementCodec {
                             GroupRecord group = readGroup(in);
                             return Map.entry(group.number(), group);
                         }),
+                        new TreeSet<>(in.list(in::node)),
                         new TreeSet<>(in.list(in::u32))));
     }
 

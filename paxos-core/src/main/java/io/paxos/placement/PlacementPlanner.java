@@ -76,6 +76,9 @@ public final class PlacementPlanner {
     /** Moves all replicas off a host. An abandoned host never starts again; see {@link Goal#ABANDON}. */
     public Plan drainHost(NodeId node, boolean isAbandoned) {
         HostRecord host = placement.hosts().get(node);
+        require(
+                host != null || placement.formerHosts().contains(node),
+                node + " is not one of the hosts " + placement.hosts().keySet());
         if (host == null || host.plan().goal() == Goal.ABANDON) {
             return plan(List.of(), List.of());
         }
@@ -100,7 +103,9 @@ public final class PlacementPlanner {
         if (node.equals(successor)) {
             return replaceHost(node);
         }
-        if (!placement.isServing(node) && placement.isServing(successor)) {
+        boolean isKnown =
+                placement.hosts().containsKey(node) || placement.formerHosts().contains(node);
+        if (isKnown && !placement.isServing(node) && placement.isServing(successor)) {
             return plan(List.of(), List.of());
         }
         PlannedHost old = requireServing(node);

@@ -24,6 +24,7 @@ final class PlacementUpdate {
     private final long revision;
     private final SortedMap<NodeId, HostRecord> hosts;
     private final SortedMap<Integer, GroupRecord> groups;
+    private final SortedSet<NodeId> formerHosts;
     private final SortedSet<Integer> deletedGroups;
     private long planVersion;
     private @Nullable PlacementSettings settings;
@@ -34,16 +35,19 @@ final class PlacementUpdate {
         this.settings = base.settings();
         this.hosts = new TreeMap<>(base.hosts());
         this.groups = new TreeMap<>(base.groups());
+        this.formerHosts = new TreeSet<>(base.formerHosts());
         this.deletedGroups = new TreeSet<>(base.deletedGroups());
     }
 
     /** Returns the new placement, without the drained hosts that hold no replica. */
     Placement result() {
+        formerHosts.addAll(hosts.keySet());
         hosts.values()
                 .removeIf(host -> !host.plan().isServing()
                         && groups.values().stream()
                                 .noneMatch(group -> group.replicas().containsKey(host.node())));
-        return new Placement(revision, planVersion, settings, hosts, groups, deletedGroups);
+        formerHosts.removeAll(hosts.keySet());
+        return new Placement(revision, planVersion, settings, hosts, groups, formerHosts, deletedGroups);
     }
 
     // ---- plans ----

@@ -228,7 +228,7 @@ final class JournalDirectoryTest {
         MemoryStorage storage = new MemoryStorage();
         format(storage);
         byte[] bytes = storage.bytes("identity");
-        bytes[9] = 2;
+        bytes[9] = 3; // Version 2 is the identity of a host.
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         buffer.putInt(bytes.length - 4, Crc32c.of(buffer, 0, bytes.length - 4));
         storage.replace("identity", bytes);

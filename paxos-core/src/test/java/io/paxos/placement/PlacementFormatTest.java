@@ -59,6 +59,14 @@ class PlacementFormatTest {
         placement = plan(placement, planner -> planner.createGroup(9, Set.of()));
         placement = plan(placement, planner -> planner.deleteGroup(8));
         placement = plan(placement, planner -> planner.stopGroup(2));
+        placement = accepted(
+                placement,
+                new Plan(
+                        placement.planVersion(),
+                        null,
+                        List.of(new PlannedHost(n(9), "", "", PlannedHost.Goal.DRAIN)),
+                        List.of(),
+                        List.of()));
         return plan(placement, planner -> planner.replaceHost(n(3)));
     }
 

@@ -130,6 +130,18 @@ class PlacementPlannerTest {
     }
 
     @Test
+    void aMistypedHostIsRefusedButADrainedOneIsNot() {
+        PlacementPlanner afterDrain =
+                new PlacementPlanner(plan(planned(4, 0, 1, 3), planner -> planner.drainHost(n(4), false)));
+        assertTrue(afterDrain.drainHost(n(4), false).isEmpty());
+        assertEquals(
+                "n44 is not one of the hosts [n1, n2, n3]",
+                assertThrows(IllegalArgumentException.class, () -> afterDrain.drainHost(n(44), false))
+                        .getMessage());
+        assertThrows(IllegalArgumentException.class, () -> afterDrain.replaceHost(n(44), n(1), "", ""));
+    }
+
+    @Test
     void aNewGroupAvoidsSilentHosts() {
         Placement created = plan(planned(4, 0, 1, 3), planner -> planner.createGroup(50, Set.of(n(4))));
         assertEquals(

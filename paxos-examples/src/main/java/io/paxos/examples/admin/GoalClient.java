@@ -77,6 +77,9 @@ final class GoalClient {
             if (report.end != GoalEnd.OPEN || (!isRepeatable && isOutcomeLost(reply))) {
                 return report;
             }
+            if (!isRepeatable && isStored && reply.startsWith(CommandPorts.NOT_CONNECTED)) {
+                return giveUp(report.text + ". A restore ends with its host; repeat it if the group is still stopped");
+            }
             // If all servers are down, one may be restarting.
             if (unusableServers.size() == (isRepeatable ? ports.servers().size() : 1) && !lastDecline.isEmpty()) {
                 return giveUp(lastDecline);

@@ -4,6 +4,7 @@ package io.paxos.examples.admin;
 import io.paxos.transport.netty.admin.member.LayoutRequest;
 import java.io.File;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,12 +62,18 @@ public final class GroupCommand implements Runnable {
                             description = "A path on the host of --server: a backup, a directory of backups, or the"
                                     + " directory of a replica or a host.")
                     String source,
+            @Option(names = "--force", description = "Restore the group although it still has a majority.")
+                    boolean force,
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
         if (source.isEmpty()) {
             throw options.usageError("--from: the path is empty");
         }
         String path = new File(source).getAbsolutePath();
-        return options.change(List.of("restore", group, LayoutRequest.encode(path)), LayoutRequest::parseGroup, wait);
+        List<String> words = new ArrayList<>(List.of("restore", group, LayoutRequest.encode(path)));
+        if (force) {
+            words.add("force");
+        }
+        return options.change(words, LayoutRequest::parseGroup, wait);
     }
 }

@@ -3,15 +3,20 @@ package io.paxos.examples.backup;
 
 import io.paxos.Backup;
 import io.paxos.BackupInfo;
+import io.paxos.BackupListener;
 import io.paxos.BackupOption;
 import io.paxos.examples.journal.HostFiles;
+import io.paxos.model.ClusterId;
+import io.paxos.model.GroupName;
 import io.paxos.storage.FileStorage;
 import io.paxos.transport.netty.admin.member.BackupCollection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +67,32 @@ record HostBackup(HostFiles host, @Nullable GroupSnapshots server, boolean allow
         if (!exists) {
             Files.createDirectories(target);
             new FileStorage(existing, false).force();
+        }
+        requireOwnCollection(target);
+    }
+
+    /** One foreign file would make the whole collection unusable. The smallest file names the cluster soonest. */
+    private void requireOwnCollection(Path target) throws IOException {
+        Path sample = BackupCollection.in(target).files().values().stream()
+                .flatMap(List::stream)
+                .min(Comparator.comparingLong(file -> file.toFile().length()))
+                .orElse(null);
+        Optional<ClusterId> other = sample == null ? Optional.empty() : clusterOf(sample);
+        if (other.isPresent() && !other.get().equals(host.cluster())) {
+            throw new IOException(
+                    target + " holds backups of the cluster " + other.get() + "; choose another directory");
+        }
+    }
+
+    /** Returns empty for a damaged file, which a new backup may replace. */
+    private static Optional<ClusterId> clusterOf(Path backup) {
+        try {
+            return Optional.ofNullable(
+                            Backup.inspect(backup, new BackupListener() {}).cluster())
+                    .flatMap(GroupName::parse)
+                    .map(GroupName::cluster);
+        } catch (IOException unusable) {
+            return Optional.empty();
         }
     }
 

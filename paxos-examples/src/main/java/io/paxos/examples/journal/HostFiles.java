@@ -3,6 +3,7 @@ package io.paxos.examples.journal;
 
 import io.paxos.host.HostIdentity;
 import io.paxos.host.ReplicaDirectory;
+import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.runtime.FileHostStorage;
 import io.paxos.storage.FileStorage;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
  *
  * @param replicas the directory of each group's newest replica, without those that were stopped for a restore
  */
-public record HostFiles(Path directory, NodeId host, SortedMap<Integer, Path> replicas) {
+public record HostFiles(Path directory, ClusterId cluster, NodeId host, SortedMap<Integer, Path> replicas) {
     /** Returns empty unless the directory has the intact identity of a host. */
     public static Optional<HostFiles> of(Path directory) throws IOException {
         HostIdentity identity;
@@ -41,7 +42,7 @@ public record HostFiles(Path directory, NodeId host, SortedMap<Integer, Path> re
                         .forEach(replica -> replicas.put(
                                 replica.group(),
                                 directory.resolve(FileHostStorage.NAME).resolve(replica.name())));
-        return Optional.of(new HostFiles(directory, identity.node(), replicas));
+        return Optional.of(new HostFiles(directory, identity.cluster(), identity.node(), replicas));
     }
 
     /** Returns the directory of group 0. */

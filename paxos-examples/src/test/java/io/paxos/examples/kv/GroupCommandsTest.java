@@ -101,14 +101,15 @@ class GroupCommandsTest {
                 .assertSucceeded();
         assertHas("holds all 4 groups", operator.run("backup verify ~/all").assertSucceeded());
         operator.write(0, "new");
-        operator.run("group restore 2 --from ~/all/group-3-n2.backup --server @1")
+        operator.run("group restore 2 --from ~/all/group-3-n2.backup --force --server @1")
                 .assertFailed(1, "holds group 3 of 4");
         operator.run("group restore 2 --from ~/absent --server @1").assertFailed(1, "absent does not exist on n1");
         operator.run("group restore all --from ~/all --server @1").assertFailed(1, "no group is stopped");
+        operator.run("group restore 2 --from ~/all --server @1").assertFailed(1, "still has a majority");
         operator.assertValues(0, 4, group -> "new");
         assertHas(
                 "group 2 is restored",
-                operator.run("group restore 2 --from ~/all --server @1").assertSucceeded());
+                operator.run("group restore 2 --from ~/all --force --server @1").assertSucceeded());
         operator.assertValues(0, 4, group -> group == 2 ? "old" : "new");
     }
 

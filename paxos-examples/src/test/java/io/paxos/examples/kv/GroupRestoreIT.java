@@ -40,7 +40,7 @@ class GroupRestoreIT {
             operator.run("backup verify ~/all").assertSucceeded();
             operator.write(0, "lost");
 
-            operator.run("group restore 3 --from ~/all --server @1").assertSucceeded();
+            operator.run("group restore 3 --from ~/all --force --server @1").assertSucceeded();
             cluster.kill(0);
             operator.assertValues(1, 4, group -> group == 3 ? "saved" : "lost");
         }

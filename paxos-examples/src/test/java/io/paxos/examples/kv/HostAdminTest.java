@@ -76,7 +76,17 @@ class HostAdminTest {
                     .is(200, "paxos_leader{cluster=\"own\",group=\"2\",node=\"n1\"} 1.0"));
 
             String data = home.resolve("n1").toString();
-            CommandRun.of("backup", "--data", data, "--to", backups, "--server", url, "--secret-file", secret)
+            CommandRun.of(
+                            "backup",
+                            "--data",
+                            data,
+                            "--to",
+                            backups,
+                            "--force",
+                            "--server",
+                            url,
+                            "--secret-file",
+                            secret)
                     .assertSucceeded();
             assertTrue(
                     CommandRun.of("backup", "verify", backups).assertSucceeded().contains("holds all 2 groups"));

@@ -129,12 +129,12 @@ sealed interface LayoutGoal {
         }
     }
 
-    /** Restores one group, or all stopped ones if {@code group} is empty. */
-    record RestoreGroups(OptionalInt group, Path source) implements LayoutGoal {
+    /** Restores one group, or all stopped ones if {@code group} is empty. A serving group needs {@code isForced}. */
+    record RestoreGroups(OptionalInt group, Path source, boolean isForced) implements LayoutGoal {
         @Override
         public String toString() {
             return "group restore " + (group.isEmpty() ? "all" : group.getAsInt()) + " --from "
-                    + FailureText.printable(source.toString());
+                    + FailureText.printable(source.toString()) + (isForced ? " --force" : "");
         }
     }
 

@@ -47,15 +47,18 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
             return cancelled();
         }
         if (report.unreachable().contains(node)) {
-            return MemberReply.pending(node + " is unreachable; check its address, and start it with " + option);
+            return MemberReply.pending(
+                    node + " is unreachable; check its address, and start it with --groups and " + option);
         }
         List<GroupLayout> own = groupsWhere(group -> group.target().contains(node));
         List<GroupLayout> lost =
                 own.stream().filter(group -> group.lostVotes().contains(node)).toList();
         if (host.state() == HostLayout.State.REPLACING) {
             return obstacleOf(lost)
-                    .orElse(MemberReply.pending(
-                            node + " gets its votes" + (lost.isEmpty() ? "" : " in " + nameAll(lost))));
+                    .orElse(MemberReply.pending(node + " gets its votes"
+                            + (lost.isEmpty()
+                                    ? "; on a new disk, it must run with --rejoin"
+                                    : " in " + nameAll(lost))));
         }
         if (!lost.isEmpty()) {
             return MemberReply.blocked(node + " has lost its vote in " + nameAll(lost) + "; run host replace " + node);
@@ -105,6 +108,14 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
         }
         return waitFor(List.of(group))
                 .orElse(MemberReply.done("group " + number + " is not pinned, and runs on " + group.voters()));
+    }
+
+    /** Returns whether the group probably accepts writes. A restored one may have a single voter. */
+    boolean isServing(int number) {
+        return report.group(number)
+                .filter(group -> !group.voters().isEmpty() && report.hasMajority(group))
+                .filter(group -> group.voters().size() > 2 * group.lostVotes().size())
+                .isPresent();
     }
 
     /** Returns why one of these groups lacks its hosts or a leader, or empty. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * HOST ADD id address [ZONE zone]      GROUP MOVE number id,id,id
  * HOST DRAIN id [FORCE]                GROUP UNPIN number
- * HOST REPLACE id                      GROUP RESTORE number|ALL path
+ * HOST REPLACE id                      GROUP RESTORE number|ALL path [FORCE]
  * HOST REPLACE id id address [ZONE z]  GROUP SNAPSHOT number [STALE]
  * </pre>
  *
@@ -70,7 +70,8 @@ public final class LayoutRequest {
                     case "RESTORE" ->
                         new LayoutGoal.RestoreGroups(
                                 words.accept("ALL") ? OptionalInt.empty() : OptionalInt.of(parseNumber(words)),
-                                parsePath(words.next("the path")));
+                                parsePath(words.next("the path")),
+                                words.accept("FORCE"));
                     case "SNAPSHOT" -> new LayoutGoal.SnapshotGroup(parseNumber(words), words.accept("STALE"));
                     default ->
                         throw new IllegalArgumentException(

@@ -107,6 +107,11 @@ final class RestoreJobs {
             if (goal.group().isEmpty()) {
                 return restoreAll(source);
             }
+            if (!goal.isForced()
+                    && LayoutProgress.of(host).isServing(goal.group().getAsInt())) {
+                return MemberReply.invalid("group " + goal.group().getAsInt() + " still has a majority. A restore"
+                        + " discards its writes since the backup; add --force to do that");
+            }
             RestoreReport report = restoreOne(goal.group().getAsInt(), source);
             return done("group " + group + " is restored. Commands after slot " + report.lastSlot() + " are lost");
         }

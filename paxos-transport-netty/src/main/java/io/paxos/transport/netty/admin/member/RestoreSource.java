@@ -2,10 +2,13 @@
 package io.paxos.transport.netty.admin.member;
 
 import io.paxos.BackupListener;
+import io.paxos.PaxosHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -15,7 +18,7 @@ import java.util.regex.Pattern;
 
 /** Finds the data of a group in a backup, a collection of backups, a replica's directory or a host's directory. */
 final class RestoreSource {
-    private static final Pattern REPLICA = Pattern.compile("([1-9]\\d{0,6})-\\d+(\\.kept)?");
+    private static final Pattern REPLICA = Pattern.compile("([1-9]\\d{0,6})-(\\d{1,18})(\\.kept)?");
 
     private final Path path;
     private final boolean isCollection;
@@ -54,12 +57,15 @@ final class RestoreSource {
             return path;
         }
         List<Path> replicas = candidates.getOrDefault(group, List.of());
-        if (replicas.size() != 1) {
-            throw new IOException(path
-                    + (replicas.isEmpty()
-                            ? " holds no replica of group " + group
-                            : " holds several replicas of group " + group + "; name one of " + replicas));
+        if (replicas.isEmpty()) {
+            throw new IOException(path + " holds no replica of group " + group);
         }
-        return replicas.get(0);
+        return Collections.max(replicas, Comparator.comparingLong(RestoreSource::assignmentOf));
+    }
+
+    /** The replica with the highest assignment is the newest. Earlier restores have kept the others. */
+    private static long assignmentOf(Path replica) {
+        Matcher name = REPLICA.matcher(String.valueOf(replica.getFileName()));
+        return name.matches() ? Long.parseLong(name.group(2)) : 0;
     }
 }

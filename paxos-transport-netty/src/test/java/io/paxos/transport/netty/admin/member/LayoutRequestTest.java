@@ -21,7 +21,7 @@ class LayoutRequestTest {
         String word = LayoutRequest.encode(path);
         assertTrue(word.matches("[\\w%/.*-]+"), word);
         assertEquals(
-                new LayoutGoal.RestoreGroups(OptionalInt.empty(), Path.of(path)),
+                new LayoutGoal.RestoreGroups(OptionalInt.empty(), Path.of(path), false),
                 LayoutRequest.parseGroup(List.of("restore", "all", word)).goal());
         assertEquals(
                 new LayoutGoal.AddHost(new NodeId(7), "a:1", "\"b+"),
