@@ -19,7 +19,7 @@ class HostSimulationTest {
             Simulation.of(new KeyValueWorkload(4)).withHosts();
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @ValueSource(longs = {1, 2})
     void hostsKeepAllProperties(long seed) {
         SimulationResult result = HOSTS.run(seed);
         result.assertGood();

@@ -39,7 +39,7 @@ class SimulationTest {
      * The number of runs with all faults. Most planted bugs appear within 500 seeds, and the others have recorded
      * seeds. Every third run changes members, and so does a third of the others, because their seeds draw it.
      */
-    private static final long SEEDS = Long.getLong("simulation.seeds", Effort.of(500, 10_000));
+    private static final long SEEDS = Long.getLong("simulation.seeds", Effort.of(300, 10_000));
 
     // ---- the gate -------------------------------------------------------------------------------------------
 

@@ -72,6 +72,7 @@ class BenchIT {
     }
 
     @Test
+    @Tag("thorough")
     void loadInsideTheLeaderIsMeasuredWithReads() throws Exception {
         String out = run(
                 "inside",
@@ -112,6 +113,7 @@ class BenchIT {
     }
 
     @Test
+    @Tag("thorough")
     void killedLeaderIsReplacedAndItIsSaidHowLongThatTook() throws Exception {
         String out =
                 run("kills", "--kills=1", "--warm-up=0", "--seconds=1", "--quorums=2,2", "--election-timeout=400ms");

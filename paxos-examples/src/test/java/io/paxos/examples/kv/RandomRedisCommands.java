@@ -48,7 +48,8 @@ final class RandomRedisCommands {
     private static final List<String> TEXTS = List.of("v", "", "$-1\r\n", "*-1\r\n", "\377\0", "y".repeat(300));
     private static final List<String> GLOB = split("* * ? a b k [ ] ^ - \\ [a-c] [^a] [c-a] 1");
     private static final List<String> NAMES = List.of("me", "you", "", "a b", "x\ny", "\351", "!~");
-    private static final List<String> NOT_QUEUED = split("ONCE CLIENT HELLO READONLY READWRITE BGSAVE MEMBER FAILOVER");
+    private static final List<String> NOT_QUEUED =
+            split("ONCE CLIENT HELLO READONLY READWRITE BGSAVE MEMBER FAILOVER HOST GROUP");
     private static final String COMPARE_AND_SET = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end"
             + " redis.call('SET', KEYS[1], ARGV[2], 'KEEPTTL') return 1";
 
@@ -233,6 +234,8 @@ final class RandomRedisCommands {
         }
         // Redis has no members, and a single node has no successor. So both servers refuse these.
         defineChoice("MEMBER", 1, () -> split(pick("NOSUCH", "LIST x", "ADD")));
+        defineChoice("HOST", 1, () -> split(pick("NOSUCH", "LIST x")));
+        defineChoice("GROUP", 1, () -> split(pick("NOSUCH", "LIST x")));
         defineChoice("FAILOVER", 1, () -> split(pick("x", "TO", "TO x")));
     }
 
