@@ -76,17 +76,7 @@ class HostAdminTest {
                     .is(200, "paxos_leader{cluster=\"own\",group=\"2\",node=\"n1\"} 1.0"));
 
             String data = home.resolve("n1").toString();
-            CommandRun.of(
-                            "backup",
-                            "--data",
-                            data,
-                            "--to",
-                            backups,
-                            "--force",
-                            "--server",
-                            url,
-                            "--secret-file",
-                            secret)
+            CommandRun.of("backup", "--data", data, "--to", backups, "--server", url, "--secret-file", secret)
                     .assertSucceeded();
             assertTrue(
                     CommandRun.of("backup", "verify", backups).assertSucceeded().contains("holds all 2 groups"));
@@ -95,7 +85,17 @@ class HostAdminTest {
 
             CommandRun.of("group", "restore", "2", "--from", backups, "--server", url)
                     .assertFailed(1, "--secret-file");
-            CommandRun.of("group", "restore", "2", "--from", backups, "--server", url, "--secret-file", secret)
+            CommandRun.of(
+                            "group",
+                            "restore",
+                            "2",
+                            "--from",
+                            backups,
+                            "--force",
+                            "--server",
+                            url,
+                            "--secret-file",
+                            secret)
                     .assertSucceeded();
             assertEquals(2, increment(host, 2));
             assertEquals(2, increment(host, 1));

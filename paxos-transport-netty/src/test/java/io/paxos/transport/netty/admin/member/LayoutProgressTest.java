@@ -51,7 +51,7 @@ class LayoutProgressTest {
     void aNewHostIsDoneOnlyWithAllItsVotes() {
         HostLayout.State serving = HostLayout.State.SERVING;
         assertEquals(
-                "PENDING n4 is unreachable; check its address, and start it with --join",
+                "PENDING n4 is unreachable; check its address, and start it with --groups and --join",
                 layout(serving, nodes(1, 2, 3), nodes(1, 2, 4), 4)
                         .ofServing(N4, "--join")
                         .text());
