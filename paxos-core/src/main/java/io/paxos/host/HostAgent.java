@@ -3,12 +3,12 @@ package io.paxos.host;
 
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
-import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
 import io.paxos.placement.Plan;
+import io.paxos.protocol.ReplicaStatus;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.Map;
@@ -96,7 +96,7 @@ public final class HostAgent {
      */
     public void step(long nowMillis) throws IOException {
         DriverStatus placementNode = ports.placementNode().status(); // The placement must be at least as new.
-        Placement placement = bind(placementNode.replica().founding()) ? ports.placement() : Placement.EMPTY;
+        Placement placement = bind(placementNode.replica()) ? ports.placement() : Placement.EMPTY;
         advanceReplicas(placement, placementNode.ready(), nowMillis);
         changes.values().removeIf(change -> change.outcome.isDone());
         spreading.observe(placement, ports::isReachable, nowMillis);
@@ -114,9 +114,10 @@ public final class HostAgent {
         leadPlacement(placement, placementNode);
     }
 
-    private boolean bind(FoundingId founding) throws IOException {
-        if (!isBound && !founding.isNone()) {
-            identity = identity.bind(founding, root);
+    /** A founding that is only adopted may never take effect, so it neither binds nor stops the host. */
+    private boolean bind(ReplicaStatus placementNode) throws IOException {
+        if (!isBound && !placementNode.founding().isNone() && placementNode.role() != ReplicaStatus.Role.FOUNDING) {
+            identity = identity.bind(placementNode.founding(), root);
             isBound = true;
         }
         return isBound;

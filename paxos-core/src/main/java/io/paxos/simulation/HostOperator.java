@@ -341,6 +341,9 @@ final class HostOperator {
         if (placement.isBeingReplaced(host.id()) || host.placementNode().hasLostItsVote()) {
             return Optional.of(host.id() + " is not replaced");
         }
+        if (!placement.hosts().containsKey(host.id()) && host.placementNode().knownChosenDurably() == 0) {
+            return Optional.empty(); // It has left the cluster and lost its placement, so it must not delete anything.
+        }
         List<String> assigned = new ArrayList<>();
         for (GroupRecord group : placement.groups().values()) {
             ReplicaRecord replica = group.replicas().get(host.id());

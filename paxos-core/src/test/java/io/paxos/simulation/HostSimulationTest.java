@@ -18,8 +18,9 @@ class HostSimulationTest {
     private static final Simulation<?, ?, ?> HOSTS =
             Simulation.of(new KeyValueWorkload(4)).withHosts();
 
+    /** In seed 1112, a wiped voter adopts a second founding of group 0, which never takes effect. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
+    @ValueSource(longs = {1, 1112})
     void hostsKeepAllProperties(long seed) {
         SimulationResult result = HOSTS.run(seed);
         result.assertGood();
