@@ -232,7 +232,8 @@ class RedisClusterTest {
         }
         assertTrue(hosts.ask(2, "CLUSTER INFO").contains("cluster_state:ok cluster_slots_assigned:16384"));
         assertEquals(
-                "-ERR unknown subcommand 'meet' of CLUSTER | -ERR wrong number of arguments for 'cluster|keyslot' command",
+                "-ERR unknown subcommand 'meet' of CLUSTER"
+                        + " | -ERR wrong number of arguments for 'cluster|keyslot' command",
                 hosts.ask(2, "CLUSTER meet", "CLUSTER KEYSLOT"));
     }
 
