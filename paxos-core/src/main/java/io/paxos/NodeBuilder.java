@@ -325,7 +325,8 @@ public final class NodeBuilder {
      * </ul>
      *
      * <p>The node refuses new requests as overload while more than 2,048 callbacks block. It does the same while the
-     * waiting results reach the sum of {@link #submittedCommandsMax} and {@link #readsMax}.
+     * waiting results reach the sum of {@link #submittedCommandsMax} and {@link #readsMax}. Each replica of a
+     * {@link PaxosHost} counts for itself. Without an executor, it allows 256 blocked callbacks.
      *
      * <p>If the executor throws an {@link Error}, or no thread can be started, the node stops. All futures still
      * complete.

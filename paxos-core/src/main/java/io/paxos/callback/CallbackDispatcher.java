@@ -31,7 +31,7 @@ public final class CallbackDispatcher implements Executor {
     }
 
     private final boolean inline;
-    private final TakeoverPool pool;
+    private final CallbackQueue pool;
 
     /**
      * Creates a dispatcher. It starts threads on demand.
@@ -54,6 +54,19 @@ public final class CallbackDispatcher implements Executor {
         this.inline = executor instanceof Inline;
         ExecutorRelay relay = executor == null || inline ? null : new ExecutorRelay(name, executor, onError);
         this.pool = new TakeoverPool(name, relay, onError, threads, blockedMax);
+    }
+
+    private CallbackDispatcher(CallbackQueue pool) {
+        this.inline = false;
+        this.pool = pool;
+    }
+
+    /**
+     * Returns a dispatcher that uses this one's threads until its callbacks block or are slow. It has its own backlog
+     * and limits. Closing it leaves this one open. The parameters are those of the constructor.
+     */
+    public CallbackDispatcher newShare(String name, Consumer<Throwable> onError) {
+        return new CallbackDispatcher(new PoolShare(name, pool, onError));
     }
 
     /**

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The watchdog counts its checks instead of reading a clock, so a pause of the whole process causes no takeover.
  */
-final class TakeoverPool {
+final class TakeoverPool implements CallbackQueue {
 
     private static final Logger LOG = LoggerFactory.getLogger(TakeoverPool.class);
 
@@ -92,7 +92,8 @@ final class TakeoverPool {
         this.blockedMax = blockedMax;
     }
 
-    void add(Runnable task) {
+    @Override
+    public void add(Runnable task) {
         lock.lock();
         try {
             queue.add(task);
@@ -101,7 +102,8 @@ final class TakeoverPool {
         }
     }
 
-    void addAll(List<? extends Runnable> tasks) {
+    @Override
+    public void addAll(List<? extends Runnable> tasks) {
         lock.lock();
         try {
             queue.addAll(tasks);
@@ -110,7 +112,8 @@ final class TakeoverPool {
         }
     }
 
-    void close() {
+    @Override
+    public void close() {
         lock.lock();
         try {
             closed = true;
@@ -119,11 +122,13 @@ final class TakeoverPool {
         }
     }
 
-    int backlog() {
+    @Override
+    public int backlog() {
         return backlog;
     }
 
-    boolean isSaturated() {
+    @Override
+    public boolean isSaturated() {
         return saturated;
     }
 

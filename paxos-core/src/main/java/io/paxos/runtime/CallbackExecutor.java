@@ -15,6 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,6 @@ final class CallbackExecutor {
     private final boolean usesOwnThreads;
     private final int backlogMax;
     private final Executor listenerExecutor;
-    private final boolean sharesCompletions;
     private final Queue<Runnable> awaitingStatus = new ConcurrentLinkedQueue<>();
 
     /** @param backlogMax when this many results wait for delivery, {@link #isOverloaded} returns true */
@@ -55,10 +55,10 @@ final class CallbackExecutor {
         this.node = node;
         this.listener = listener;
         this.stop = stop;
-        this.sharesCompletions = host != null && executor == null;
-        this.completions = host != null && sharesCompletions
-                ? host.callbacks()
-                : new CallbackDispatcher("paxos-" + node, executor, error -> stop.fail("completing a future", error));
+        Consumer<Throwable> onError = error -> stop.fail("completing a future", error);
+        this.completions = host != null && executor == null
+                ? host.callbacks().newShare("paxos-" + node, onError)
+                : new CallbackDispatcher("paxos-" + node, executor, onError);
         this.usesOwnThreads = executor == null;
         this.backlogMax = backlogMax;
         this.listenerExecutor = host == null
@@ -132,9 +132,7 @@ final class CallbackExecutor {
     /** Delivers the remaining results after the node has stopped. Uses the calling thread if no other can start. */
     void runRemaining() {
         runDeferred();
-        if (!sharesCompletions) {
-            completions.close();
-        }
+        completions.close();
     }
 
     /** Notifies the listener. Its exceptions are logged. An {@link Error} stops the node. */
