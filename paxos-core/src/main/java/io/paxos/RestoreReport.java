@@ -9,7 +9,8 @@ package io.paxos;
  *     (committed). These slots may hold commands that were never acknowledged. If that node had missed an election,
  *     they may also lack acknowledged commands. {@link BackupListener#warning} names the first stale vote among them:
  *     a vote for an earlier leader than the last one that the node knew
- * @param lastSlot the last restored slot. Commands in later slots are lost
+ * @param lastSlot the last restored slot. Commands in later slots are lost, unless a survivor's store includes them or
+ *     all missing slots before them
  * @param firstNewSlot the first slot that the new cluster uses
  */
 public record RestoreReport(long certainSlot, long uncertainSlots, long lastSlot, long firstNewSlot) {}

@@ -526,12 +526,10 @@ public final class LogApplier {
     /** Applies the old log after a slot. Its slot numbers have gaps if the old cluster was itself restored. */
     void applyOldLog(SnapshotReader reader, long afterSlot, Consumer<Proposal> onApplied) throws IOException {
         try {
-            reader.readLog(old -> {
-                if (old.slot() > afterSlot) {
-                    replayUnreported(withoutMembers(old.value()), old.slot(), false);
-                    onApplied.accept(old);
-                }
-            });
+            reader.readLog(new OldLogFilter(afterSlot, old -> {
+                replayUnreported(withoutMembers(old.value()), old.slot(), false);
+                onApplied.accept(old);
+            }));
         } catch (ApplyFailedException failed) {
             throw new IOException("the log of the old cluster cannot be applied: " + failed.getMessage(), failed);
         }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
+import java.util.TreeMap;
+import java.util.NavigableMap;
+import io.paxos.snapshot.LogGap;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.Ballot;
 import io.paxos.model.Proposal;
@@ -21,13 +24,20 @@ import java.util.function.LongConsumer;
  * <p>A vote that follows a slot of a higher ballot does not advance agreed time. Its timestamp comes from the clock of
  * an earlier leader: see {@link RestoredClock}. All other votes keep their timestamps, because acknowledged results can
  * depend on them.
+ *
+ * <p>A survivor's store may include a missing slot, but only the first start can read the store. So with a store, the
+ * copy continues after a {@link LogGap}.
  */
 final class LogCopy {
     private final SurvivingLog log;
     private final SnapshotCopy copy;
     private final BackupObserver observer;
     private final RestoredClock clock;
-    private final long snapshotSlot;
+    private final boolean isStateInStore;
+
+    /** The slot before the current part of the log. Only the state can include it. */
+    private long baseSlot;
+
     private Ballot highestCopied = Ballot.NONE;
     private long certain;
     private long current;
@@ -41,14 +51,33 @@ final class LogCopy {
         this.copy = copy;
         this.observer = observer;
         this.clock = new RestoredClock(state.agreedTimeMillis());
-        this.snapshotSlot = state.slot();
-        this.certain = snapshotSlot;
-        this.current = snapshotSlot;
-        this.last = snapshotSlot;
+        this.isStateInStore = state.isStore();
+        this.last = state.slot();
     }
 
     /** @param progress receives the number of bytes copied so far */
     RestoredSlots run(long firstNewSlot, LongConsumer progress) throws IOException {
+        RestoredSlots first = copyPartAfter(last, firstNewSlot, progress);
+        NavigableMap<Long, RestoredSlots> afterGaps = new TreeMap<>();
+        for (long next = nextPart(); next > 0; next = nextPart()) {
+            copy.appendSlot(next - 1, new LogGap(log.highestSlot()).encode());
+            afterGaps.put(next - 1, copyPartAfter(next - 1, firstNewSlot, progress));
+        }
+        reportRemovedTime();
+        return new RestoredSlots(first.certain(), first.current(), first.last(), firstNewSlot, afterGaps);
+    }
+
+    /** Returns the first slot after the gap, or 0 if the copy ends. */
+    private long nextPart() throws IOException {
+        return isStateInStore ? log.nextReadableAfter(last + 1) : 0;
+    }
+
+    private RestoredSlots copyPartAfter(long slot, long firstNewSlot, LongConsumer progress) throws IOException {
+        baseSlot = slot;
+        certain = slot;
+        current = slot;
+        last = slot;
+        staleVotes = 0;
         while (true) {
             List<Proposal> page = log.chosenFrom(last + 1);
             if (page.isEmpty()) {
@@ -74,7 +103,7 @@ final class LogCopy {
         if (highestKnown.isAbove(vote.ballot())) {
             staleVotes++;
         }
-        if (snapshotSlot > 0 && last == snapshotSlot) {
+        if (baseSlot > 0 && last == baseSlot) {
             highestCopied = highestKnown; // a snapshot stores no ballots, so assume the highest
         }
         boolean followsLaterLeader = highestCopied.isAbove(vote.ballot());
@@ -98,6 +127,9 @@ final class LogCopy {
                     + "; a later leader may have chosen other commands, so results from this slot on can differ from"
                     + " the acknowledged ones. Check the data, or restore from another survivor");
         }
+    }
+
+    private void reportRemovedTime() {
         if (clock.removedMillis() > 0) {
             observer.warning("stale votes would advance agreed time by " + clock.removedMillis()
                     + " ms; this was left out, so that nothing expires early");

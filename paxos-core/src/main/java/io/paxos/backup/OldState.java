@@ -17,10 +17,11 @@ import java.util.function.LongConsumer;
  * @param stateSlot see {@link SnapshotMeta#stateSlot}
  * @param agreedTimeMillis the old cluster's clock at {@code stateSlot}; 0 if unknown
  * @param storeFounding see {@link SnapshotMeta#storeFounding}
+ * @param isStore whether this is a survivor's store, which may include any slot of its log
  */
 record OldState(
-        long slot, long stateSlot, long agreedTimeMillis, long bytes, FoundingId storeFounding, Content content) {
-    static final OldState NONE = new OldState(0, 0, 0, 0, FoundingId.NONE, (copy, progress) -> {});
+        long slot, long stateSlot, long agreedTimeMillis, long bytes, FoundingId storeFounding, boolean isStore, Content content) {
+    static final OldState NONE = new OldState(0, 0, 0, 0, FoundingId.NONE, false, (copy, progress) -> {});
 
     @FunctionalInterface
     interface Content {
@@ -36,6 +37,7 @@ record OldState(
                 meta.agreedTimeMillis(),
                 snapshot.bytes(),
                 meta.storeFounding(),
+false,
                 snapshot::copyTo);
     }
 
@@ -51,6 +53,7 @@ record OldState(
                 0,
                 bytes,
                 founding,
+true,
                 (copy, progress) -> copy.appendArchive(stores, StoreArchive.CURRENT, progress));
     }
 }

@@ -201,7 +201,7 @@ public final class RestoreWriter {
             if (log != null) {
                 slots = new LogCopy(log, copy, state, observer)
                         .run(floor + 1, bytes -> progress.accept(state.bytes() + bytes));
-                checkLog(log, slots.last());
+                checkLog(log, slots);
             }
             copy.finish();
             out.flush();
@@ -224,11 +224,17 @@ public final class RestoreWriter {
         return highestKnown + FALLBACK_GAP_SLOTS;
     }
 
-    private void checkLog(SurvivingLog log, long lastCopied) throws IOException {
+    private void checkLog(SurvivingLog log, RestoredSlots slots) throws IOException {
         if (log.isOutdated()) {
             throw new IOException("a node has started on the old directory during the restore; stop it first");
         }
         log.damage().stream().findFirst().ifPresent(first -> observer.warning("the old log is damaged: " + first));
+        long lastCopied = slots.lastCopied();
+        if (!slots.afterGaps().isEmpty()) {
+            observer.warning("slot " + (slots.last() + 1) + " is missing or damaged. The first start restores the slots"
+                    + " up to " + lastCopied + " only if the store includes slot " + slots.afterGaps().lastKey()
+                    + "; another survivor may have them all");
+        }
         if (log.highestSlot() > lastCopied) {
             observer.warning("slot " + (lastCopied + 1) + " is missing or damaged, so the slots up to "
                     + log.highestSlot() + " were left out; another survivor may have them");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import java.util.stream.Stream;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableState;
 import io.paxos.model.Proposal;
@@ -22,12 +23,16 @@ import org.jspecify.annotations.Nullable;
 public final class SurvivingLog {
     private static final int PAGE_BYTES_MAX = 4 << 20;
 
+    /** The most slots that one search for the end of a gap tries to read. */
+    private static final int PROBES_MAX = 1 << 16;
+
     private final Storage storage;
     private final Identity identity;
     private final DurableStateBuilder stateBuilder;
+    private final SlotIndex index;
     private final ChosenValueReader reader;
-    private final Map<Long, Proposal> chosenAbovePrefix = new TreeMap<>();
-    private final Map<Long, Proposal> votes = new TreeMap<>();
+    private final TreeMap<Long, Proposal> chosenAbovePrefix = new TreeMap<>();
+    private final TreeMap<Long, Proposal> votes = new TreeMap<>();
     private final Ballot highestBallot;
     private final List<String> damage = new ArrayList<>();
     private boolean isEndUnknown;
@@ -57,7 +62,8 @@ public final class SurvivingLog {
         log.damage().forEach(each -> damage.add(each.toString()));
         log.indexTail();
         stateBuilder = log.stateBuilder();
-        reader = new ChosenValueReader(source, identity.self().incarnation(), log.index());
+        index = log.index();
+        reader = new ChosenValueReader(source, identity.self().incarnation(), index);
         DurableState state = stateBuilder.toState(identity.withBoot(identity.boot() + 1, identity.forced()), 0);
         state.chosen().forEach(each -> chosenAbovePrefix.put(each.slot(), each));
         state.votes().forEach(each -> votes.put(each.slot(), each));
@@ -139,6 +145,34 @@ public final class SurvivingLog {
             damage.add(String.valueOf(lost.getMessage()));
             return List.of();
         }
+    }
+
+    /** Returns the next slot with a readable chosen value or a vote, or 0 if there is none. */
+    public long nextReadableAfter(long slot) throws IOException {
+        long knownChosen = knownChosen();
+        UnknownSlots unknown = stateBuilder.unknownSlots();
+        long next = nextIndexedFrom(slot + 1);
+        for (int probes = 0; next <= knownChosen && probes < PROBES_MAX; probes++) {
+            if (unknown.contains(next)) {
+                next = unknown.rangeAround(next, next, knownChosen).last();
+            } else if (!chosenFrom(next).isEmpty()) {
+                return next;
+            }
+            next = nextIndexedFrom(next + 1);
+        }
+        long after = Math.max(slot, knownChosen);
+        return Stream.of(chosenAbovePrefix, votes)
+                .flatMap(proposals -> proposals.tailMap(after, false).keySet().stream().limit(1))
+                .min(Long::compare)
+                .orElse(0L);
+    }
+
+    /** Skips the slots of which the files hold no record. */
+    private long nextIndexedFrom(long slot) {
+        return index.overlapping(slot, Long.MAX_VALUE, index.end()).stream()
+                .mapToLong(block -> Math.max(slot, block.slotFirst()))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Returns the proposal that the node last accepted in a slot above its commit index, or null. */

@@ -69,15 +69,6 @@ final class RestoredRun<I, O> {
         this.node = cluster.node(SimulatedRestore.VOTER);
     }
 
-    /** A store can be ahead of the restored log, and holds only chosen slots. */
-    private static RestoredSlots including(RestoredSlots slots, long storeSlot) {
-        return new RestoredSlots(
-                Math.max(slots.certain(), storeSlot),
-                Math.max(slots.current(), storeSlot),
-                Math.max(slots.last(), storeSlot),
-                slots.firstNew());
-    }
-
     private StateMachine newMachine() {
         return Objects.requireNonNull(oracle).watch(workload.newStateMachine());
     }
@@ -91,7 +82,7 @@ final class RestoredRun<I, O> {
             if (cluster.config().hasStores()) {
                 long storeSlot = SimulatedStore.slotOfArchive(node.disk());
                 isStoreOutdated = isArchiveBelowItsLog(slots, storeSlot);
-                slots = including(slots, storeSlot);
+                slots = slots.withStoreAt(storeSlot);
                 node.migrateToStore();
             }
         } catch (IOException refused) {

@@ -87,7 +87,7 @@ final class SimulatedRestore {
         long firstNew = writer(target, NAME)
                 .restoreDirectory(interim, storesOf(interim))
                 .firstNew();
-        return new RestoredSlots(first.certain(), first.current(), first.last(), firstNew);
+        return new RestoredSlots(first.certain(), first.current(), first.last(), firstNew, first.afterGaps());
     }
 
     private RestoredSlots restoreWithFaults(SimulatedDisk source, SimulatedDisk target, ClusterId name)
