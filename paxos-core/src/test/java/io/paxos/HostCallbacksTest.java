@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.eventually;
 import static io.paxos.TestHosts.INCREMENT;
 import static io.paxos.TestHosts.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static io.paxos.Eventually.eventually;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
-import java.util.TreeMap;
-import java.util.NavigableMap;
-import io.paxos.snapshot.LogGap;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.Ballot;
 import io.paxos.model.Proposal;
 import io.paxos.model.Value;
+import io.paxos.snapshot.LogGap;
 import io.paxos.snapshot.SnapshotCopy;
 import java.io.IOException;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**

@@ -20,7 +20,13 @@ import java.util.function.LongConsumer;
  * @param isStore whether this is a survivor's store, which may include any slot of its log
  */
 record OldState(
-        long slot, long stateSlot, long agreedTimeMillis, long bytes, FoundingId storeFounding, boolean isStore, Content content) {
+        long slot,
+        long stateSlot,
+        long agreedTimeMillis,
+        long bytes,
+        FoundingId storeFounding,
+        boolean isStore,
+        Content content) {
     static final OldState NONE = new OldState(0, 0, 0, 0, FoundingId.NONE, false, (copy, progress) -> {});
 
     @FunctionalInterface
@@ -37,7 +43,7 @@ record OldState(
                 meta.agreedTimeMillis(),
                 snapshot.bytes(),
                 meta.storeFounding(),
-false,
+                false,
                 snapshot::copyTo);
     }
 
@@ -53,7 +59,7 @@ false,
                 0,
                 bytes,
                 founding,
-true,
+                true,
                 (copy, progress) -> copy.appendArchive(stores, StoreArchive.CURRENT, progress));
     }
 }

@@ -232,7 +232,8 @@ public final class RestoreWriter {
         long lastCopied = slots.lastCopied();
         if (!slots.afterGaps().isEmpty()) {
             observer.warning("slot " + (slots.last() + 1) + " is missing or damaged. The first start restores the slots"
-                    + " up to " + lastCopied + " only if the store includes slot " + slots.afterGaps().lastKey()
+                    + " up to " + lastCopied + " only if the store includes slot "
+                    + slots.afterGaps().lastKey()
                     + "; another survivor may have them all");
         }
         if (log.highestSlot() > lastCopied) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
-import java.util.NavigableMap;
-import java.util.Map;
 import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableMap;
 
 /**
  * The slots of the old cluster that a restore has copied.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
-import java.util.stream.Stream;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableState;
 import io.paxos.model.Proposal;
@@ -11,9 +10,9 @@ import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,7 +161,8 @@ public final class SurvivingLog {
         }
         long after = Math.max(slot, knownChosen);
         return Stream.of(chosenAbovePrefix, votes)
-                .flatMap(proposals -> proposals.tailMap(after, false).keySet().stream().limit(1))
+                .flatMap(proposals ->
+                        proposals.tailMap(after, false).keySet().stream().limit(1))
                 .min(Long::compare)
                 .orElse(0L);
     }

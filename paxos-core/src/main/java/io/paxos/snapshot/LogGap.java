@@ -19,6 +19,7 @@ public record LogGap(long lastDependentSlot) {
     }
 
     public Value encode() {
-        return Value.of(ByteBuffer.allocate(Long.BYTES).putLong(lastDependentSlot).array());
+        return Value.of(
+                ByteBuffer.allocate(Long.BYTES).putLong(lastDependentSlot).array());
     }
 }
