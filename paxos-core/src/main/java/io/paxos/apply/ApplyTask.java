@@ -33,9 +33,9 @@ public sealed interface ApplyTask {
      *
      * @param founding the id and initial membership of the cluster
      * @param floor the last slot that is trimmed from the journal
-     * @param copy whether to pack the store into a snapshot afterwards
+     * @param copy whether to copy the store afterwards, and for whom
      * @param orderedSlot for {@link Copy#ORDERED}, an intact snapshot of this slot or a later one replaces a new copy
-     * @param isThrottled whether packing pauses as writing a snapshot does
+     * @param isThrottled whether copying pauses as writing a snapshot does
      */
     record Flush(Founding founding, long floor, Copy copy, long orderedSlot, boolean isThrottled) implements ApplyTask {
         /** The reason for a copy. */

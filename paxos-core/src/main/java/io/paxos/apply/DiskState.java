@@ -5,9 +5,12 @@ import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SnapshotId;
+import io.paxos.snapshot.OfferedCheckpoints;
+import io.paxos.snapshot.ReceivedStores;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotWriter;
+import io.paxos.snapshot.StoreArchive;
 import io.paxos.snapshot.WriteThrottle;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.IoFailures;
@@ -34,9 +37,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The applying thread calls the methods, unless they state otherwise.
  */
 public final class DiskState {
-    /** A copy leaves this much of the disk free, or the size of the store if that is less. */
-    private static final long FREE_BYTES_MIN = 1L << 30;
-
     /** The session chunks of an archive stay empty, because its store holds the tables. */
     private static final byte[] NO_TABLES = new byte[0];
 
@@ -44,6 +44,8 @@ public final class DiskState {
     private final StoreDirectory store;
     private final LogApplier applier;
     private final SnapshotFiles files;
+    private final OfferedCheckpoints offered;
+    private final ReceivedStores received;
 
     /** The contents of the open store; null before the start. */
     private @Nullable StoreMetadata metadata;
@@ -62,6 +64,9 @@ public final class DiskState {
         this.store = new StoreDirectory(application);
         this.applier = applier;
         this.files = files;
+        this.offered = new OfferedCheckpoints(application.tree());
+        this.received = new ReceivedStores(application.tree());
+        files.serve(offered);
     }
 
     /** Sets the cluster. Any thread may call this, before the first slot. */
@@ -85,6 +90,7 @@ public final class DiskState {
             store.openCurrent();
             load();
         }
+        files.store().unpackInto(received);
         return StartupState.findForStore(files.store(), lowestSlotToInstall(recovered));
     }
 
@@ -141,16 +147,38 @@ public final class DiskState {
      * @throws IOException if that fails. The node must apply nothing afterwards, and the next start tries again
      */
     public InstallResult install(SnapshotId id, @Nullable FoundingId expected) throws IOException {
-        if (id.slot() <= applier.applied()) {
+        SnapshotMeta unpacked = received.take(id);
+        boolean isApplied = id.slot() <= applier.applied();
+        boolean isStored = metadata != null && id.slot() <= storeSlot();
+        if (unpacked != null && (isApplied || isStored)) {
+            store.deleteReceived();
+        }
+        if (isApplied) {
             return applier.installResult(id, true);
         }
-        if (metadata != null && id.slot() <= storeSlot()) {
+        if (isStored) {
             advanceBase(id.slot()); // the state must not go back
+        } else if (unpacked != null) {
+            replaceWithReceived(id, unpacked);
         } else {
             replaceStore(id, expected);
         }
         applier.reportSessions();
         return applier.installResult(id, false);
+    }
+
+    private void replaceWithReceived(SnapshotId id, SnapshotMeta meta) throws IOException {
+        founding = meta.founding();
+        baseSlot = 0; // cancels a copy
+        try {
+            store.replaceWithReceived(() -> StoreImport.checkReceived(store, id, meta));
+        } catch (IOException failed) {
+            throw new IOException(
+                    "the store of snapshot " + id + " cannot be installed: " + IoFailures.describe(failed)
+                            + "; repair the cause and restart, and the node fetches the state again",
+                    failed);
+        }
+        load();
     }
 
     private void replaceStore(SnapshotId id, @Nullable FoundingId expected) throws IOException {
@@ -161,7 +189,7 @@ public final class DiskState {
             baseSlot = 0; // cancels a copy, and protects the snapshot until the store holds its state
             StoreImport completion = new StoreImport(store, application, applier, reader);
             try {
-                store.replace(isArchive ? reader.state() : null, withReserve(id.bytes()), completion::run);
+                store.replace(isArchive ? reader.state() : null, StoreArchive.withReserve(id.bytes()), completion::run);
             } catch (IOException failed) {
                 throw isArchive && !reader.meta().isRestored() ? withRemedy(id, failed) : failed;
             }
@@ -231,11 +259,11 @@ public final class DiskState {
      * @param directory the directory of the snapshots
      */
     public SnapshotId pack(StoreFlush flush, Storage directory, WriteThrottle throttle) throws IOException {
-        StoreBase base = flush.base();
-        SnapshotMeta meta = SnapshotFiles.metaOf(
-                        flush.request().founding(), flush.history(), base.slot(), base.agreedTimeMillis(), 0)
-                .withArchiveOf(founding);
-        try (StoreDirectory.Checkpoint checkpoint = store.checkpoint(() -> requireCopyable(base, directory))) {
+        SnapshotMeta meta = metaOf(flush);
+        try (StoreDirectory.Checkpoint checkpoint = store.checkpoint(() -> {
+            requireCopyable(flush.base());
+            requireSpace(directory.usableBytes(), directory.toString(), store.estimateBytes());
+        })) {
             requireSpace(directory.usableBytes(), directory.toString(), checkpoint.bytes());
             try (SnapshotWriter writer = files.store().create(meta, NO_TABLES, untilStop(throttle))) {
                 checkpoint.packTo(writer.state());
@@ -246,7 +274,41 @@ public final class DiskState {
         }
     }
 
-    /** Makes {@link #pack} fail soon, because a copy can take hours. Any thread may call this. */
+    /**
+     * Returns a checkpoint that other members can fetch, without packing it. Runs on the snapshot thread.
+     *
+     * @param slotMin the lowest slot of an earlier checkpoint that may be used again
+     */
+    public SnapshotId offer(StoreFlush flush, long slotMin, WriteThrottle throttle) throws IOException {
+        try {
+            SnapshotId earlier =
+                    offered.findIntact(Math.min(slotMin, flush.base().slot()), untilStop(throttle));
+            if (!earlier.isNone()) {
+                return earlier;
+            }
+            offered.deleteUnheld();
+            try (StoreDirectory.Checkpoint checkpoint = store.checkpoint(() -> requireCopyable(flush.base()))) {
+                return checkpoint.offerIn(offered, metaOf(flush), untilStop(throttle));
+            }
+        } catch (UncheckedIOException failed) {
+            throw new IOException(failed.getMessage(), failed);
+        }
+    }
+
+    /** Deletes the snapshots up to the slot and the checkpoints, unless a member fetches them. Snapshot thread only. */
+    public void deleteCopies(long slot) {
+        files.store().deleteUpTo(slot);
+        offered.deleteUnheld();
+    }
+
+    private SnapshotMeta metaOf(StoreFlush flush) {
+        StoreBase base = flush.base();
+        return SnapshotFiles.metaOf(
+                        flush.request().founding(), flush.history(), base.slot(), base.agreedTimeMillis(), 0)
+                .withArchiveOf(founding);
+    }
+
+    /** Makes {@link #pack} and {@link #offer} fail soon, because a copy can take hours. Any thread may call this. */
     public void stopCopying() {
         isStopping = true;
     }
@@ -272,21 +334,16 @@ public final class DiskState {
      * Checks the space before the checkpoint too. A checkpoint that copies could fill the disk, and the next commit
      * would stop the node. The member that ordered the copy would then stop the other nodes in turn.
      */
-    private void requireCopyable(StoreBase base, Storage directory) throws IOException {
+    private void requireCopyable(StoreBase base) throws IOException {
         if (baseSlot != base.slot()) {
             throw new IOException("a received snapshot has replaced the store");
         }
-        long bytes = store.estimateBytes();
-        requireSpace(directory.usableBytes(), directory.toString(), bytes);
-        requireSpace(application.tree().usableBytes(), application.tree().describe(DirectoryTree.ROOT), bytes);
-    }
-
-    private static long withReserve(long bytes) {
-        return bytes + Math.min(bytes, FREE_BYTES_MIN);
+        DirectoryTree tree = application.tree();
+        requireSpace(tree.usableBytes(), tree.describe(DirectoryTree.ROOT), store.estimateBytes());
     }
 
     private static void requireSpace(long usableBytes, String directory, long bytes) throws IOException {
-        long neededBytes = withReserve(bytes);
+        long neededBytes = StoreArchive.withReserve(bytes);
         if (usableBytes > 0 && usableBytes < neededBytes) {
             throw new IOException("a copy of the store needs " + neededBytes + " free bytes in " + directory
                     + ", which has " + usableBytes);

@@ -8,6 +8,7 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.IncomingSnapshot;
+import io.paxos.snapshot.OfferedCheckpoints;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotStore;
@@ -37,6 +38,8 @@ public final class SnapshotFiles {
     private final SnapshotStore store;
     private @Nullable IncomingSnapshot incoming;
     private SnapshotId held = SnapshotId.NONE;
+    /** Null if the state is in memory. */
+    private @Nullable OfferedCheckpoints checkpoints;
 
     public SnapshotFiles(SnapshotStore store) {
         this.store = store;
@@ -44,6 +47,11 @@ public final class SnapshotFiles {
 
     public SnapshotStore store() {
         return store;
+    }
+
+    /** Serves the checkpoints of a store too. Call it before any transfer. */
+    void serve(OfferedCheckpoints offered) {
+        checkpoints = offered;
     }
 
     /** Returns the newest snapshot, or {@link SnapshotId#NONE}. */
@@ -92,11 +100,16 @@ public final class SnapshotFiles {
     public Piece read(SnapshotReadRequest read) throws IOException {
         List<SnapshotId> kept = store.kept();
         SnapshotId wanted = read.wanted().isNone() ? select(read.offset()) : read.wanted();
+        long offset = Math.min(read.offset(), wanted.bytes());
+        byte[] bytes = checkpoints == null ? null : checkpoints.bytes(wanted, offset, read.length());
+        if (bytes != null) {
+            return new Piece(wanted, Value.of(bytes));
+        }
         if (!kept.contains(wanted)) {
             return Piece.NONE;
         }
-        int length = (int) Math.min(read.length(), Math.max(0, wanted.bytes() - read.offset()));
-        return new Piece(wanted, Value.of(length == 0 ? new byte[0] : store.bytes(wanted, read.offset(), length)));
+        int length = (int) Math.min(read.length(), wanted.bytes() - offset);
+        return new Piece(wanted, Value.of(length == 0 ? new byte[0] : store.bytes(wanted, offset, length)));
     }
 
     /** Returns the oldest snapshot that covers the slot. Returns the newest for slot 0, or if none covers it. */
@@ -109,6 +122,9 @@ public final class SnapshotFiles {
 
     /** Protects the snapshot from deletion, if it exists, and releases the previously protected one. */
     public void hold(SnapshotId id) {
+        if (checkpoints != null) {
+            checkpoints.hold(id);
+        }
         SnapshotId previouslyHeld = held;
         held = store.hold(id) ? id : SnapshotId.NONE;
         if (!previouslyHeld.isNone()) {

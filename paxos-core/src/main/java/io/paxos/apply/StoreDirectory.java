@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.model.SnapshotId;
+import io.paxos.snapshot.OfferedCheckpoints;
+import io.paxos.snapshot.ReceivedStores;
+import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.StoreArchive;
+import io.paxos.snapshot.WriteThrottle;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.IoFailures;
 import java.io.Closeable;
@@ -16,17 +21,19 @@ import org.jspecify.annotations.Nullable;
  * Opens, flushes, copies and replaces the store.
  *
  * <pre>
- *   new ── filled and flushed ──▶ current ── replaced ──▶ old ──▶ deleted
- *                                    └────── copied ────▶ checkpoint ── packed ──▶ deleted
+ *   received ──▶ new ── filled and flushed ──▶ next ──▶ current ── replaced ──▶ old ──▶ deleted
+ *                                                          └── copied ──▶ checkpoint ──▶ packed or offered
  * </pre>
  *
- * <p>Only a complete, durable store has the name {@code current}. Startup deletes the other three directories.
+ * <p>Only a complete, durable store has the name {@code next} or {@code current}. Startup finishes the replacement if
+ * it finds {@code next}. It deletes the other directories.
  *
  * <p>The lock keeps the snapshot thread out of the store while the applying thread replaces it. Commits take no lock.
  */
 final class StoreDirectory {
     private static final String CURRENT = StoreArchive.CURRENT;
     private static final String NEW = "new";
+    private static final String NEXT = "next";
     private static final String OLD = "old";
     private static final String CHECKPOINT = "checkpoint";
 
@@ -46,14 +53,20 @@ final class StoreDirectory {
         this.tree = application.tree();
     }
 
-    /** Deletes what an interrupted replacement or copy has left. Returns whether a store exists. */
+    /** Finishes or deletes what an interrupted replacement or copy has left. Returns whether a store exists. */
     boolean recover() throws IOException {
         if (!tree.exists(DirectoryTree.ROOT)) {
             return false;
         }
         tree.force(DirectoryTree.ROOT); // the last process may have been killed right after a rename
-        for (String leftover : List.of(OLD, NEW, CHECKPOINT)) {
-            tree.delete(leftover);
+        for (String name : tree.directories()) {
+            if (List.of(OLD, NEW, CHECKPOINT, ReceivedStores.RECEIVED).contains(name)
+                    || OfferedCheckpoints.isCheckpoint(name)) {
+                tree.delete(name);
+            }
+        }
+        if (tree.exists(NEXT)) {
+            makeNextCurrent();
         }
         return tree.exists(CURRENT);
     }
@@ -136,10 +149,14 @@ final class StoreDirectory {
         }
     }
 
-    /** The files of a copy. Closing deletes them. */
+    /** The files of a copy. Closing deletes them, unless they were offered. */
     final class Checkpoint implements Closeable {
         long bytes() throws IOException {
             return StoreArchive.bytesIn(tree, CHECKPOINT);
+        }
+
+        SnapshotId offerIn(OfferedCheckpoints offered, SnapshotMeta meta, WriteThrottle throttle) throws IOException {
+            return offered.offer(CHECKPOINT, meta, throttle);
         }
 
         void packTo(DataOutput out) throws IOException {
@@ -171,15 +188,41 @@ final class StoreDirectory {
             }
             StoreArchive.unpack(archive, tree, NEW);
         }
+        completeNew(fill);
+    }
+
+    /**
+     * Replaces the store with one that has arrived as files, and opens it.
+     *
+     * @param check throws if the new store is unsuitable. The old one then stays
+     */
+    synchronized void replaceWithReceived(StoreTask check) throws IOException {
+        requireNoFailedFlush();
+        close();
+        tree.rename(ReceivedStores.RECEIVED, NEW);
+        completeNew(check);
+    }
+
+    void deleteReceived() throws IOException {
+        tree.delete(ReceivedStores.RECEIVED);
+    }
+
+    private void completeNew(StoreTask fill) throws IOException {
         open(NEW);
         fill.run();
         application.flush();
         close();
         tree.force(NEW);
-        deleteCurrent();
-        tree.rename(NEW, CURRENT);
+        tree.rename(NEW, NEXT);
         tree.force(DirectoryTree.ROOT);
+        makeNextCurrent();
         open(CURRENT);
+    }
+
+    private void makeNextCurrent() throws IOException {
+        deleteCurrent();
+        tree.rename(NEXT, CURRENT);
+        tree.force(DirectoryTree.ROOT);
     }
 
     /** Renames the store first, because a partly deleted store could open with a part of its data. */

@@ -2,6 +2,7 @@
 package io.paxos.apply;
 
 import io.paxos.model.Proposal;
+import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotReader;
 import java.io.IOException;
@@ -33,18 +34,35 @@ final class StoreImport {
 
     void run() throws IOException {
         StoreMetadata metadata = meta.isArchive() ? StoreMetadata.load(store) : StoreMetadata.ofEmpty(store);
-        if (metadata.head().slot() > 0 && !metadata.head().founding().equals(meta.storeFounding())) {
-            throw new IOException("the store in snapshot " + reader.id() + " belongs to another cluster than its log;"
-                    + " mount the survivor's own store, and restore again");
-        }
+        requireCluster(metadata.head(), reader.id(), meta);
         if (meta.isRestored()) {
             importOldCluster(metadata);
         } else if (!meta.isArchive()) {
             restoreState();
             metadata.commitBase(meta.founding(), baseOf(metadata, meta.agreedTimeMillis(), reader.sessions()));
-        } else if (metadata.head().baseSlot() != meta.slot()) {
-            throw new IOException("snapshot " + reader.id() + " holds a store whose base is at slot "
-                    + metadata.head().baseSlot() + "; a checkpoint must include all earlier commits");
+        } else {
+            requireBase(metadata.head(), reader.id(), meta);
+        }
+    }
+
+    /** Checks an open store that has arrived as files. It needs no completion. */
+    static void checkReceived(StoreDirectory store, SnapshotId id, SnapshotMeta meta) throws IOException {
+        StoreHead head = StoreMetadata.load(store).head();
+        requireCluster(head, id, meta);
+        requireBase(head, id, meta);
+    }
+
+    private static void requireCluster(StoreHead head, SnapshotId id, SnapshotMeta meta) throws IOException {
+        if (head.slot() > 0 && !head.founding().equals(meta.storeFounding())) {
+            throw new IOException("the store in snapshot " + id + " belongs to another cluster than its log;"
+                    + " mount the survivor's own store, and restore again");
+        }
+    }
+
+    private static void requireBase(StoreHead head, SnapshotId id, SnapshotMeta meta) throws IOException {
+        if (head.baseSlot() != meta.slot()) {
+            throw new IOException("snapshot " + id + " holds a store whose base is at slot " + head.baseSlot()
+                    + "; a checkpoint must include all earlier commits");
         }
     }
 

@@ -303,10 +303,11 @@ public final class SnapshotCoordinator {
         if (copy.isNone()) {
             schedule.notTaken();
         } else {
-            schedule.taken(copy.slot(), copy.bytes());
             if (reason == Copy.ORDERED) {
+                schedule.notTaken(); // an offered checkpoint is no file that a backup could use
                 schedule.onPieceSent(copy, nowMillis);
             } else {
+                schedule.taken(copy.slot(), copy.bytes());
                 schedule.onCopiedForBackup(copy, nowMillis);
             }
             retainServed();

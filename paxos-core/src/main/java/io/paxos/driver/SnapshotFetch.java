@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * independent of the snapshot's size, a slow disk throttles the transfer, and the sender needs no state. Every piece
  * carries its {@link SnapshotId}, so pieces of different snapshots are never mixed.
  *
- * <p>A node with a store asks with a {@link SnapshotOrder}, and stays in ASKING while the source packs its store.
+ * <p>A node with a store asks with a {@link SnapshotOrder}, and stays in ASKING while the source copies its store.
  */
 final class SnapshotFetch {
 
@@ -297,7 +297,7 @@ final class SnapshotFetch {
         send.accept(target, order != null ? order : new SnapshotRequest(nonce, id, offset, options.pieceBytes()));
     }
 
-    /** Records that the source still packs the ordered snapshot. */
+    /** Records that the source still prepares the ordered snapshot. */
     void onPending(NodeId from, long orderNonce, long nowMillis) {
         if (state == State.ASKING && from.equals(source) && orderNonce == nonce) {
             orderDeadlineMillis = nowMillis + 4 * timeoutMillis;
@@ -345,7 +345,7 @@ final class SnapshotFetch {
     /** Handles a source's first answer. Only its snapshot id is used; its bytes are requested again later. */
     private void onSourceSnapshot(SnapshotPiece piece, long nowMillis) {
         sourceAnswered = true;
-        // While the source packed, others may have trimmed further. The source has kept the log after its snapshot.
+        // While the source copied, others may have trimmed further. The source has kept the log after its snapshot.
         long slotMin = order == null ? floor : order.slot();
         order = null;
         if (filesOpen && piece.id().equals(id)) {

@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a node with a store packs a copy of it, and when the copies expire. The application can request a copy,
+ * Decides when a node with a store makes a copy of it, and when the copies expire. The application can request a copy,
  * and other members can order one.
  *
  * <p>Each new order begins a flush, which reuses an existing copy only after it has verified it. The member repeats its

@@ -477,7 +477,7 @@ public sealed interface Message {
     }
 
     /**
-     * Asks for a snapshot of this slot or a later one. A member with a store packs one if it must, and answers with
+     * Asks for a snapshot of this slot or a later one. A member with a store makes one if it must, and answers with
      * {@link SnapshotPending} meanwhile. The final answer is a {@link SnapshotPiece} that names the snapshot, or none.
      * Only members with a store send orders, and repeat them with the same nonce.
      */

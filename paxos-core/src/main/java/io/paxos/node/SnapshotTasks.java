@@ -49,6 +49,9 @@ public final class SnapshotTasks {
 
         default void afterWrite(SnapshotId id) {}
 
+        /** A checkpoint of the store is ready for another member. Follows {@link #beforeWrite}. */
+        default void afterOffer(SnapshotId id) {}
+
         /** The state machine could not capture its state, or the capture could not be written. */
         default void onWriteFailed(long slot, Throwable thrown) {}
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   snapshot thread   store the log index
  *   driver            wait until the journal has recorded their slot as chosen
  *   apply thread      commit them as the base
- *   snapshot thread   flush, and pack a checkpoint if a copy is wanted
+ *   snapshot thread   flush; pack a checkpoint for the application, or offer one to a member
  *   driver            trim the log, up to the previous base
  * </pre>
  *
@@ -134,7 +134,7 @@ final class StoreTasks {
         }
     }
 
-    /** Returns an existing snapshot that serves the purpose, or packs a new one. */
+    /** Returns an existing snapshot that serves the purpose, or makes a new one. */
     private SnapshotId copy(StoreFlush flush) throws IOException {
         ApplyTask.Flush request = flush.request();
         long slot = flush.base().slot();
@@ -146,16 +146,21 @@ final class StoreTasks {
                 return intact;
             }
         }
-        files.store().deleteUpTo(slot);
-        WriteThrottle throttle = host.beforeWrite();
-        SnapshotId packed =
-                state.pack(flush, directory, activity.whileBusy(request.isThrottled() ? throttle : WriteThrottle.NONE));
+        WriteThrottle pauses = host.beforeWrite();
+        WriteThrottle throttle = activity.whileBusy(request.isThrottled() ? pauses : WriteThrottle.NONE);
+        if (request.copy() == Copy.ORDERED) {
+            SnapshotId offered = state.offer(flush, slotMin, throttle);
+            host.afterOffer(offered);
+            return offered;
+        }
+        state.deleteCopies(slot);
+        SnapshotId packed = state.pack(flush, directory, throttle);
         host.afterWrite(packed);
         return packed;
     }
 
     void deleteSnapshots() {
-        files.store().deleteUpTo(state.baseSlot());
+        state.deleteCopies(state.baseSlot());
         try {
             files.store().deletePartUpTo(state.baseSlot());
             if (state.baseSlot() > 0) { // otherwise the damaged file may be all that remains of the state

@@ -152,6 +152,12 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     }
 
     @Override
+    public void afterOffer(SnapshotId id) {
+        long millis = (System.nanoTime() - writeStartNanos) / 1_000_000;
+        LOG.info("{}: offers a checkpoint of slot {}, {} bytes, after {} ms", node, id.slot(), id.bytes(), millis);
+    }
+
+    @Override
     public void onWriteFailed(long slot, Throwable thrown) {
         NodeThreads.clearInterrupt();
         LOG.warn("{}: no snapshot of slot {}; the log is kept until a later snapshot succeeds", node, slot, thrown);

@@ -140,6 +140,16 @@ final class SimulatedTree implements DirectoryTree {
         return disk.open(file);
     }
 
+    @Override
+    public List<String> directories() {
+        return List.copyOf(root.current().keySet());
+    }
+
+    @Override
+    public StorageFile openToWrite(String path) throws IOException {
+        return directory(directoryOf(path)).current().containsKey(nameOf(path)) ? open(path) : create(path);
+    }
+
     /** The file also accepts writes. */
     @Override
     public StorageFile open(String path) throws IOException {

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  */
 final class ChunkReader {
 
-    private final SnapshotFile file;
+    private final ChunkSource file;
     private final ByteBuffer buffer = ByteBuffer.allocate(SnapshotLayout.BUFFER_BYTES);
     private boolean allowsLogChunks;
     private int checksum;
@@ -22,7 +22,7 @@ final class ChunkReader {
     private long sessionsBytes;
     private long stateBytes;
 
-    ChunkReader(SnapshotFile file) {
+    ChunkReader(ChunkSource file) {
         this.file = file;
     }
 
@@ -116,6 +116,16 @@ final class ChunkReader {
     /** Returns the offset after the last verified byte. */
     long position() {
         return position;
+    }
+
+    /** Returns the checksum of the current chunk, which covers all earlier bytes. */
+    int checksum() {
+        return checksum;
+    }
+
+    /** Returns the size of the state in the verified chunks. */
+    long stateBytes() {
+        return stateBytes;
     }
 
     /** Returns the kind of the current chunk. */

@@ -50,6 +50,10 @@ final class ChunkWriter {
         stateBytes += kind == SnapshotLayout.KIND_STATE ? length : 0;
     }
 
+    void appendState(byte[] bytes, int from, int length) throws SnapshotException {
+        append(SnapshotLayout.KIND_STATE, bytes, from, length);
+    }
+
     private void put(byte[] bytes, int from, int length) throws SnapshotException {
         int at = from;
         int end = from + length;

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * open ── abandon, failure, another snapshot ──▶ done    the file is deleted
  * </pre>
  *
+ * <p>On a node with a store, an {@link IncomingArchive} takes the bytes after the header of an archive. The result is
+ * then a directory in {@link ReceivedStores}, and no snapshot file.
+ *
  * <p>{@link SnapshotStore#receive} creates instances. They buffer one chunk and are not thread-safe.
  */
 public final class IncomingSnapshot implements Closeable {
@@ -25,11 +28,14 @@ public final class IncomingSnapshot implements Closeable {
     private final String partFileName;
     private final SnapshotFile file;
     private final ChunkReader chunkReader;
+    private final long forceEveryBytes;
+    private @Nullable IncomingArchive archive;
     private @Nullable SnapshotMeta meta;
     private long offset;
     private volatile boolean isOpen = true;
 
-    private IncomingSnapshot(SnapshotStore store, SnapshotId id, SnapshotFile file) {
+    private IncomingSnapshot(SnapshotStore store, SnapshotId id, SnapshotFile file, long forceEveryBytes) {
+        this.forceEveryBytes = forceEveryBytes;
         this.store = store;
         this.id = id;
         this.partFileName = SnapshotFileNames.part(id);
@@ -42,7 +48,8 @@ public final class IncomingSnapshot implements Closeable {
         return new IncomingSnapshot(
                 store,
                 id,
-                SnapshotFile.create(storage, SnapshotFileNames.part(id), forceEveryBytes, WriteThrottle.NONE));
+                SnapshotFile.create(storage, SnapshotFileNames.part(id), forceEveryBytes, WriteThrottle.NONE),
+                forceEveryBytes);
     }
 
     /**
@@ -55,8 +62,9 @@ public final class IncomingSnapshot implements Closeable {
         SnapshotFile file = null;
         try {
             file = SnapshotFile.openToWrite(storage, SnapshotFileNames.part(id), forceEveryBytes);
-            IncomingSnapshot incoming = new IncomingSnapshot(store, id, file);
+            IncomingSnapshot incoming = new IncomingSnapshot(store, id, file, forceEveryBytes);
             incoming.rewriteExistingChunks(file.size());
+            incoming.unpackIfPossible();
             return incoming;
         } catch (SnapshotException unusable) {
             if (file != null) {
@@ -92,6 +100,20 @@ public final class IncomingSnapshot implements Closeable {
             if (failure.kind() != SnapshotException.Kind.DAMAGED) {
                 throw failure;
             }
+        }
+    }
+
+    /** Continues with an {@link IncomingArchive}, if the header allows that and the file holds no chunk. */
+    private void unpackIfPossible() throws SnapshotException {
+        ReceivedStores stores = store.receivedStores();
+        if (stores == null || meta == null || offset > SnapshotLayout.HEADER_BYTES || !ReceivedStores.canUnpack(meta)) {
+            return;
+        }
+        archive = IncomingArchive.resume(stores, file, id, meta, forceEveryBytes);
+        if (archive != null) {
+            offset = archive.offset();
+        } else if (store.prepareToUnpack(id)) {
+            archive = IncomingArchive.begin(stores, file, id, meta, forceEveryBytes);
         }
     }
 
@@ -131,14 +153,22 @@ public final class IncomingSnapshot implements Closeable {
                     bytes.remaining() + " bytes go beyond the end, " + id.bytes(),
                     null);
         }
-        int length = bytes.remaining();
         try {
-            file.write(bytes, at);
-            offset += length;
-            verifyReceivedChunks();
+            if (meta == null) {
+                storeHeader(bytes);
+            }
+            if (archive != null) {
+                archive.write(bytes);
+                offset = archive.offset();
+            } else if (meta != null) {
+                append(bytes);
+                while (chunkReader.next(offset)) {
+                    requireExpectedIdIfComplete(meta);
+                }
+            }
         } catch (SnapshotException failure) {
             if (failure.kind() == SnapshotException.Kind.DAMAGED) {
-                offset = chunkReader.position();
+                offset = archive == null ? chunkReader.position() : archive.offset();
             } else {
                 abandon();
             }
@@ -146,15 +176,21 @@ public final class IncomingSnapshot implements Closeable {
         }
     }
 
-    private void verifyReceivedChunks() throws SnapshotException {
-        if (meta == null && offset >= SnapshotLayout.HEADER_BYTES) {
+    /** Takes only the header's bytes from the buffer, because the header decides where the others go. */
+    private void storeHeader(ByteBuffer bytes) throws SnapshotException {
+        int count = (int) Math.min(bytes.remaining(), SnapshotLayout.HEADER_BYTES - offset);
+        append(bytes.slice(bytes.position(), count));
+        bytes.position(bytes.position() + count);
+        if (offset == SnapshotLayout.HEADER_BYTES) {
             meta = requireExpectedSlot(chunkReader.readHeader());
+            unpackIfPossible();
         }
-        if (meta != null) {
-            while (chunkReader.next(offset)) {
-                requireExpectedIdIfComplete(meta);
-            }
-        }
+    }
+
+    private void append(ByteBuffer bytes) throws SnapshotException {
+        int length = bytes.remaining();
+        file.write(bytes, offset);
+        offset += length;
     }
 
     private SnapshotMeta requireExpectedSlot(SnapshotMeta header) throws SnapshotException {
@@ -191,6 +227,14 @@ public final class IncomingSnapshot implements Closeable {
                     (id.bytes() - offset) + " bytes are still missing",
                     null);
         }
+        if (archive != null) {
+            try {
+                archive.finish();
+                return id;
+            } finally {
+                abandon(); // after a success, only the partial file is left to delete
+            }
+        }
         try {
             if (!chunkReader.isAtEnd()) {
                 throw mismatch("its last chunk goes beyond the end, " + id.bytes());
@@ -210,7 +254,7 @@ public final class IncomingSnapshot implements Closeable {
     public void abandon() {
         if (isOpen) {
             close();
-            store.deleteLeftover(partFileName);
+            store.deletePart(partFileName);
         }
     }
 
@@ -220,6 +264,9 @@ public final class IncomingSnapshot implements Closeable {
         if (isOpen) {
             isOpen = false;
             file.close();
+            if (archive != null) {
+                archive.close();
+            }
         }
     }
 

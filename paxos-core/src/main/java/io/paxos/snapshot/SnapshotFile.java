@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * An open snapshot file. Reads and writes transfer the whole buffer, and errors name the path. It forces written bytes
  * to disk at intervals, so that an fsync of the journal never waits for a whole snapshot. Not thread-safe.
  */
-final class SnapshotFile implements Closeable {
+final class SnapshotFile implements ChunkSource, Closeable {
 
     /**
      * Bytes that snapshots leave free for the log. This applies only to copy-on-write file systems, where the log
@@ -65,7 +65,8 @@ final class SnapshotFile implements Closeable {
         }
     }
 
-    String path() {
+    @Override
+    public String path() {
         return path;
     }
 
@@ -84,7 +85,9 @@ final class SnapshotFile implements Closeable {
         while (source.hasRemaining()) {
             int written;
             try {
-                requireSpaceForLog();
+                if (unforcedBytes == 0) {
+                    requireSpaceForLog();
+                }
                 written = file.write(source, at);
             } catch (IOException failed) {
                 throw new SnapshotException(
@@ -107,8 +110,9 @@ final class SnapshotFile implements Closeable {
         }
     }
 
-    private void requireSpaceForLog() throws IOException {
-        if (unforcedBytes == 0 && storage.isCopyOnWrite() && storage.usableBytes() < FREE_BYTES_MIN) {
+    /** Throws if further writes could use up the space that the log needs. */
+    void requireSpaceForLog() throws IOException {
+        if (storage.isCopyOnWrite() && storage.usableBytes() < FREE_BYTES_MIN) {
             throw new IOException("the last " + FREE_BYTES_MIN + " free bytes of the disk are kept for the log");
         }
     }
@@ -126,7 +130,8 @@ final class SnapshotFile implements Closeable {
      * Fills the buffer. Reports the file as damaged if it ends early. An I/O error does not count as damage, because
      * the file may be intact.
      */
-    void read(ByteBuffer target, long position) throws SnapshotException {
+    @Override
+    public void read(ByteBuffer target, long position) throws SnapshotException {
         long at = position;
         while (target.hasRemaining()) {
             int read;

@@ -46,6 +46,8 @@ public final class SnapshotStore {
     private final RetainedSnapshots kept = new RetainedSnapshots();
     private @Nullable SnapshotWriter writer;
     private @Nullable IncomingSnapshot incoming;
+    /** Null if the state is in memory. */
+    private @Nullable ReceivedStores receivedStores;
 
     private SnapshotStore(Storage storage, long forceEveryBytes) {
         this.storage = storage;
@@ -261,7 +263,7 @@ public final class SnapshotStore {
         if (list().contains(part)) {
             transfer = IncomingSnapshot.resume(this, storage, id, forceEveryBytes);
             if (transfer == null) {
-                deleteLeftover(part);
+                deletePart(part);
             }
         }
         if (transfer == null) {
@@ -289,8 +291,43 @@ public final class SnapshotStore {
         for (String name : list()) {
             if (SnapshotFileNames.isPart(name)
                     && (keptPart == null || !name.equals(SnapshotFileNames.part(keptPart)))) {
-                deleteLeftover(name);
+                deletePart(name);
             }
+        }
+    }
+
+    /** Receives archives as files from now on. Call it before {@link #receive}. */
+    public void unpackInto(ReceivedStores stores) throws SnapshotException {
+        receivedStores = stores;
+        if (partial() == null) {
+            deleteReceivedFiles();
+        }
+    }
+
+    @Nullable
+    ReceivedStores receivedStores() {
+        return receivedStores;
+    }
+
+    /** Frees the space of an earlier attempt, and returns whether the archive should arrive as files. */
+    boolean prepareToUnpack(SnapshotId id) {
+        deleteReceivedFiles();
+        return receivedStores != null && !receivedStores.needsSpaceOf(storage, id);
+    }
+
+    /** Deletes a partial file, and the files of a store that belong to it. */
+    void deletePart(String name) {
+        deleteLeftover(name);
+        deleteReceivedFiles();
+    }
+
+    private void deleteReceivedFiles() {
+        try {
+            if (receivedStores != null) {
+                receivedStores.deleteTransfer();
+            }
+        } catch (IOException failed) {
+            LOG.warn("{}: a partly received store cannot be deleted: {}", storage, IoFailures.describe(failed));
         }
     }
 

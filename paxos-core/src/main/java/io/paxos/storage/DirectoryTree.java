@@ -25,6 +25,9 @@ public interface DirectoryTree {
      */
     List<String> list(String directory) throws IOException;
 
+    /** Returns the names of the directories directly below the tree's own directory, sorted. */
+    List<String> directories() throws IOException;
+
     /** Returns the free space of the tree's file system, or 0 if unknown. */
     default long usableBytes() throws IOException {
         return 0;
@@ -37,6 +40,9 @@ public interface DirectoryTree {
 
     /** Creates a file that does not exist yet, in a directory that does. */
     StorageFile create(String path) throws IOException;
+
+    /** Opens a file for writing, and keeps its content. Creates it if it is missing. */
+    StorageFile openToWrite(String path) throws IOException;
 
     /** Opens a file for reading. */
     StorageFile open(String path) throws IOException;

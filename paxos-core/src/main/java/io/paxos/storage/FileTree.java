@@ -55,6 +55,15 @@ public final class FileTree implements DirectoryTree {
         return paths;
     }
 
+    @Override
+    public List<String> directories() throws IOException {
+        return entriesOf(root).stream()
+                .filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
+                .map(entry -> entry.getFileName().toString())
+                .sorted()
+                .toList();
+    }
+
     private static void collect(Path directory, String prefix, List<String> paths) throws IOException {
         for (Path entry : entriesOf(directory)) {
             String path = prefix + entry.getFileName();
@@ -110,10 +119,17 @@ public final class FileTree implements DirectoryTree {
 
     @Override
     public StorageFile create(String path) throws IOException {
+        return openWith(path, StandardOpenOption.CREATE_NEW);
+    }
+
+    @Override
+    public StorageFile openToWrite(String path) throws IOException {
+        return openWith(path, StandardOpenOption.CREATE);
+    }
+
+    private StorageFile openWith(String path, StandardOpenOption creation) throws IOException {
         return new ChannelFile(FileChannel.open(
-                resolve(path),
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                FileModes.ofNewFileIn(root)));
+                resolve(path), Set.of(creation, StandardOpenOption.WRITE), FileModes.ofNewFileIn(root)));
     }
 
     @Override

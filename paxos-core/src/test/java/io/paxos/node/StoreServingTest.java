@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.SumStore;
+import io.paxos.apply.DiskApplication;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.journal.MemoryStorage;
@@ -20,6 +21,8 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.SnapshotSource;
+import io.paxos.storage.DirectoryTree;
+import io.paxos.storage.FileTree;
 import io.paxos.storage.Storage;
 import io.paxos.storage.StorageFile;
 import io.paxos.storage.StorageIo;
@@ -29,6 +32,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,19 +49,34 @@ class StoreServingTest {
     private boolean isJournalStalled;
     private long nonce;
     private SoleVoter node;
+    private FileTree stores;
 
     /** Only the size of a copy bounds the log after it. That is at least 60 commands. */
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        Storage limited = (Storage) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {Storage.class},
-                (proxy, method, arguments) ->
-                        method.getName().equals("usableBytes") ? usableBytes : method.invoke(files, arguments));
+        DiskApplication application = (DiskApplication) store.asApplicationIn(directory);
+        stores = (FileTree) application.tree();
+        DirectoryTree limitedStores = overriding(DirectoryTree.class, stores, "usableBytes", () -> usableBytes);
         var options = new SnapshotOptions(0, 8, 0, 1_000, 4, 0, KEPT_MILLIS);
-        node = new SoleVoter(store.asApplicationIn(directory), limited, options);
+        node = new SoleVoter(
+                overriding(DiskApplication.class, application, "tree", () -> limitedStores),
+                overriding(Storage.class, files, "usableBytes", () -> usableBytes),
+                options);
         node.start();
         submit(25);
+    }
+
+    private static <T> T overriding(Class<T> type, T target, String name, Supplier<?> result) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) ->
+                        method.getName().equals(name) ? result.get() : method.invoke(target, arguments)));
+    }
+
+    private void assertOffers(SnapshotId... copies) throws IOException {
+        Stream<String> checkpoints = Stream.of(copies).map(copy -> "checkpoint-" + copy.slot());
+        assertEquals(Stream.concat(checkpoints, Stream.of("current")).toList(), stores.directories());
     }
 
     private void run(long millis) throws IOException {
@@ -134,13 +154,12 @@ class StoreServingTest {
         assertEquals(copy, requestPiece(copy));
         run(KEPT_MILLIS - 5_000);
         submit(25);
-        assertEquals(List.of(SnapshotSource.fileOf(copy.slot())), files.list());
+        assertOffers(copy);
         assertEquals(copy.slot(), status().floor());
 
         run(5_000);
         submit(12);
-        assertEquals(List.of(), files.list());
-        assertEquals(0, status().snapshots().slot());
+        assertOffers();
         assertTrue(status().floor() > copy.slot());
     }
 
@@ -190,7 +209,7 @@ class StoreServingTest {
     void orderDoesNotReuseACopyBelowTheFloor() throws IOException {
         SnapshotId copy = order(1);
         submit(30 + (int) copy.bytes() / 60);
-        assertEquals(List.of(SnapshotSource.fileOf(copy.slot())), files.list());
+        assertOffers(copy);
         assertEquals(status().applied(), order(1).slot());
     }
 
@@ -211,6 +230,7 @@ class StoreServingTest {
     void checkpointDoesNotBeginWithoutSpaceForACopy() throws IOException {
         usableBytes = 100;
         assertEquals(SnapshotId.NONE, order(1));
+        backUp();
         assertEquals(0, checkpoints());
     }
 
@@ -244,9 +264,70 @@ class StoreServingTest {
     }
 
     @Test
+    void orderWritesNoSnapshotFileAndReportsNone() throws IOException {
+        SnapshotId copy = order(1);
+
+        assertOffers(copy);
+        assertEquals(List.of(), files.list());
+        assertEquals(0, status().snapshots().slot());
+    }
+
+    @Test
+    void backupGetsAFileAlthoughACheckpointOfItsSlotIsOnOffer() throws IOException {
+        SnapshotId copy = order(1);
+
+        backUp();
+
+        assertEquals(List.of(SnapshotSource.fileOf(copy.slot())), files.list());
+        assertEquals(copy.slot(), status().snapshots().slot());
+        assertEquals(copy, requestPiece(copy));
+    }
+
+    @Test
+    void orderUsesTheFileOfABackupUntilThatExpires() throws IOException {
+        backUp();
+        assertEquals(status().snapshots().slot(), order(1).slot());
+        assertEquals(1, checkpoints());
+
+        run(KEPT_MILLIS + 1_000);
+
+        assertEquals(List.of(), files.list());
+        assertEquals(0, status().snapshots().slot());
+    }
+
+    @Test
+    void newCheckpointReplacesOneThatNoMemberFetches() throws IOException {
+        SnapshotId first = order(1);
+        submit(2);
+        SnapshotId second = order(first.slot() + 1);
+        assertOffers(first, second);
+
+        run(6_000);
+        submit(2);
+
+        assertOffers(order(second.slot() + 1));
+    }
+
+    @Test
+    void checkpointThatHasChangedIsMadeAgain() throws IOException {
+        SnapshotId copy = order(1);
+        String directory = "checkpoint-" + copy.slot();
+        try (StorageFile file =
+                stores.openToWrite(directory + "/" + stores.list(directory).get(0))) {
+            StorageIo.writeFully(file, ByteBuffer.allocate(Long.BYTES).putLong(0, -2), 0);
+        }
+
+        assertEquals(copy.slot(), order(1).slot());
+
+        assertEquals(2, checkpoints());
+    }
+
+    @Test
     void damagedCopyIsPackedAgainAlthoughAnOlderOneIsIntact() throws IOException {
+        backUp();
         SnapshotId older = order(1);
         submit(2);
+        backUp();
         SnapshotId damaged = order(older.slot() + 1);
         try (StorageFile file = files.open(SnapshotSource.fileOf(damaged.slot()))) {
             StorageIo.writeFully(file, ByteBuffer.allocate(Long.BYTES).putLong(0, 0x5a5a_5a5aL), 4_200);

@@ -132,6 +132,52 @@ class StoreCrashTest {
     }
 
     @Test
+    void startDeletesAnOfferedCheckpoint() throws IOException {
+        crashAtEachCall(StoreRig::flush, rig -> rig.offer(rig.capture()), rig -> {
+            assertEquals(9, rig.start(3, 9).slot());
+            assertEquals(List.of("current"), rig.storeDirectories());
+            assertEquals(List.of(), rig.disk.list());
+        });
+    }
+
+    @Test
+    void crashInAnUnpackedTransferLeavesTheOldOrTheNewStore() throws IOException {
+        StoreRig source = StoreRig.withSlots(1, 20, 22);
+        SnapshotId copy = source.offer(source.flush());
+        Set<Long> bases = new TreeSet<>();
+        Step fetch = rig -> {
+            rig.receive(source, copy);
+            rig.state.install(copy, null);
+        };
+        crashAtEachCall(rig -> {}, fetch, rig -> {
+            long base = rig.start(3, 9).slot();
+            bases.add(base);
+            if (base < copy.slot()) {
+                fetch.run(rig);
+            }
+            assertEquals(List.of("current"), rig.storeDirectories());
+            rig.assertContinuesTo(24);
+        });
+        assertEquals(Set.of(3L, 22L), bases);
+    }
+
+    @Test
+    void storeThatArrivedAsFilesIsDurableOnceItIsInstalled() throws IOException {
+        StoreRig source = StoreRig.withSlots(1, 20, 22);
+        SnapshotId copy = source.offer(source.flush());
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            StoreRig rig = StoreRig.withSlots(seed, 3, 9);
+            rig.receive(source, copy);
+            rig.state.install(copy, null);
+            assertEquals(List.of(), rig.disk.list());
+
+            rig.disk.powerLoss();
+
+            restartsAtCopy(rig);
+        }
+    }
+
+    @Test
     void transferResumesAfterACrashAndLeavesTheStoreAlone() throws IOException {
         StoreRig source = StoreRig.withSlots(1, 20, 20);
         SnapshotId copy = source.pack(source.capture());
@@ -146,7 +192,8 @@ class StoreCrashTest {
     void startCompletesAnInstallationThatACrashHasInterrupted() throws IOException {
         StoreRig source = StoreRig.withSlots(1, 20, 22);
         SnapshotId copy = source.pack(source.flush());
-        crashAtEachCall(rig -> rig.receive(source, copy), rig -> rig.state.install(copy, null), this::restartsAtCopy);
+        crashAtEachCall(
+                rig -> rig.receivePacked(source, copy), rig -> rig.state.install(copy, null), this::restartsAtCopy);
     }
 
     @Test
@@ -167,7 +214,7 @@ class StoreCrashTest {
         StoreRig source = StoreRig.withSlots(1, 20, 22);
         SnapshotId copy = source.pack(source.flush());
         crashAtEachCall(
-                rig -> rig.receive(source, copy),
+                rig -> rig.receivePacked(source, copy),
                 rig -> rig.startWithoutKill(StoreRig.FOUNDING, 3, 9),
                 this::restartsAtCopy);
     }

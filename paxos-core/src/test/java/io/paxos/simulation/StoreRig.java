@@ -10,6 +10,7 @@ import io.paxos.apply.DiskState;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.SnapshotFiles;
+import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.apply.StateDigest;
 import io.paxos.apply.StoreFlush;
 import io.paxos.model.Ballot;
@@ -27,11 +28,11 @@ import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 import io.paxos.session.SessionResult;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.WriteThrottle;
 import io.paxos.storage.DirectoryTree;
+import io.paxos.storage.Storage;
 import io.paxos.storage.StorageFile;
 import io.paxos.storage.StorageIo;
 import java.io.IOException;
@@ -44,7 +45,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.LongSupplier;
 
 /**
  * The production code of one node's store, on a simulated disk and without a driver. Slot 1 opens a client's session.
@@ -110,7 +111,7 @@ final class StoreRig {
     RestorePoint startWithoutKill(Founding founding, long floor, long knownChosen) throws IOException {
         sum = new Sum();
         applier = new LogApplier(sum, SessionId.ofNode(SELF), 1, DIGEST_EVERY_SLOTS);
-        files = new SnapshotFiles(SnapshotStore.open(disk));
+        files = new SnapshotFiles(SnapshotStore.open(withFreeSpace(disk)));
         state = new DiskState(sum, applier, files);
         DurableState recovered = new DurableState(
                 SELF,
@@ -127,6 +128,23 @@ final class StoreRig {
                 List.of(),
                 false);
         return state.start(state.open(recovered).snapshot(), floor);
+    }
+
+    private static Storage withFreeSpace(Storage storage) {
+        return reporting(Storage.class, storage, () -> Long.MAX_VALUE);
+    }
+
+    private static <T> T reporting(Class<T> type, T target, LongSupplier usableBytes) {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    try {
+                        return method.getName().equals("usableBytes")
+                                ? usableBytes.getAsLong()
+                                : method.invoke(target, arguments);
+                    } catch (InvocationTargetException failed) {
+                        throw failed.getCause();
+                    }
+                }));
     }
 
     /** Applies or replays the slots, with one commit each, and returns their digests. */
@@ -153,11 +171,28 @@ final class StoreRig {
         return state.pack(flush, disk, WriteThrottle.NONE);
     }
 
-    /** Stores another node's snapshot, without installing it. */
+    SnapshotId offer(StoreFlush flush) throws IOException {
+        return state.offer(flush, flush.base().slot(), WriteThrottle.NONE);
+    }
+
+    /** Stores another node's snapshot, without installing it. An archive arrives as files. */
     void receive(StoreRig source, SnapshotId id) throws IOException {
-        files.receive(id);
-        files.store(id, 0, Value.of(source.files.store().bytes(id, 0, (int) id.bytes())));
+        long offset = files.receive(id);
+        files.store(
+                id,
+                offset,
+                source.files
+                        .read(new SnapshotReadRequest(1, id, offset, 1 << 20))
+                        .bytes());
         files.finish(id);
+    }
+
+    /** Like {@link #receive}, while the store's volume is full. An archive then arrives as a snapshot file. */
+    void receivePacked(StoreRig source, SnapshotId id) throws IOException {
+        long before = usableBytes;
+        usableBytes = 1;
+        receive(source, id);
+        usableBytes = before;
     }
 
     /** Returns the cached result of the command in the slot, or -1 if there is none. */
@@ -178,9 +213,7 @@ final class StoreRig {
     }
 
     List<String> storeDirectories() {
-        return Stream.of("checkpoint", "current", "new", "old")
-                .filter(disk.stores()::exists)
-                .toList();
+        return disk.stores().directories();
     }
 
     /** A store that appends each commit to its file, without a force. */
@@ -194,16 +227,7 @@ final class StoreRig {
 
         @Override
         public DirectoryTree tree() {
-            return (DirectoryTree) Proxy.newProxyInstance(
-                    getClass().getClassLoader(), new Class<?>[] {DirectoryTree.class}, (proxy, method, arguments) -> {
-                        try {
-                            return method.getName().equals("usableBytes")
-                                    ? usableBytes
-                                    : method.invoke(disk.stores(), arguments);
-                        } catch (InvocationTargetException failed) {
-                            throw failed.getCause();
-                        }
-                    });
+            return reporting(DirectoryTree.class, disk.stores(), () -> usableBytes);
         }
 
         @Override

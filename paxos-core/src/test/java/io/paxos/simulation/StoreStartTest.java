@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.apply.StoreFlush;
 import io.paxos.model.Founding;
+import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.SnapshotSource;
 import java.io.IOException;
 import java.util.List;
@@ -27,7 +28,7 @@ class StoreStartTest {
     private static StoreRig withReceivedCopyOf(long slot) throws IOException {
         StoreRig source = StoreRig.withSlots(1, slot, slot);
         StoreRig rig = StoreRig.withSlots(2, 3, 9);
-        rig.receive(source, source.pack(source.capture()));
+        rig.receivePacked(source, source.pack(source.capture()));
         return rig;
     }
 
@@ -147,13 +148,45 @@ class StoreStartTest {
     }
 
     @Test
+    void unpackedStoreFromAnOutdatedCheckpointLeavesTheOldStore() throws IOException {
+        StoreRig source = StoreRig.withSlots(1, 20, 22);
+        byte[] outdatedHead = source.sum.metadata(0);
+        StoreFlush flush = source.flush();
+        source.sum.metadata.put(0L, outdatedHead);
+        SnapshotId copy = source.offer(flush);
+        StoreRig rig = StoreRig.withSlots(2, 3, 9);
+        rig.receive(source, copy);
+
+        String refusal = assertThrows(IOException.class, () -> rig.state.install(copy, null))
+                .getMessage();
+
+        assertTrue(refusal.contains("include all earlier commits; repair the cause and restart"), refusal);
+        assertEquals(3, rig.start(3, 9).slot());
+        assertEquals(List.of("current"), rig.storeDirectories());
+    }
+
+    @Test
+    void unpackedStoreThatTheLogHasOvertakenIsDeleted() throws IOException {
+        StoreRig source = StoreRig.withSlots(1, 20, 20);
+        SnapshotId copy = source.offer(source.capture());
+        StoreRig rig = StoreRig.withSlots(2, 3, 9);
+        rig.receive(source, copy);
+        rig.applyUpTo(21);
+
+        assertTrue(rig.state.install(copy, null).skipped());
+
+        assertEquals(List.of("current"), rig.storeDirectories());
+        rig.assertContinuesTo(24);
+    }
+
+    @Test
     void copyFromAnOutdatedCheckpointIsRefusedWithTheRemedy() throws IOException {
         StoreRig source = StoreRig.withSlots(1, 20, 22);
         byte[] outdatedHead = source.sum.metadata(0);
         StoreFlush flush = source.flush();
         source.sum.metadata.put(0L, outdatedHead);
         StoreRig rig = StoreRig.withSlots(2, 3, 9);
-        rig.receive(source, source.pack(flush));
+        rig.receivePacked(source, source.pack(flush));
 
         String refusal = assertThrows(IOException.class, () -> rig.start(3, 9)).getMessage();
         assertTrue(refusal.contains("include all earlier commits; repair the cause, or move the snapshot"), refusal);

@@ -68,6 +68,15 @@ class StoreArchiveTest {
     }
 
     @Test
+    void sampleOfATransfersProgressIsRead() throws IOException {
+        TransferProgress progress = TransferProgressFuzzTest.read(TransferProgressFuzzTest.SAMPLE);
+
+        var entries = List.of(new ArchiveEntry("a/", 0), new ArchiveEntry("a/b", 2));
+        assertEquals(new TransferProgress(26, 0x12345678, entries), progress);
+        assertEquals(1, progress.missingBytes());
+    }
+
+    @Test
     void entryThatIsCutShortIsRefused() {
         assertThrows(EOFException.class, () -> unpack(entry("db", 10, 9)));
     }

@@ -11,6 +11,8 @@ final class StoreMutants {
     private static final String REPLAY = "io.paxos.simulation.StoreReplayTest#";
     private static final String CRASHES = "io.paxos.simulation.StoreCrashTest#";
 
+    private static final String TRANSFER = "io.paxos.simulation.UnpackedTransferTest#";
+
     private StoreMutants() {}
 
     static List<Mutant> all() {
@@ -57,6 +59,17 @@ final class StoreMutants {
                 Mutant.of("new-store-not-flushed", "R10", "an incomplete store gets the name current")
                         .in(DIRECTORY, "tree.force(NEW);", "")
                         .inRunsWithStores(),
+                Mutant.of("received-file-not-forced", "R10", "a power loss empties a file of a fetched store")
+                        .in(
+                                "snapshot/ArchiveUnpacker",
+                                "missingBytes == 0) {\n                file.force();",
+                                "missingBytes == 0) {")
+                        .caughtBy(
+                                TRANSFER + "filesAreCompleteAndDurableAfterAPowerLossAtAnyCall",
+                                "the simulated store has one file, which its flush forces"),
+                Mutant.of("resumed-files-not-verified", "R10", "a transfer resumes after damaged files, and never ends")
+                        .in("snapshot/IncomingArchive", "assembler.chunks().checksum() != progress.checksum() || ", "")
+                        .caughtBy(TRANSFER + "storedFileThatHasChangedIsFetchedAgain", "no fault damages a store"),
                 Mutant.of("store-deleted-in-place", "R10", "a power loss leaves a partly deleted store in use")
                         .in(DIRECTORY, "tree.rename(CURRENT, OLD);", "tree.delete(CURRENT);")
                         .caughtBy(

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.snapshot;
+
+import io.paxos.model.SnapshotId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the chunks of an archive, and writes the store's files directly. Only verified bytes reach them. The partial
+ * file holds just the snapshot's header and the {@link TransferProgress}. Not thread-safe.
+ *
+ * <p>The progress is written after the files are forced. A resumed transfer reads them back up to that point, and
+ * overwrites everything after it.
+ */
+final class IncomingArchive {
+
+    /** A small store records its progress this often, because it too can take long on a slow link. */
+    private static final int PROGRESS_STEPS_MIN = 16;
+
+    private final ReceivedStores stores;
+    private final SnapshotFile part;
+    private final SnapshotId id;
+    private final SnapshotMeta meta;
+    private final long forceEveryBytes;
+    private final ChunkAssembler assembler;
+    private final ArchiveUnpacker unpacker;
+
+    // What the partial file records.
+    private long recordedBytes;
+    private int recordedEntries;
+    private int recordedEntriesBytes;
+
+    private IncomingArchive(
+            ReceivedStores stores, SnapshotFile part, SnapshotId id, SnapshotMeta meta, long forceEveryBytes)
+            throws SnapshotException {
+        this.stores = stores;
+        this.part = part;
+        this.id = id;
+        this.meta = meta;
+        this.forceEveryBytes = Math.min(forceEveryBytes, id.bytes() / PROGRESS_STEPS_MIN);
+        this.assembler = new ChunkAssembler(part);
+        this.unpacker = new ArchiveUnpacker(stores.tree(), ReceivedStores.INCOMING);
+    }
+
+    /** @param part holds the snapshot's header */
+    static IncomingArchive begin(
+            ReceivedStores stores, SnapshotFile part, SnapshotId id, SnapshotMeta meta, long forceEveryBytes)
+            throws SnapshotException {
+        IncomingArchive incoming = new IncomingArchive(stores, part, id, meta, forceEveryBytes);
+        try {
+            stores.beginTransfer();
+        } catch (IOException failed) {
+            throw incoming.failure(failed);
+        }
+        return incoming;
+    }
+
+    /** Continues after the recorded progress. Returns null if there is none, or if the files do not match it. */
+    static @Nullable IncomingArchive resume(
+            ReceivedStores stores, SnapshotFile part, SnapshotId id, SnapshotMeta meta, long forceEveryBytes) {
+        try {
+            IncomingArchive incoming = new IncomingArchive(stores, part, id, meta, forceEveryBytes);
+            return incoming.continueAfter(TransferProgress.read(part, part.size())) ? incoming : null;
+        } catch (IOException unusable) {
+            return null;
+        }
+    }
+
+    /** Builds the chunks again from the files, so that the assembler expects the next one. */
+    private boolean continueAfter(TransferProgress progress) throws IOException {
+        ChunkWriter chunks = new ChunkWriter(this::addStoredChunk, meta);
+        new ArchiveView(stores.tree(), ReceivedStores.INCOMING, progress.entries())
+                .copyTo(chunks::appendState, progress.archiveBytes());
+        chunks.flush();
+        if (assembler.chunks().checksum() != progress.checksum() || offset() >= id.bytes()) {
+            return false;
+        }
+        unpacker.resume(progress.entries(), progress.missingBytes());
+        recordedBytes = progress.archiveBytes();
+        recordedEntries = progress.entries().size();
+        recordedEntriesBytes = progress.entriesBytes();
+        return true;
+    }
+
+    private void addStoredChunk(ByteBuffer chunk, long position) throws SnapshotException {
+        if (position >= SnapshotLayout.HEADER_BYTES) {
+            add(chunk, verified -> {});
+        }
+    }
+
+    /** Returns the offset of the next expected byte. */
+    long offset() {
+        return assembler.offset();
+    }
+
+    /** Stores the next bytes. Fails like {@link IncomingSnapshot#write}. */
+    void write(ByteBuffer bytes) throws SnapshotException {
+        add(bytes, this::store);
+    }
+
+    private void add(ByteBuffer bytes, ChunkAssembler.ChunkHandler handler) throws SnapshotException {
+        try {
+            assembler.add(bytes, handler);
+        } catch (IOException failed) {
+            throw failure(failed);
+        }
+    }
+
+    private void store(ChunkReader chunks) throws IOException {
+        if (chunks.kind() == SnapshotLayout.KIND_STATE) {
+            unpacker.write(ByteBuffer.wrap(chunks.array(), chunks.payloadOffset(), chunks.payloadLength()));
+            if (chunks.stateBytes() - recordedBytes >= forceEveryBytes && !unpacker.isInsideHeader()) {
+                recordProgress(chunks);
+            }
+        } else if (!chunks.isAtEnd()) {
+            throw mismatch("it is an archive, but has sessions");
+        } else if (!chunks.id(meta).equals(id)) {
+            throw mismatch("it is " + chunks.id(meta) + ", not " + id);
+        }
+    }
+
+    /** Leaves the head of the record unforced, because its loss costs only a part of the progress. */
+    private void recordProgress(ChunkReader chunks) throws IOException {
+        part.requireSpaceForLog();
+        unpacker.force();
+        List<ArchiveEntry> entries = unpacker.entries();
+        if (recordedEntries < entries.size()) {
+            for (ArchiveEntry entry : entries.subList(recordedEntries, entries.size())) {
+                ByteBuffer header = ByteBuffer.wrap(entry.header());
+                part.write(
+                        header,
+                        (long) SnapshotLayout.HEADER_BYTES + TransferProgress.HEAD_BYTES + recordedEntriesBytes);
+                recordedEntriesBytes += header.limit();
+            }
+            recordedEntries = entries.size();
+            part.force();
+        }
+        recordedBytes = chunks.stateBytes();
+        part.write(
+                TransferProgress.encodeHead(recordedBytes, chunks.checksum(), recordedEntriesBytes),
+                SnapshotLayout.HEADER_BYTES);
+    }
+
+    /** Makes the files durable, and passes them to {@link ReceivedStores}. Call it after the last byte. */
+    void finish() throws SnapshotException {
+        if (!assembler.chunks().isAtEnd()) {
+            throw mismatch("its last chunk goes beyond the end, " + id.bytes());
+        }
+        try {
+            unpacker.finish();
+            List<ArchiveEntry> found =
+                    ArchiveView.of(stores.tree(), ReceivedStores.INCOMING).entries();
+            if (found.size() != unpacker.entries().size() || !new HashSet<>(unpacker.entries()).containsAll(found)) {
+                throw new IOException("the directory holds other files than the archive");
+            }
+            stores.completeTransfer(id, meta);
+        } catch (IOException failed) {
+            throw failure(failed);
+        }
+    }
+
+    void close() {
+        try {
+            unpacker.close();
+        } catch (IOException ignored) {
+            return; // durability depends on the forces alone
+        }
+    }
+
+    private SnapshotException mismatch(String reason) {
+        return new SnapshotException(SnapshotException.Kind.MISMATCH, part.path(), reason);
+    }
+
+    private SnapshotException failure(IOException cause) {
+        return cause instanceof SnapshotException known
+                ? known
+                : SnapshotException.failed(
+                        part.path(), "cannot be stored in " + stores.tree().describe(ReceivedStores.INCOMING), cause);
+    }
+}
