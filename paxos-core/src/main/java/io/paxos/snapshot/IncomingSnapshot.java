@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IncomingSnapshot implements Closeable {
 
-    private final SnapshotStore store;
+    private final PartialSnapshots parts;
     private final SnapshotId id;
     private final String partFileName;
     private final SnapshotFile file;
@@ -34,19 +34,19 @@ public final class IncomingSnapshot implements Closeable {
     private long offset;
     private volatile boolean isOpen = true;
 
-    private IncomingSnapshot(SnapshotStore store, SnapshotId id, SnapshotFile file, long forceEveryBytes) {
+    private IncomingSnapshot(PartialSnapshots parts, SnapshotId id, SnapshotFile file, long forceEveryBytes) {
         this.forceEveryBytes = forceEveryBytes;
-        this.store = store;
+        this.parts = parts;
         this.id = id;
         this.partFileName = SnapshotFileNames.part(id);
         this.file = file;
         this.chunkReader = new ChunkReader(file);
     }
 
-    static IncomingSnapshot begin(SnapshotStore store, Storage storage, SnapshotId id, long forceEveryBytes)
+    static IncomingSnapshot begin(PartialSnapshots parts, Storage storage, SnapshotId id, long forceEveryBytes)
             throws SnapshotException {
         return new IncomingSnapshot(
-                store,
+                parts,
                 id,
                 SnapshotFile.create(storage, SnapshotFileNames.part(id), forceEveryBytes, WriteThrottle.NONE),
                 forceEveryBytes);
@@ -58,11 +58,11 @@ public final class IncomingSnapshot implements Closeable {
      * @return null if the file is unusable; the caller then deletes it
      */
     static @Nullable IncomingSnapshot resume(
-            SnapshotStore store, Storage storage, SnapshotId id, long forceEveryBytes) {
+            PartialSnapshots parts, Storage storage, SnapshotId id, long forceEveryBytes) {
         SnapshotFile file = null;
         try {
             file = SnapshotFile.openToWrite(storage, SnapshotFileNames.part(id), forceEveryBytes);
-            IncomingSnapshot incoming = new IncomingSnapshot(store, id, file, forceEveryBytes);
+            IncomingSnapshot incoming = new IncomingSnapshot(parts, id, file, forceEveryBytes);
             incoming.rewriteExistingChunks(file.size());
             incoming.unpackIfPossible();
             return incoming;
@@ -105,14 +105,14 @@ public final class IncomingSnapshot implements Closeable {
 
     /** Continues with an {@link IncomingArchive}, if the header allows that and the file holds no chunk. */
     private void unpackIfPossible() throws SnapshotException {
-        ReceivedStores stores = store.receivedStores();
+        ReceivedStores stores = parts.receivedStores();
         if (stores == null || meta == null || offset > SnapshotLayout.HEADER_BYTES || !ReceivedStores.canUnpack(meta)) {
             return;
         }
         archive = IncomingArchive.resume(stores, file, id, meta, forceEveryBytes);
         if (archive != null) {
             offset = archive.offset();
-        } else if (store.prepareToUnpack(id)) {
+        } else if (parts.prepareToUnpack(id)) {
             archive = IncomingArchive.begin(stores, file, id, meta, forceEveryBytes);
         }
     }
@@ -246,7 +246,7 @@ public final class IncomingSnapshot implements Closeable {
         }
         isOpen = false;
         file.close();
-        store.publish(id, partFileName, WriteThrottle.NONE);
+        parts.publish(id);
         return id;
     }
 
@@ -254,7 +254,7 @@ public final class IncomingSnapshot implements Closeable {
     public void abandon() {
         if (isOpen) {
             close();
-            store.deletePart(partFileName);
+            parts.delete(partFileName);
         }
     }
 

@@ -44,14 +44,13 @@ public final class SnapshotStore {
     private final Storage storage;
     private final long forceEveryBytes;
     private final RetainedSnapshots kept = new RetainedSnapshots();
+    private final PartialSnapshots parts;
     private @Nullable SnapshotWriter writer;
-    private @Nullable IncomingSnapshot incoming;
-    /** Null if the state is in memory. */
-    private @Nullable ReceivedStores receivedStores;
 
     private SnapshotStore(Storage storage, long forceEveryBytes) {
         this.storage = storage;
         this.forceEveryBytes = forceEveryBytes;
+        this.parts = new PartialSnapshots(this, storage, forceEveryBytes);
     }
 
     /**
@@ -86,8 +85,7 @@ public final class SnapshotStore {
                 store.registerUnverified(name, slot);
             }
         }
-        SnapshotId partial = store.partial();
-        store.deletePartsExcept(partial);
+        store.parts.deleteExcept(store.partial());
         if (!isEmpty) {
             // The last process may have crashed right after it renamed a snapshot. Make that rename durable before the
             // node trims the log that the snapshot replaces.
@@ -253,85 +251,20 @@ public final class SnapshotStore {
      * @throws IllegalStateException if another snapshot is being received
      */
     public IncomingSnapshot receive(SnapshotId id) throws SnapshotException {
-        if (incoming != null && incoming.isOpen()) {
-            throw new IllegalStateException("snapshot store " + storage + ": a snapshot is being received");
-        }
-        String part = SnapshotFileNames.part(id);
-        requireNewer(id.slot(), part);
-        deletePartsExcept(id);
-        IncomingSnapshot transfer = null;
-        if (list().contains(part)) {
-            transfer = IncomingSnapshot.resume(this, storage, id, forceEveryBytes);
-            if (transfer == null) {
-                deletePart(part);
-            }
-        }
-        if (transfer == null) {
-            transfer = IncomingSnapshot.begin(this, storage, id, forceEveryBytes);
-        }
-        incoming = transfer;
-        return transfer;
+        return parts.receive(id);
     }
 
     /** Returns the id of a transfer that can be resumed, or null. */
     public @Nullable SnapshotId partial() throws SnapshotException {
-        SnapshotId newestPartial = null;
-        for (String name : list()) {
-            SnapshotId id = SnapshotFileNames.idOfPart(name);
-            if (id != null
-                    && id.slot() > kept.newestSlot()
-                    && (newestPartial == null || id.slot() > newestPartial.slot())) {
-                newestPartial = id;
-            }
-        }
-        return newestPartial;
-    }
-
-    private void deletePartsExcept(@Nullable SnapshotId keptPart) throws SnapshotException {
-        for (String name : list()) {
-            if (SnapshotFileNames.isPart(name)
-                    && (keptPart == null || !name.equals(SnapshotFileNames.part(keptPart)))) {
-                deletePart(name);
-            }
-        }
+        return parts.newestAbove(kept.newestSlot());
     }
 
     /** Receives archives as files from now on. Call it before {@link #receive}. */
     public void unpackInto(ReceivedStores stores) throws SnapshotException {
-        receivedStores = stores;
-        if (partial() == null) {
-            deleteReceivedFiles();
-        }
+        parts.unpackInto(stores);
     }
 
-    @Nullable
-    ReceivedStores receivedStores() {
-        return receivedStores;
-    }
-
-    /** Frees the space of an earlier attempt, and returns whether the archive should arrive as files. */
-    boolean prepareToUnpack(SnapshotId id) {
-        deleteReceivedFiles();
-        return receivedStores != null && !receivedStores.needsSpaceOf(storage, id);
-    }
-
-    /** Deletes a partial file, and the files of a store that belong to it. */
-    void deletePart(String name) {
-        deleteLeftover(name);
-        deleteReceivedFiles();
-    }
-
-    private void deleteReceivedFiles() {
-        try {
-            if (receivedStores != null) {
-                receivedStores.deleteTransfer();
-            }
-        } catch (IOException failed) {
-            LOG.warn("{}: a partly received store cannot be deleted: {}", storage, IoFailures.describe(failed));
-        }
-    }
-
-    private void requireNewer(long slot, String name) throws SnapshotException {
+    void requireNewer(long slot, String name) throws SnapshotException {
         long newest = kept.newestSlot();
         if (slot <= newest) {
             throw new SnapshotException(
@@ -395,10 +328,7 @@ public final class SnapshotStore {
 
     /** Deletes an abandoned transfer that a store has overtaken. Call it on the thread of {@link #receive}. */
     public void deletePartUpTo(long slot) throws SnapshotException {
-        if (incoming == null || !incoming.isOpen()) {
-            SnapshotId resumable = partial();
-            deletePartsExcept(resumable != null && resumable.slot() > slot ? resumable : null);
-        }
+        parts.deleteUpTo(Math.max(slot, kept.newestSlot()));
     }
 
     /** Deletes an obsolete file. After a failure, the next start tries again. */
@@ -410,7 +340,7 @@ public final class SnapshotStore {
         }
     }
 
-    private List<String> list() throws SnapshotException {
+    List<String> list() throws SnapshotException {
         try {
             return storage.list();
         } catch (IOException failed) {
