@@ -76,7 +76,7 @@ final class HostReports {
             reports.add(new Report.Settled(group.number(), log.founding().id(), history.current()));
         }
         Ballot ballot = leader.status().replica().leader();
-        if (ballot.isAbove(log.leader())) {
+        if (log.isLaterLeader(ballot)) {
             reports.add(new Report.Leads(group.number(), log.founding().id(), ballot));
         }
     }

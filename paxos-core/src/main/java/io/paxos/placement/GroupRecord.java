@@ -50,11 +50,19 @@ public record GroupRecord(
      * The log of a running group.
      *
      * @param settled the newest reported membership that is complete
-     * @param leader the highest reported ballot, as a hint for clients
+     * @param leader the ballot of the latest reported leader, as a hint for clients
      */
     public record Log(Founding founding, Membership settled, Ballot leader) {
         static Log founded(Founding founding) {
             return new Log(founding, founding.membership(), Ballot.NONE);
+        }
+
+        /**
+         * Returns whether the ballot should replace the recorded leader. Only the ballots of voters are comparable: if
+         * B replaces the only voter A, B has promised none of A's ballots, and may lead with a lower one.
+         */
+        public boolean isLaterLeader(Ballot ballot) {
+            return settled.isVoter(ballot.owner()) && (ballot.isAbove(leader) || !settled.isVoter(leader.owner()));
         }
     }
 

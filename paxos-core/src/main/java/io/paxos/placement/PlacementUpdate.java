@@ -242,7 +242,7 @@ final class PlacementUpdate {
         GroupRecord.Log log = logOf(group, report.founding());
         return group != null
                 && log != null
-                && report.ballot().isAbove(log.leader())
+                && log.isLaterLeader(report.ballot())
                 && put(group.running(new GroupRecord.Log(log.founding(), log.settled(), report.ballot())));
     }
 

@@ -104,6 +104,21 @@ class PlacementTest {
     }
 
     @Test
+    void aNewVoterWithALowerBallotReplacesARemovedLeader() {
+        Placement first = founded(planned(2, 0, 1, 1));
+        FoundingId founding = group(first).log().founding().id();
+        Report ofOldVoter = new Report.Leads(1, founding, new Ballot(6, new MemberId(n(1), new Incarnation(1))));
+        Ballot lower = new Ballot(1, new MemberId(n(2), new Incarnation(2)));
+        Placement pinned = plan(accepted(first, reports(ofOldVoter)), planner -> planner.pinGroup(1, nodes(2)));
+        Placement moved = accepted(pinned, reports(settled(first, 1, membership(3, nodes(2), nodes()))));
+
+        Placement led = accepted(moved, reports(new Report.Leads(1, founding, lower)));
+
+        assertEquals(lower, group(led).log().leader());
+        assertSame(led, led.after(reports(ofOldVoter)));
+    }
+
+    @Test
     void anOvertakenOrInvalidPlanChangesNothing() {
         assertSame(moving, moving.after(new PlacementPlanner(running).pinGroup(1, nodes(4, 3, 2))));
         for (Plan.GroupEdit edit : List.of(
