@@ -215,7 +215,9 @@ final class HostOperator {
             return;
         }
         SimulatedHost victim = cluster.host(cluster.victim());
-        if (victimDies && !cluster.hasFaults() && (isDead(victim) || canLoseVictim())) {
+        // The first plan needs all hosts, and no host can be drained before it.
+        boolean canDrain = latest().settings() != null;
+        if (victimDies && canDrain && !cluster.hasFaults() && (isDead(victim) || canLoseVictim())) {
             drainDead(victim);
         } else {
             replaceLostDirectories(victim);

@@ -27,6 +27,17 @@ class HostSimulationTest {
         assertTrue(result.metrics().answered() > 0);
     }
 
+    /**
+     * In the first three seeds, a group's new only voter leads with a lower ballot than the old one. In the others, the
+     * victim is lost before the first plan.
+     */
+    @ParameterizedTest
+    @Tag("thorough")
+    @ValueSource(longs = {6499, 6711, 11099, 11056, 14584, 19624})
+    void groupsReachTheirTargetsInRareRuns(long seed) {
+        HOSTS.run(seed).assertGood();
+    }
+
     @Test
     void aSeedIsReplayedExactly() {
         Simulation<?, ?, ?> fewFaults = HOSTS.with(TestRuns.HOSTS);
