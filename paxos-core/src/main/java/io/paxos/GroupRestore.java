@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the log of one group. This is the only way in which a group gets a second founding, so all old replicas
@@ -146,12 +147,16 @@ record GroupRestore(
 
     private void awaitConfirmation(Founding founding) throws IOException, InterruptedException {
         var unused = awaitGroup(known -> known.phase() != GroupRecord.Phase.RESTORING);
-        GroupRecord known = host.placement().groups().get(group);
-        GroupRecord.Log log = known == null ? null : known.log();
-        if (log == null || !log.founding().equals(founding)) {
+        if (!runsWith(host.placement().groups().get(group), founding)) {
             throw new IOException("the restore of group " + group + " is not confirmed; check the status, and repeat it"
                     + " if the group is still stopped");
         }
+    }
+
+    /** A running group proves nothing by itself, because the restore of another host may have won. */
+    static boolean runsWith(@Nullable GroupRecord known, Founding founding) {
+        GroupRecord.Log log = known == null ? null : known.log();
+        return log != null && log.founding().equals(founding);
     }
 
     private boolean awaitGroup(Predicate<GroupRecord> condition) throws InterruptedException {

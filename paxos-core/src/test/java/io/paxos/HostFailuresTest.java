@@ -4,12 +4,21 @@ package io.paxos;
 import static io.paxos.Eventually.eventually;
 import static io.paxos.TestHosts.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.model.Ballot;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.HashSlotRange;
 import io.paxos.storage.FileStorage;
 import java.io.Closeable;
 import java.io.File;
@@ -20,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -156,6 +166,34 @@ class HostFailuresTest {
             host.restoreGroup(1, backup, LISTENER, TIMEOUT);
             assertEquals(2, hosts.increment(1));
         }
+    }
+
+    @Test
+    void aRestoreWhoseDirectoryCannotBePublishedIsNotReportedAsDone() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+            PaxosHost<?> host = startAlone(hosts);
+            Path backup = backUp(hosts, 1);
+            for (int assignment = 2; assignment < 30; assignment++) { // A file takes the name of the next replica.
+                Files.createFile(hosts.directory(1).resolve("groups/1-" + assignment));
+            }
+            String message = assertThrows(
+                            IOException.class, () -> host.restoreGroup(1, backup, LISTENER, Duration.ofSeconds(1)))
+                    .getMessage();
+            assertTrue(message.startsWith("the restore of group 1 is not confirmed"), message);
+        }
+    }
+
+    @Test
+    void theFoundingOfAnotherRestoreConfirmsNoRestore() {
+        List<MemberId> voters = List.of(new MemberId(N3, new Incarnation(3)));
+        var membership = new Membership(1, voters, List.of(), new QuorumSystem.Majority(), 8);
+        Founding winner = new Founding(new FoundingId(1, 1), membership);
+        var log = new GroupRecord.Log(winner, membership, Ballot.NONE);
+        var group = new GroupRecord(
+                1, new HashSlotRange(0, 1), GroupRecord.Phase.RUNNING, List.of(N3), false, log, new TreeMap<>());
+
+        assertTrue(GroupRestore.runsWith(group, winner));
+        assertFalse(GroupRestore.runsWith(group, new Founding(new FoundingId(2, 2), membership)));
     }
 
     @Test

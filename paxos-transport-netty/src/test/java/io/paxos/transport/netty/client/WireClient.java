@@ -20,10 +20,15 @@ final class WireClient implements AutoCloseable {
     private int group;
 
     WireClient(InetSocketAddress endpoint, ClientMessage... first) throws IOException {
-        socket = new Socket(endpoint.getAddress(), endpoint.getPort());
+        this(new Socket(endpoint.getAddress(), endpoint.getPort()));
+        send(first);
+    }
+
+    /** Uses a connected socket. With an accepted one, a test can act as the node. */
+    WireClient(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setSoTimeout(30_000);
         socket.setTcpNoDelay(true);
-        send(first);
     }
 
     /** Sends the messages in one write. */
