@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import io.paxos.examples.login.LoginOptions;
 import io.paxos.transport.netty.admin.member.LayoutRequest;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import java.io.IOException;
@@ -37,19 +36,8 @@ final class LayoutOptions {
         private @Nullable Integer seconds;
     }
 
-    @Option(
-            names = "--server",
-            scope = ScopeType.INHERIT,
-            paramLabel = "HOST:PORT",
-            description = "The Redis port of any host, or its admin port as http://HOST:PORT. Separate several by"
-                    + " commas (default: 127.0.0.1:7001).")
-    private @Nullable String servers;
-
     @Mixin
-    SecretOption secret = new SecretOption();
-
-    @Mixin
-    LoginOptions login = new LoginOptions();
+    ConnectionOptions connection = new ConnectionOptions();
 
     @Option(
             names = {"-h", "--help"},
@@ -115,9 +103,9 @@ final class LayoutOptions {
     private CommandPorts ports() {
         return checked(() -> new CommandPorts(
                 spec.name().toUpperCase(Locale.ROOT),
-                ServerAddress.parseList("--server", servers == null ? "127.0.0.1:7001" : servers),
-                secret.value(),
-                login.read()));
+                connection.servers(),
+                connection.secret().value(),
+                connection.login().read()));
     }
 
     private <T> T checked(Supplier<T> value) {

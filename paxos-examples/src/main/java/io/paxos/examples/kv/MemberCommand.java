@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.admin.SecretOption;
-import io.paxos.examples.admin.ServerAddress;
+import io.paxos.examples.admin.ConnectionOptions;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.MemberClient.ChangeEnd;
 import io.paxos.examples.kv.MemberClient.ChangeReport;
-import io.paxos.examples.login.LoginOptions;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import io.paxos.transport.netty.admin.member.MemberRequest;
 import java.io.IOException;
@@ -67,19 +65,8 @@ final class MemberCommand implements Runnable {
         private @Nullable Integer waitSeconds;
     }
 
-    @Option(
-            names = "--server",
-            scope = ScopeType.INHERIT,
-            paramLabel = "HOST:PORT",
-            description = "The Redis port of any member, or its admin port as http://HOST:PORT. Separate several by"
-                    + " commas (default: 127.0.0.1:7001).")
-    private @Nullable String servers;
-
     @Mixin
-    SecretOption secret = new SecretOption();
-
-    @Mixin
-    LoginOptions login = new LoginOptions();
+    ConnectionOptions connection = new ConnectionOptions();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -244,9 +231,9 @@ final class MemberCommand implements Runnable {
     private MemberClient client() {
         try {
             return new MemberClient(
-                    ServerAddress.parseList("--server", servers == null ? "127.0.0.1:7001" : servers),
-                    secret.value(),
-                    login.read());
+                    connection.servers(),
+                    connection.secret().value(),
+                    connection.login().read());
         } catch (IllegalArgumentException invalid) {
             throw usageError(String.valueOf(invalid.getMessage()));
         }

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import io.paxos.examples.login.LoginOptions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** The options with which the commands {@code member}, {@code host} and {@code group} reach a cluster. */
+public final class ConnectionOptions {
+    private static final String DEFAULT_SERVER = "127.0.0.1:7001";
+
+    @Option(
+            names = "--server",
+            scope = ScopeType.INHERIT,
+            paramLabel = "HOST:PORT",
+            description = "The Redis port of any server, or its admin port as http://HOST:PORT. Separate several by"
+                    + " commas (default: " + DEFAULT_SERVER + ").")
+    private @Nullable String servers;
+
+    @Mixin
+    SecretOption secret = new SecretOption();
+
+    @Mixin
+    LoginOptions login = new LoginOptions();
+
+    /**
+     * Returns the servers in the given order.
+     *
+     * @throws IllegalArgumentException if an address is malformed
+     */
+    public List<ServerAddress> servers() {
+        return ServerAddress.parseList("--server", servers == null ? DEFAULT_SERVER : servers);
+    }
+
+    public SecretOption secret() {
+        return secret;
+    }
+
+    public LoginOptions login() {
+        return login;
+    }
+}
