@@ -52,6 +52,7 @@ class LateAnswersTest {
         client = PaxosClient.builder()
                 .address(server.getInetAddress().getHostAddress(), server.getLocalPort())
                 .timeout(TIMEOUT)
+                .silenceTimeout(TIMEOUT) // This host answers no ping.
                 .connect();
         host = new WireClient(server.accept());
         host.expect(ClientMessage.Hello.class);
