@@ -37,7 +37,7 @@ final class DirectoryProbes {
             throw new IOException(stores.describe(StoreArchive.CURRENT) + " is a link, and the node must be able to"
                     + " replace it; link " + root + " instead");
         }
-        return Files.isDirectory(root) && stores.exists(StoreArchive.CURRENT);
+        return Files.isDirectory(root) && stores.exists(StoreArchive.newestIn(stores));
     }
 
     /** Returns a function that measures the usable space with one system call. */

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores a survivor whose log has nine commands and is damaged. Its store includes the first four. */
 class SurvivingStoreTest {
@@ -115,6 +117,17 @@ class SurvivingStoreTest {
         assertEquals(6 + 1, addAndCount("new"));
     }
 
+    /** The first session refuses its own commands after a lost one, so only another session can show the fault. */
+    @Test
+    void commandOfAnotherSessionAfterAGapIsLeftOut() throws IOException {
+        assertEquals(9 + 1, addAndCount("old"));
+        Files.write(root.resolve("old/store/current/sum"), Files.readAllBytes(root.resolve("sum")));
+        damage(7);
+        restore("old", "new");
+
+        assertEquals(6 + 1, addAndCount("new"));
+    }
+
     @Test
     void aSecondRestoreKeepsTheGap() throws IOException {
         damage(5);
@@ -122,5 +135,18 @@ class SurvivingStoreTest {
         restore("new", "newer");
 
         assertEquals(4 + 1, addAndCount("newer"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoreTakesTheStoreWhoseInstallationACrashHasInterrupted(boolean hasOldStore) throws IOException {
+        damage(2);
+        Files.move(root.resolve("old/store/current"), root.resolve("old/store/next"));
+        if (hasOldStore) {
+            Files.createDirectory(root.resolve("old/store/current"));
+        }
+        restore("old", "new");
+
+        assertEquals(9 + 1, addAndCount("new"));
     }
 }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class StoreDirectory {
     private static final String CURRENT = StoreArchive.CURRENT;
     private static final String NEW = "new";
-    private static final String NEXT = "next";
+    private static final String NEXT = StoreArchive.NEXT;
     private static final String OLD = "old";
     private static final String CHECKPOINT = "checkpoint";
 

@@ -52,7 +52,8 @@ record OldState(
      * all log after the floor. The new node skips the slots that the store includes.
      */
     static OldState ofStore(DirectoryTree stores, FoundingId founding, long floor) throws IOException {
-        long bytes = StoreArchive.bytesIn(stores, StoreArchive.CURRENT);
+        String directory = StoreArchive.newestIn(stores);
+        long bytes = StoreArchive.bytesIn(stores, directory);
         return new OldState(
                 floor,
                 floor,
@@ -60,6 +61,6 @@ record OldState(
                 bytes,
                 founding,
                 true,
-                (copy, progress) -> copy.appendArchive(stores, StoreArchive.CURRENT, progress));
+                (copy, progress) -> copy.appendArchive(stores, directory, progress));
     }
 }

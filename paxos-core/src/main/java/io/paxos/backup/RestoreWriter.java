@@ -103,7 +103,7 @@ public final class RestoreWriter {
         FileStatus newest = snapshots.isEmpty() ? null : source.status(SnapshotSource.fileOf(snapshots.get(0)));
         long logBytes = SurvivingLog.bytesIn(source);
         long stateBytes = stores != null
-                ? StoreArchive.bytesIn(stores, StoreArchive.CURRENT)
+                ? StoreArchive.bytesIn(stores, StoreArchive.newestIn(stores))
                 : newest == null ? 0 : newest.bytes();
         long total = 2 * logBytes + stateBytes; // the log is verified, and then copied
         SurvivingLog log = new SurvivingLog(source, bytes -> observer.progress(bytes, total));

@@ -93,7 +93,7 @@ final class SimulatedTree implements DirectoryTree {
     }
 
     boolean hasStore() {
-        return exists(StoreArchive.CURRENT);
+        return exists(StoreArchive.CURRENT) || exists(StoreArchive.NEXT);
     }
 
     // ---- the tree -------------------------------------------------------------------------------------------

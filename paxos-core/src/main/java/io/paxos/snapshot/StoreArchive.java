@@ -24,6 +24,9 @@ public final class StoreArchive {
     /** The store that is in use, within {@link #STORE_DIRECTORY}. */
     public static final String CURRENT = "current";
 
+    /** A complete store that replaces {@link #CURRENT}, at the next start at the latest. */
+    public static final String NEXT = "next";
+
     private static final int BUFFER_BYTES = 256 << 10;
 
     /** Bytes between two forces of an unpacked file. One force of much more would delay the journal. */
@@ -33,6 +36,11 @@ public final class StoreArchive {
     private static final long FREE_BYTES_MIN = 1L << 30;
 
     private StoreArchive() {}
+
+    /** Returns the directory of the store that a stopped node would use at its next start. It need not exist. */
+    public static String newestIn(DirectoryTree stores) throws IOException {
+        return stores.exists(NEXT) ? NEXT : CURRENT;
+    }
 
     /** Returns the free space that a copy of this size needs. */
     public static long withReserve(long bytes) {

@@ -128,6 +128,16 @@ final class RestoreFilesTest {
     }
 
     @Test
+    void gapAboveTheCommitIndexEndsAtAVoteOrAChosenValue() throws IOException {
+        writeLog(vote(27), Samples.chosen(30, BALLOT, valueOf(30)));
+        SurvivingLog log = new SurvivingLog(source, bytes -> {});
+
+        assertEquals(27, log.nextReadableAfter(25));
+        assertEquals(30, log.nextReadableAfter(28));
+        assertEquals(0, log.nextReadableAfter(31));
+    }
+
+    @Test
     void backupLeavesOutTheVotesOfOneAmongSeveralVoters() throws IOException {
         writeLog();
         BackupWriter writer = new BackupWriter(source, warnings::add, NOW / 1_000, false);
