@@ -50,8 +50,9 @@ public final class ReceivedStores {
      */
     boolean needsSpaceOf(Storage logDirectory, SnapshotId id) {
         try {
-            long neededBytes = StoreArchive.withReserve(id.bytes());
             long usableBytes = tree.usableBytes();
+            // If the files cannot fit at all, the log's volume must do without a reserve.
+            long neededBytes = usableBytes < id.bytes() ? id.bytes() : StoreArchive.withReserve(id.bytes());
             return usableBytes > 0 && usableBytes < neededBytes && logDirectory.usableBytes() >= neededBytes;
         } catch (IOException unknown) {
             return false;

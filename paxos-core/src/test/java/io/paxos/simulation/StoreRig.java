@@ -58,6 +58,7 @@ final class StoreRig {
     static final long DIGEST_EVERY_SLOTS = 4;
 
     final SimulatedDisk disk;
+    final List<String> treeCalls = new ArrayList<>();
     Sum sum;
     LogApplier applier;
     SnapshotFiles files;
@@ -134,7 +135,7 @@ final class StoreRig {
         return reporting(Storage.class, storage, () -> Long.MAX_VALUE);
     }
 
-    private static <T> T reporting(Class<T> type, T target, LongSupplier usableBytes) {
+    static <T> T reporting(Class<T> type, T target, LongSupplier usableBytes) {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     try {
@@ -227,7 +228,7 @@ final class StoreRig {
 
         @Override
         public DirectoryTree tree() {
-            return reporting(DirectoryTree.class, disk.stores(), () -> usableBytes);
+            return RecordingTree.of(reporting(DirectoryTree.class, disk.stores(), () -> usableBytes), treeCalls);
         }
 
         @Override

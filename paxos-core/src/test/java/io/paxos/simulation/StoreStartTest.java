@@ -180,6 +180,50 @@ class StoreStartTest {
     }
 
     @Test
+    void unpackedStoreIsDeletedIfTheOwnStoreIncludesItsSlot() throws IOException {
+        StoreRig source = StoreRig.withSlots(1, 20, 20);
+        SnapshotId copy = source.offer(source.capture());
+        StoreRig rig = StoreRig.withSlots(2, 3, 22);
+        rig.start(3, 9);
+        rig.receive(source, copy);
+
+        assertEquals(20, rig.state.install(copy, null).restored().slot());
+
+        assertEquals(List.of("current"), rig.storeDirectories());
+        rig.assertContinuesTo(24);
+    }
+
+    @Test
+    void unpackedStoreOfAnotherClusterLeavesTheOldStore() throws IOException {
+        StoreRig source = StoreRig.withSlots(1, 20, 20);
+        source.state.setFounding(StoreRig.founding(2));
+        SnapshotId copy = source.offer(source.capture());
+        StoreRig rig = StoreRig.withSlots(2, 3, 9);
+        rig.receive(source, copy);
+
+        String refusal = assertThrows(IOException.class, () -> rig.state.install(copy, null))
+                .getMessage();
+
+        assertTrue(refusal.contains("belongs to another cluster than its log"), refusal);
+        assertEquals(3, rig.start(3, 9).slot());
+    }
+
+    /** A file system may store the second rename before the first. A start would then delete both stores. */
+    @Test
+    void newStoreHasADurableNameBeforeTheOldOneIsRenamed() throws IOException {
+        StoreRig rig = withReceivedCopyOf(20);
+        rig.treeCalls.clear();
+
+        rig.start(3, 9);
+
+        List<String> steps = rig.treeCalls.stream()
+                .filter(call -> call.startsWith("rename") || call.equals("force "))
+                .dropWhile(call -> !call.equals("rename new"))
+                .toList();
+        assertEquals(List.of("rename new", "force ", "rename current", "force ", "rename next", "force "), steps);
+    }
+
+    @Test
     void copyFromAnOutdatedCheckpointIsRefusedWithTheRemedy() throws IOException {
         StoreRig source = StoreRig.withSlots(1, 20, 22);
         byte[] outdatedHead = source.sum.metadata(0);

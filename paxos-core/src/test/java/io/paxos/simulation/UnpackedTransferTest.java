@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.IncomingSnapshot;
 import io.paxos.snapshot.OfferedCheckpoints;
@@ -20,10 +21,17 @@ import io.paxos.snapshot.SnapshotWriter;
 import io.paxos.snapshot.StoreArchive;
 import io.paxos.snapshot.WriteThrottle;
 import io.paxos.storage.DirectoryTree;
+import io.paxos.storage.FileTree;
+import io.paxos.storage.Storage;
 import io.paxos.storage.StorageFile;
 import io.paxos.storage.StorageIo;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +42,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends the files of a checkpoint from one simulated disk to another, without a snapshot file on either. */
@@ -258,5 +268,74 @@ class UnpackedTransferTest {
         restart();
 
         assertEquals(List.of(), disk.stores().directories());
+    }
+
+    /** The free space is in percent of the snapshot, and its reserve is another 100. */
+    @ParameterizedTest
+    @CsvSource({"200, 200, false", "199, 200, true", "100, 199, false", "99, 100, true", "99, 99, false"})
+    void archiveArrivesPackedIfOnlyTheLogsVolumeHasSpace(long storePercent, long logPercent, boolean isPacked)
+            throws IOException {
+        snapshots = SnapshotStore.open(StoreRig.reporting(Storage.class, disk, () -> id.bytes() * logPercent / 100));
+        snapshots.unpackInto(new ReceivedStores(
+                StoreRig.reporting(DirectoryTree.class, disk.stores(), () -> id.bytes() * storePercent / 100)));
+
+        receiveRemainder(PIECE_BYTES);
+
+        assertEquals(isPacked ? List.of(id) : List.of(), snapshots.kept());
+    }
+
+    @Test
+    void restoredSnapshotArrivesPacked() throws IOException {
+        FoundingId owner = StoreRig.FOUNDING.id();
+        var restored = new SnapshotMeta(owner, StoreRig.FOUNDING.membership(), 30, 0, 0, null, null, 20, 0, owner);
+        id = offered.offer("checkpoint-20", restored, WriteThrottle.NONE);
+
+        receiveRemainder(PIECE_BYTES);
+
+        assertEquals(List.of(id), snapshots.kept());
+    }
+
+    @Test
+    void intactArchiveThatWasNotAnnouncedIsRefused() throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(offered.bytes(id, 0, 1 << 20));
+        try (IncomingSnapshot transfer = snapshots.receive(new SnapshotId(20, id.bytes(), id.checksum() + 1))) {
+            var refusal = assertThrows(SnapshotException.class, () -> transfer.write(0, bytes));
+            assertEquals(SnapshotException.Kind.MISMATCH, refusal.kind());
+        }
+
+        assertEquals(List.of(), disk.stores().directories());
+    }
+
+    @Test
+    void checkpointThatCannotBeOfferedIsDeleted() {
+        assertThrows(IOException.class, () -> offer(21, Map.of("not:portable", 1)));
+
+        assertEquals(List.of("checkpoint-20"), source.stores().directories());
+    }
+
+    @Test
+    void suspendedTransferClosesItsFile() throws IOException {
+        List<String> calls = new ArrayList<>();
+        snapshots.unpackInto(new ReceivedStores(RecordingTree.of(disk.stores(), calls)));
+
+        receiveUpTo(300_000);
+
+        assertEquals("close incoming/d", calls.get(calls.size() - 1));
+    }
+
+    @Test
+    void unpackingForcesEachDirectory(@TempDir Path root) throws IOException {
+        List<String> calls = new ArrayList<>();
+        DirectoryTree tree = RecordingTree.of(new FileTree(root), calls);
+        tree.createDirectory("from/a/empty");
+        tree.createDirectory("new");
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        StoreArchive.pack(tree, "from", new DataOutputStream(archive));
+
+        StoreArchive.unpack(new DataInputStream(new ByteArrayInputStream(archive.toByteArray())), tree, "new");
+
+        assertEquals(
+                List.of("force new", "force new/a", "force new/a/empty"),
+                calls.stream().filter(call -> call.startsWith("force")).toList());
     }
 }
