@@ -4,8 +4,9 @@ package io.paxos.host;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
 import io.paxos.model.FoundingId;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,10 +15,25 @@ import org.jspecify.annotations.Nullable;
  * @param <T> what receives the frames of one group
  */
 public final class FrameRouter<T> {
-    private record Route<T>(FoundingId founding, T receiver) {}
+    private record Route<T>(int group, FoundingId founding, T receiver) {}
+
+    /** The routes in ascending order of their groups. The search uses an array, because it needs few cache lines. */
+    private static final class Table<T> {
+        private final List<Route<T>> routes;
+        private final int[] groups;
+
+        Table(List<Route<T>> routes) {
+            this.routes = routes;
+            this.groups = routes.stream().mapToInt(Route::group).toArray();
+        }
+
+        int indexOf(int group) {
+            return Arrays.binarySearch(groups, group);
+        }
+    }
 
     /** Replaced as a whole, so that routing needs no lock. */
-    private volatile Map<Integer, Route<T>> routes = Map.of();
+    private volatile Table<T> table = new Table<>(List.of());
 
     /** Returns the frame as a replica of the group sends it between hosts. Group 0 returns it to a node's form. */
     public static Frame inGroup(int group, Frame frame) {
@@ -26,16 +42,22 @@ public final class FrameRouter<T> {
 
     /** Adds a group above 0. One thread at a time may add and remove. */
     public void add(int group, FoundingId founding, T receiver) {
-        Map<Integer, Route<T>> next = new TreeMap<>(routes);
-        next.put(group, new Route<>(founding, receiver));
-        routes = next;
+        List<Route<T>> next = new ArrayList<>(table.routes);
+        Route<T> route = new Route<>(group, founding, receiver);
+        int index = table.indexOf(group);
+        if (index >= 0) {
+            next.set(index, route);
+        } else {
+            next.add(-index - 1, route);
+        }
+        table = new Table<>(next);
     }
 
     /** Removes the group, unless it has another receiver by now. */
     public void remove(int group, T receiver) {
-        Map<Integer, Route<T>> next = new TreeMap<>(routes);
-        next.computeIfPresent(group, (number, route) -> route.receiver.equals(receiver) ? null : route);
-        routes = next;
+        List<Route<T>> next = new ArrayList<>(table.routes);
+        next.removeIf(route -> route.group == group && route.receiver.equals(receiver));
+        table = new Table<>(next);
     }
 
     /**
@@ -43,10 +65,12 @@ public final class FrameRouter<T> {
      * receives. So only frames of the expected founding pass, besides the first request of a new replica.
      */
     public @Nullable T receiverOf(Frame frame) {
-        Route<T> route = routes.get(frame.group());
-        if (route == null) {
+        Table<T> current = table;
+        int index = current.indexOf(frame.group());
+        if (index < 0) {
             return null;
         }
+        Route<T> route = current.routes.get(index);
         boolean isFirstRequest = frame.founding().isNone() && frame.message() instanceof Message.FollowRequest;
         return isFirstRequest || frame.founding().equals(route.founding) ? route.receiver : null;
     }
