@@ -22,7 +22,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** An immutable view of a node's state. The node refreshes it five times per heartbeat interval. */
+/**
+ * An immutable view of a node's state. The node refreshes it five times per heartbeat interval. An idle replica of a
+ * host refreshes it about once per interval.
+ */
 public final class NodeStatus {
 
     /** The role of a node in the protocol. */

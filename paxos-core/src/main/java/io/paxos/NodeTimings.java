@@ -24,6 +24,6 @@ public interface NodeTimings {
     /** Reports the time from submission to success, for commands that reached this node together. */
     default void answered(long nanos, int commands) {}
 
-    /** Reports the totals about five times per heartbeat interval. A node that hangs reports nothing. */
+    /** Reports the totals whenever the node refreshes its {@link NodeStatus}. A node that hangs reports nothing. */
     default void sampled(NodeCounts counts) {}
 }

@@ -239,6 +239,11 @@ public final class Driver {
         }
     }
 
+    /** Reports that no input waited at this time, although no iteration ran. Call this method between iterations. */
+    public void onTickSkipped(long tickMillis) {
+        leaderMonitor.onTickSkipped(tickMillis);
+    }
+
     /** Processes a received frame. */
     public void receive(Frame frame) {
         if (disk.isBlocked()) { // replies would pile up behind the write that waits for space

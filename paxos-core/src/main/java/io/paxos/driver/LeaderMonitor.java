@@ -20,6 +20,7 @@ final class LeaderMonitor {
     private boolean known;
     private boolean electedHere;
     private boolean leadsHere;
+    private long skippedTickMillis = Long.MIN_VALUE;
 
     /** @param heartbeatMillis how often a leader sends a heartbeat */
     LeaderMonitor(MemberId self, PauseAwareClock clock, long heartbeatMillis) {
@@ -37,13 +38,17 @@ final class LeaderMonitor {
 
     /**
      * Records a received heartbeat. The heartbeat may have waited in a queue, so the staleness estimate assumes that it
-     * arrived when the driver's previous iteration began.
+     * arrived when the driver's previous iteration began, or at a later tick that the driver skipped.
      */
     void onHeartbeatReceived(Heartbeat heartbeat) {
         gaps.onHeartbeat(heartbeat.ballot(), clock.iterationMillis());
         if (heartbeat.hasQuorum()) {
-            staleness.record(heartbeat.knownChosen(), clock.previousIterationMillis());
+            staleness.record(heartbeat.knownChosen(), Math.max(clock.previousIterationMillis(), skippedTickMillis));
         }
+    }
+
+    void onTickSkipped(long tickMillis) {
+        skippedTickMillis = tickMillis;
     }
 
     /** Records a heartbeat that this node sends as leader. */

@@ -13,10 +13,16 @@ final class BacklogBudget {
 
     /** One replica's part. */
     static final class Share {
+        private final TickGate gate;
         private LongSupplier valueBytes = () -> 0;
         private LongSupplier commandBytes = () -> 0;
         private volatile boolean refusesCommands;
         private volatile boolean refusesValues;
+
+        /** @param gate is closed only while the replica has no queued bytes */
+        Share(TickGate gate) {
+            this.gate = gate;
+        }
 
         boolean refusesCommands() {
             return refusesCommands;
@@ -55,7 +61,9 @@ final class BacklogBudget {
     void measure() {
         long total = 0;
         for (Share share : shares) {
-            total += share.valueBytes.getAsLong() + share.commandBytes.getAsLong();
+            if (!share.gate.isClosed()) {
+                total += share.valueBytes.getAsLong() + share.commandBytes.getAsLong();
+            }
         }
         boolean isExceeded = total > bytesMax;
         if (isExceeded || wasExceeded) {

@@ -24,7 +24,8 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
     private final BatchQueue<DriverInput> queue = new BatchQueue<>();
     private final AtomicLong queuedFrameBytes = new AtomicLong();
     private final AtomicLong droppedFrames = new AtomicLong();
-    private final BacklogBudget.Share backlogShare = new BacklogBudget.Share();
+    private final TickGate tickGate = new TickGate();
+    private final BacklogBudget.Share backlogShare = new BacklogBudget.Share(tickGate);
     private final long bytesMax;
     private final StopSignal stop;
     private final Consumer<Message> messageObserver;
@@ -78,6 +79,7 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
             if (stop.isRequested()) {
                 return null;
             }
+            tickGate.open();
             int length = FrameCodec.encodedLength(frame);
             long waitingBytes = queuedFrameBytes.getAndAdd(length);
             if ((waitingBytes > 0 && waitingBytes + length > bytesMax) || exceedsBacklogShare(frame.message())) {
@@ -115,6 +117,7 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
         } else {
             queue.put(input);
         }
+        tickGate.open();
     }
 
     /**
@@ -123,7 +126,7 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
      */
     @Override
     public void putAndRun(DriverInput input) {
-        queue.putWithoutWakeup(input);
+        putWithoutWakeup(input);
         runCore(false);
     }
 
@@ -131,6 +134,19 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
     @Override
     public void putWithoutWakeup(DriverInput input) {
         queue.putWithoutWakeup(input);
+        tickGate.open();
+    }
+
+    /** Skips the core's ticks until the next input, or this value of {@link System#nanoTime}. */
+    void skipTicksUntil(long nanos) {
+        tickGate.closeUntil(nanos);
+        if (!queue.isEmpty()) { // A producer may have opened the gate before it was closed.
+            tickGate.open();
+        }
+    }
+
+    TickGate tickGate() {
+        return tickGate;
     }
 
     /** Runs the core on the calling thread if inputs wait, unless another thread is running it. */

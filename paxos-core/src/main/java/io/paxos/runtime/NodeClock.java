@@ -26,4 +26,9 @@ final class NodeClock {
     long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(nowNanos());
     }
+
+    /** Returns the value that the underlying clock had at this clock's time 0. */
+    long originNanos() {
+        return originNanos;
+    }
 }

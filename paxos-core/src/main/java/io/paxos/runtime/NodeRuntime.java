@@ -11,6 +11,7 @@ import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.JournalDamage;
+import io.paxos.message.Message;
 import io.paxos.model.DurableState;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
@@ -19,6 +20,7 @@ import io.paxos.node.DriverInput;
 import io.paxos.node.JournalTasks;
 import io.paxos.node.NodeCore;
 import io.paxos.node.NodeSeeds;
+import io.paxos.protocol.LeaseTerms;
 import io.paxos.runtime.NodeThreads.ThreadRole;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.transport.Introduction;
@@ -78,6 +80,9 @@ public final class NodeRuntime {
     private final LeaderTasks leaderTasks;
     private final JournalTasks journalTasks;
 
+    /** Null for a lone node, and with leases, whose renewal needs every tick. */
+    private final @Nullable IdleDetector idle;
+
     /**
      * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
      *
@@ -91,16 +96,15 @@ public final class NodeRuntime {
         HostResources host = components.host();
         long tickMillis = tickMillisFor(settings.options().timing().heartbeatMillis());
         this.instruments = new NodeInstruments(node, new NodeClock(), tickMillis);
+        boolean maySleep = host != null && settings.options().leases().equals(LeaseTerms.OFF);
+        this.idle = maySleep ? new IdleDetector(settings.options().timing(), tickMillis) : null;
         this.limiter = new SubmissionLimiter(settings.submittedCommandsMax(), settings.submittedBytesMax());
         int resultsMax = settings.submittedCommandsMax() + settings.readsMax();
         this.callbacks = new CallbackExecutor(
                 node, components.completionExecutor(), resultsMax, components.listener(), stop, host);
         this.reads = new OpenReads(settings.readsMax(), callbacks);
-        this.inbox = new CoreInbox(
-                settings.inboxBytesMax(),
-                components.transport().lendsThreads(),
-                stop,
-                instruments.protocol()::onMessage);
+        this.inbox =
+                new CoreInbox(settings.inboxBytesMax(), components.transport().lendsThreads(), stop, this::onReceived);
         this.submissions = new OpenSubmissions(callbacks, instruments.commands(), inbox::runCore);
         WorkerThreads workers = WorkerThreads.assemble(components, inbox, callbacks, stop, instruments);
         this.snapshotWorker = workers.snapshots();
@@ -171,7 +175,8 @@ public final class NodeRuntime {
     private CoreLoop newCoreLoop(WorkerThreads workers, long tickMillis) {
         Executor fileThread = task -> workers.reader().enqueue(task::run);
         var peers = new TransportPeers(settings.plan(), components.transport(), components.journal(), fileThread);
-        var ports = new TransportPorts(components.transport(), peers, clients, reporter, stop, instruments);
+        var ports =
+                new TransportPorts(components.transport(), peers, clients, reporter, stop, instruments, this::onSent);
         NodeCore core = new NodeCore(
                 workers.tasks(),
                 settings.plan(),
@@ -180,7 +185,25 @@ public final class NodeRuntime {
                 limiter,
                 ports,
                 NodeSeeds.draw(new SecureRandom()));
-        return new CoreLoop(core, inbox, workers, ports, stop, callbacks, submissions, instruments, tickMillis);
+        var loop = new CoreLoop(core, inbox, workers, ports, stop, callbacks, submissions, instruments, tickMillis);
+        if (idle != null) {
+            loop.sleepWhenIdle(idle, () -> waitingCommands() > 0 || !reads.isEmpty() || !changes.isEmpty());
+        }
+        return loop;
+    }
+
+    private void onReceived(Message message) {
+        instruments.protocol().onMessage(message);
+        if (idle != null) {
+            idle.onReceived(message);
+        }
+    }
+
+    private void onSent(Message message) {
+        instruments.protocol().onMessage(message);
+        if (idle != null) {
+            idle.onSent(message);
+        }
     }
 
     /**
@@ -405,6 +428,11 @@ public final class NodeRuntime {
     /** Returns the number of local and remote commands that wait for their outcome. */
     public long waitingCommands() {
         return submissions.size() + instruments.commands().remoteWaiting();
+    }
+
+    /** Returns whether this replica of a host currently skips ticks. */
+    public boolean isIdle() {
+        return inbox.tickGate().isClosed();
     }
 
     /** Runs a quick action when the node ends. */

@@ -26,6 +26,10 @@ final class OpenReads {
         this.callbacks = callbacks;
     }
 
+    boolean isEmpty() {
+        return count.get() == 0;
+    }
+
     /**
      * Registers a read.
      *

@@ -19,9 +19,11 @@ final class PooledTask implements TaskRunner, Runnable {
     private final StopSignal stop;
     private final SharedThreads threads;
     private final Executor pool;
+    private final @Nullable TickGate gate;
     private final CountDownLatch ended = new CountDownLatch(1);
 
     private volatile boolean isStarted;
+    private volatile boolean hasEnded;
     private volatile @Nullable Thread runningThread;
 
     /** The timer tick in which the task must run again. */
@@ -37,6 +39,7 @@ final class PooledTask implements TaskRunner, Runnable {
         this.stop = stop;
         this.threads = threads;
         this.pool = pool;
+        this.gate = task.tickGate();
     }
 
     @Override
@@ -55,12 +58,14 @@ final class PooledTask implements TaskRunner, Runnable {
     }
 
     /** Called by the timer. Returns true if the task was parked and is due; the caller must then run or submit it. */
-    boolean claimIfDue(long tick) {
-        return tick >= dueTick && task.queue().unpark();
+    boolean claimIfDue(long tick, long tickNanos) {
+        return tick >= dueTick
+                && (gate == null || !gate.trySkip(tickNanos))
+                && task.queue().unpark();
     }
 
     boolean hasEnded() {
-        return ended.getCount() == 0;
+        return hasEnded;
     }
 
     @Override
@@ -102,6 +107,7 @@ final class PooledTask implements TaskRunner, Runnable {
             stop.fail(activity, thrown);
         } finally {
             runningThread = null;
+            hasEnded = true;
             ended.countDown();
         }
     }

@@ -2,7 +2,6 @@
 package io.paxos.runtime;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * that may block, and one timer.
  *
  * <p>All cores get their tick together, and the frames of one pass leave with one flush. So the heartbeats of many idle
- * groups share few system calls.
+ * groups share few system calls. An idle core skips ticks, see {@link IdleDetector}.
  */
 final class SharedThreads {
     /** The most cores that one thread runs between two flushes. */
@@ -37,8 +36,11 @@ final class SharedThreads {
     private final ThreadPoolExecutor cores;
     private final WorkerPool workers;
     private final Thread timer;
-    private final Queue<PooledTask> timedTasks = new ConcurrentLinkedQueue<>();
+    private final Queue<PooledTask> newTimedTasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger coresSinceFlush = new AtomicInteger();
+
+    // Only the timer uses this field.
+    private final List<PooledTask> timedTasks = new ArrayList<>();
 
     private volatile long tick;
     private volatile boolean isClosed;
@@ -100,7 +102,7 @@ final class SharedThreads {
     }
 
     void addTimed(PooledTask task) {
-        timedTasks.add(task);
+        newTimedTasks.add(task);
     }
 
     private void runTimer() {
@@ -123,11 +125,13 @@ final class SharedThreads {
         long current = tick + 1;
         tick = current;
         List<PooledTask> pass = new ArrayList<>();
-        for (Iterator<PooledTask> tasks = timedTasks.iterator(); tasks.hasNext(); ) {
-            PooledTask task = tasks.next();
-            if (task.hasEnded()) {
-                tasks.remove();
-            } else if (task.claimIfDue(current)) {
+        for (PooledTask added = newTimedTasks.poll(); added != null; added = newTimedTasks.poll()) {
+            timedTasks.add(added);
+        }
+        timedTasks.removeIf(PooledTask::hasEnded);
+        long nowNanos = System.nanoTime();
+        for (PooledTask task : timedTasks) {
+            if (task.claimIfDue(current, nowNanos)) {
                 if (task.runsOn(cores)) {
                     pass.add(task);
                 } else {

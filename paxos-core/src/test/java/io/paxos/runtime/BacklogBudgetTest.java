@@ -33,8 +33,8 @@ class BacklogBudgetTest {
 
     @Test
     void onlyAReplicaAboveItsShareOfAnExceededLimitRefuses() {
-        BacklogBudget.Share busy = new BacklogBudget.Share();
-        BacklogBudget.Share modest = new BacklogBudget.Share();
+        BacklogBudget.Share busy = new BacklogBudget.Share(new TickGate());
+        BacklogBudget.Share modest = new BacklogBudget.Share(new TickGate());
         budget.add(busy, values::get, commands::get);
         budget.add(modest, () -> 50, () -> 50);
 

@@ -2,6 +2,8 @@
 package io.paxos.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.Driver;
 import io.paxos.message.Frame;
@@ -11,6 +13,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CoreInboxTest {
@@ -20,6 +23,26 @@ class CoreInboxTest {
 
     private final StopSignal stop = new StopSignal();
     private final CoreInbox inbox = new CoreInbox(3L * FrameCodec.encodedLength(FRAME), false, stop, message -> {});
+
+    @Test
+    void everyInputEndsTheSkippingOfTicks() {
+        List<Runnable> producers = List.of(
+                () -> inbox.put(driver -> {}),
+                () -> inbox.putWithoutWakeup(driver -> {}),
+                () -> inbox.putAndRun(driver -> {}),
+                () -> inbox.receive(FRAME),
+                () -> inbox.receive(List.of(FRAME)));
+        long now = System.nanoTime();
+        for (Runnable producer : producers) {
+            inbox.skipTicksUntil(now + 1);
+            assertTrue(inbox.tickGate().trySkip(now));
+            producer.run();
+            assertFalse(inbox.tickGate().trySkip(now));
+            inbox.skipTicksUntil(now + 1);
+            assertFalse(inbox.tickGate().trySkip(now), "the input still waits");
+            assertEquals(1, inbox.poll().size());
+        }
+    }
 
     @Test
     void framesBeyondTheBoundAreDroppedAndCountedOnce() {

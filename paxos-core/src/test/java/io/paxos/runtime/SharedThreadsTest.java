@@ -29,6 +29,7 @@ class SharedThreadsTest {
         final BatchQueue<Runnable> queue = new BatchQueue<>();
         final AtomicInteger runs = new AtomicInteger();
         final AtomicInteger finishes = new AtomicInteger();
+        final TickGate gate = new TickGate();
         final long waitNanos;
 
         Task(long waitNanos) {
@@ -38,6 +39,11 @@ class SharedThreadsTest {
         @Override
         public BatchQueue<?> queue() {
             return queue;
+        }
+
+        @Override
+        public TickGate tickGate() {
+            return gate;
         }
 
         @Override
@@ -105,6 +111,22 @@ class SharedThreadsTest {
         stop.close();
         assertTrue(runner.awaitEnd(TimeUnit.SECONDS.toNanos(30)));
         assertEquals(1, task.finishes.get());
+    }
+
+    @Test
+    void aTaskBehindAClosedGateGetsItemsButNoTicks() {
+        Task sleeping = new Task(1);
+        Task awake = new Task(1);
+        sleeping.gate.closeUntil(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+        start(sleeping, false);
+        start(awake, false);
+        eventually("ticks of the other task", () -> awake.runs.get() > 5);
+        assertEquals(0, sleeping.runs.get());
+
+        sleeping.queue.put(() -> {});
+        eventually("the item", () -> sleeping.runs.get() == 1);
+        sleeping.gate.closeUntil(System.nanoTime());
+        eventually("ticks after the deadline", () -> sleeping.runs.get() > 3);
     }
 
     @Test
