@@ -54,6 +54,7 @@ final class LargeStoreBenchmark {
             benchmark.join(3, 0);
             benchmark.join(4, WRITES_PER_SECOND);
             benchmark.restart("a kill", () -> {});
+            benchmark.restartOne();
             try (LoopDisk disk = LoopDisk.mountOrSkip("power losses", home.resolve("disk"), 5 * bytes + (8L << 30))) {
                 benchmark.loseThePower(disk);
             }
@@ -140,7 +141,7 @@ final class LargeStoreBenchmark {
                 Files.createSymbolicLink(data, home.resolve("disk").resolve(data.getFileName()));
             }
             run("sync");
-            startVoters();
+            start(VOTERS);
             Path unforced = home.resolve("disk/unforced");
             restart("a power loss", () -> {
                 Tools.must("sh", "-c", "echo unforced > \"$0\"", unforced.toString());
@@ -152,9 +153,9 @@ final class LargeStoreBenchmark {
         }
     }
 
-    private void startVoters() {
-        VOTERS.forEach(node -> cluster.start(node, optionsOf(node)));
-        VOTERS.forEach(cluster::awaitReady);
+    private void start(List<Integer> nodes) {
+        nodes.forEach(node -> cluster.start(node, optionsOf(node)));
+        nodes.forEach(cluster::awaitReady);
     }
 
     /** Kills all servers under load, and measures the time until the last one is ready again. */
@@ -167,13 +168,12 @@ final class LargeStoreBenchmark {
             var counting = CompletableFuture.runAsync(this::countUntilKilled, task -> new Thread(task).start());
             KvCluster.pause(LOAD_MILLIS);
             residentMebibytes = Math.max(residentMebibytes, highestResidentMebibytes());
-            VOTERS.forEach(node -> cluster.handle(node).destroyForcibly());
-            VOTERS.forEach(cluster::kill);
+            killVoters();
             counting.join();
             load.stop();
             whileDown.run();
             long begun = System.nanoTime();
-            startVoters();
+            start(VOTERS);
             times.add(String.format(Locale.ROOT, "%.1f", secondsSince(begun)));
             checkReplies();
         }
@@ -181,6 +181,28 @@ final class LargeStoreBenchmark {
         print(
                 "ready after %s: %s s; at most %d MiB resident; %d replies unchanged",
                 name, times, residentMebibytes, counter.get());
+    }
+
+    /** Kills all servers under load, and starts one after the others. It then has both cores, as on its own machine. */
+    private void restartOne() throws InterruptedException {
+        List<String> times = new ArrayList<>();
+        for (int last : VOTERS) {
+            KvLoad load = KvLoad.random(cluster.port(cluster.awaitLeader()), WRITES_PER_SECOND, keys);
+            KvCluster.pause(LOAD_MILLIS);
+            killVoters();
+            load.stop();
+            List<Integer> others = VOTERS.stream().filter(node -> node != last).toList();
+            start(others);
+            long begun = System.nanoTime();
+            start(List.of(last));
+            times.add(String.format(Locale.ROOT, "%.1f", secondsSince(begun)));
+        }
+        print("one server that starts after the others is ready after %s s", times);
+    }
+
+    private void killVoters() {
+        VOTERS.forEach(node -> cluster.handle(node).destroyForcibly());
+        VOTERS.forEach(cluster::kill);
     }
 
     private void countUntilKilled() {
