@@ -119,13 +119,16 @@ final class HealthReasons {
                     + " above it can be applied";
         }
         if (status.applied() < status.floor() || status.isFetching()) {
-            return "the local log begins after slot " + status.floor() + ", and the state machine is at slot "
+            String gap = status.applied() < status.floor()
+                    ? "the local log begins after slot " + status.floor()
+                    : "the other members have trimmed their logs";
+            return gap + ", and the state machine is at slot "
                     + status.applied() + ": "
                     + status.snapshotProgress()
                             .map(progress -> progress.storedBytes() + " of " + progress.bytes()
                                     + " bytes of a snapshot came from " + progress.from())
                             .orElse("waiting for a snapshot from another member. If the others have their state on"
-                                    + " disk, this node needs a store too");
+                                    + " disk, a node in memory needs a store too");
         }
         if (status.leader().isEmpty()) {
             return describeMissingLeader(cluster, unreachable);

@@ -149,7 +149,9 @@ public final class SnapshotCoordinator {
      * Records a partial snapshot from an earlier start, so that a fetch can resume it. Call before the first iteration.
      */
     public void resumeFrom(SnapshotId id) {
-        fetch.resumeFrom(id);
+        if (id.slot() >= log.floor()) {
+            fetch.resumeFrom(id);
+        }
     }
 
     // ---- iterations -----------------------------------------------------------------------------------------

@@ -67,6 +67,8 @@ final class SnapshotFetch {
     /** Tests whether a member gets an order for a snapshot, in place of a request. */
     private Predicate<NodeId> takesOrders = node -> false;
 
+    /** Whether the sources keep the log after a snapshot that they serve, however far other members have trimmed. */
+    private boolean fetchesCopies;
     /** The order that the source has not finished, or null. */
     private @Nullable SnapshotOrder order;
 
@@ -172,6 +174,7 @@ final class SnapshotFetch {
     /** Orders a snapshot from the members that pass the test, because a member with a store keeps none. */
     void orderFrom(Predicate<NodeId> members) {
         takesOrders = members;
+        fetchesCopies = true;
     }
 
     /** Sets the members that can serve snapshots. */
@@ -210,6 +213,7 @@ final class SnapshotFetch {
             notBeforeMillis = nowMillis + timeoutMillis;
         }
         floor = Math.max(floor, trimmedSlot);
+        partial = partial.slot() > applied ? partial : SnapshotId.NONE;
         if (state == State.NONE && nowMillis >= notBeforeMillis) {
             askSource(from.isNone() || from.equals(leader) ? nextSource(from) : from, nowMillis);
         } else if (state == State.ASKING) {
@@ -286,7 +290,7 @@ final class SnapshotFetch {
         requests.clear();
         arrivedPieces.clear();
         if (!filesOpen) {
-            id = partial.slot() >= floor ? partial : SnapshotId.NONE;
+            id = fetchesCopies || partial.slot() >= floor ? partial : SnapshotId.NONE;
         }
         sourcesTried++;
         nonce = newNonce();
@@ -346,7 +350,7 @@ final class SnapshotFetch {
     private void onSourceSnapshot(SnapshotPiece piece, long nowMillis) {
         sourceAnswered = true;
         // While the source copied, others may have trimmed further. The source has kept the log after its snapshot.
-        long slotMin = order == null ? floor : order.slot();
+        long slotMin = order != null ? order.slot() : fetchesCopies && !id.isNone() ? id.slot() : floor;
         order = null;
         if (filesOpen && piece.id().equals(id)) {
             state = State.FETCHING; // this member has the same snapshot, so resume

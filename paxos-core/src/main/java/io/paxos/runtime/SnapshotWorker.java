@@ -186,6 +186,7 @@ final class SnapshotWorker implements SnapshotTasks.Host {
 
     @Override
     public void onReceived(SnapshotId id) {
+        LOG.info("{}: has received and verified snapshot {}, and installs it", node, id);
         instruments.onSnapshotStored();
     }
 

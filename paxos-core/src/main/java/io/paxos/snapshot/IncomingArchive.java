@@ -4,7 +4,6 @@ package io.paxos.snapshot;
 import io.paxos.model.SnapshotId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -144,17 +143,16 @@ final class IncomingArchive {
                 SnapshotLayout.HEADER_BYTES);
     }
 
-    /** Makes the files durable, and passes them to {@link ReceivedStores}. Call it after the last byte. */
+    /** Makes the files durable, reads them back, and passes them to {@link ReceivedStores}. Call it after the last byte. */
     void finish() throws SnapshotException {
         if (!assembler.chunks().isAtEnd()) {
             throw mismatch("its last chunk goes beyond the end, " + id.bytes());
         }
         try {
             unpacker.finish();
-            List<ArchiveEntry> found =
-                    ArchiveView.of(stores.tree(), ReceivedStores.INCOMING).entries();
-            if (found.size() != unpacker.entries().size() || !new HashSet<>(unpacker.entries()).containsAll(found)) {
-                throw new IOException("the directory holds other files than the archive");
+            var stored = new CheckpointSnapshot(stores.tree(), ReceivedStores.INCOMING, meta, WriteThrottle.NONE);
+            if (!stored.id().equals(id)) {
+                throw new IOException("the files read back as " + stored.id() + ", not " + id);
             }
             stores.completeTransfer(id, meta);
         } catch (IOException failed) {

@@ -98,6 +98,27 @@ class StoreOrdersTest {
     }
 
     @Test
+    void partlyReceivedCopyIsResumedAlthoughAnotherMemberHasTrimmedFurther() {
+        Value empty = Value.of(new byte[0]);
+        fetch.resumeFrom(COPY);
+        fetch.onSnapshotNeeded(N2, 40, 3, 0);
+
+        fetch.onPiece(N2, new SnapshotPiece(nonces.get(0), SnapshotId.NONE, 0, empty), 1);
+        fetch.onPiece(N1, new SnapshotPiece(nonces.get(1), COPY, 0, empty), 2);
+
+        assertEquals(List.of("receive " + COPY), ports.take());
+    }
+
+    @Test
+    void partlyReceivedCopyThatTheStateIncludesIsNotResumed() {
+        fetch.resumeFrom(COPY);
+
+        fetch.onSnapshotNeeded(N1, 40, COPY.slot(), 0);
+
+        assertEquals(List.of("n1 order 40"), sent);
+    }
+
+    @Test
     void partlyReceivedCopyIsRequestedWithoutANewOrder() {
         fetch.resumeFrom(COPY);
         fetch.onSnapshotNeeded(N1, 25, 3, 0);

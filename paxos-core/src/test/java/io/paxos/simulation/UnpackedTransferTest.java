@@ -244,7 +244,20 @@ class UnpackedTransferTest {
 
         var refusal = assertThrows(SnapshotException.class, () -> receiveRemainder(PIECE_BYTES));
 
-        assertTrue(refusal.getMessage().endsWith("holds other files than the archive"), refusal.getMessage());
+        assertTrue(refusal.getMessage().contains("the files read back as"), refusal.getMessage());
+        assertEquals(List.of(), disk.stores().directories());
+    }
+
+    @Test
+    void fileThatIsDamagedDuringTheTransferIsNotInstalled() throws IOException {
+        try (IncomingSnapshot transfer = snapshots.receive(id)) {
+            send(transfer, id.bytes(), PIECE_BYTES);
+            damage(disk, "incoming/a");
+
+            assertThrows(SnapshotException.class, transfer::finish);
+        }
+
+        assertNull(received.take(id));
         assertEquals(List.of(), disk.stores().directories());
     }
 
