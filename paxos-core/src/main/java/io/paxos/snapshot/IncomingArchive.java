@@ -143,7 +143,7 @@ final class IncomingArchive {
                 SnapshotLayout.HEADER_BYTES);
     }
 
-    /** Makes the files durable, reads them back, and passes them to {@link ReceivedStores}. Call it after the last byte. */
+    /** After the last byte, forces the files, reads them back, and passes them to {@link ReceivedStores}. */
     void finish() throws SnapshotException {
         if (!assembler.chunks().isAtEnd()) {
             throw mismatch("its last chunk goes beyond the end, " + id.bytes());
