@@ -64,7 +64,7 @@ final class HostMutants {
                                 "io.paxos.simulation.HostCrashTest#aHostConfirmsAStopOnlyAfterItsReplicaIsDurablyKept",
                                 "the replica stops before a simulated restore ends"),
                 Mutant.of("frame-of-another-group", "V11", "a frame reaches the replica of another group")
-                        .in(ROUTER, "routes.get(frame.group())", "routes.values().stream().findFirst().orElse(null)")
+                        .in(ROUTER, "current.indexOf(frame.group())", "0")
                         .caughtBy(ROUTER_TEST + "aFrameReachesOnlyTheReplicaOfItsGroup", "the foundings differ too"),
                 Mutant.of("frame-of-another-founding", "V11", "a new replica can adopt the log from before a restore")
                         .in(ROUTER, "frame.founding().equals(route.founding)", "frame.boot() > 0")

@@ -141,7 +141,7 @@ final class SnapshotMutants {
                 Mutant.of("part-forgotten-at-a-start", "R7", "pieces received before a restart are fetched again")
                         .in(
                                 "driver/SnapshotFetch",
-                                "id = partial.slot() >= floor ? partial : SnapshotId.NONE;",
+                                "id = fetchesCopies || partial.slot() >= floor ? partial : SnapshotId.NONE;",
                                 "id = SnapshotId.NONE;")
                         .caughtBy(
                                 "io.paxos.driver.SnapshotFetchTest#partialSnapshotIsResumedAfterARestart",

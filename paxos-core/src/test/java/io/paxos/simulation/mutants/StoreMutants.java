@@ -73,7 +73,7 @@ final class StoreMutants {
                 Mutant.of("store-deleted-in-place", "R10", "a power loss leaves a partly deleted store in use")
                         .in(DIRECTORY, "tree.rename(CURRENT, OLD);", "tree.delete(CURRENT);")
                         .caughtBy(
-                                CRASHES + "startCompletesAnInstallationThatACrashHasInterrupted",
+                                CRASHES + "startCompletesAnInstallationThatHasDeletedTheOldStoreForItsSpace",
                                 "the power must fail between two calls of one deletion"));
     }
 }
