@@ -108,6 +108,11 @@ final class SnapshotFetch {
     /** The slot that the fetched snapshot must cover, or 0 if no snapshot is needed. */
     private long floor;
 
+    /** The floor of this node's own log, if its state is below that. No older snapshot is of use. */
+    private long ownFloor;
+    /** Number of answers without a snapshot that covers {@link #floor}, since that was last lowered. */
+    private int refusals;
+
     private long nonce;
     private long sourceAskedAtMillis;
     private boolean sourceAnswered;
@@ -212,6 +217,12 @@ final class SnapshotFetch {
             awaitsLeader = true;
             notBeforeMillis = nowMillis + timeoutMillis;
         }
+        ownFloor = from.isNone() ? trimmedSlot : ownFloor;
+        if (state == State.ASKING && trimmedSlot < floor && refusals > 2 * members.size()) {
+            // The only member that had applied the floor may have lost its disk. A leader would wait indefinitely.
+            floor = ownFloor;
+            refusals = 0;
+        }
         floor = Math.max(floor, trimmedSlot);
         partial = partial.slot() > applied ? partial : SnapshotId.NONE;
         if (state == State.NONE && nowMillis >= notBeforeMillis) {
@@ -255,6 +266,7 @@ final class SnapshotFetch {
         sourcesTried = 0;
         stored = 0;
         floor = 0;
+        refusals = 0;
         silentMembers.clear();
         reporter = NodeId.NONE;
         askedReporters.clear();
@@ -375,8 +387,11 @@ final class SnapshotFetch {
             state = State.OPENING;
             startedMillis = nowMillis;
             ports.receive(id);
-        } else if (++failedAttempts < members.size()) {
-            askSource(nextSource(source), nowMillis); // try each member once, then wait for the timeout
+        } else {
+            refusals++;
+            if (++failedAttempts < members.size()) {
+                askSource(nextSource(source), nowMillis); // try each member once, then wait for the timeout
+            }
         }
     }
 

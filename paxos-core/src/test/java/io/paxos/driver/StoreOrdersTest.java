@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a node with a store orders a copy. Member 2 runs an older release, which reads no orders. */
 class StoreOrdersTest {
@@ -116,6 +118,24 @@ class StoreOrdersTest {
         fetch.onSnapshotNeeded(N1, 40, COPY.slot(), 0);
 
         assertEquals(List.of("n1 order 40"), sent);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, n1 order 25", "30, n1 order 30"})
+    void floorThatNoMemberReachesAnyMoreFallsToTheReportedOneButNotBelowTheOwn(long ownFloor, String lastOrder) {
+        fetch.members(List.of(N1));
+        fetch.onSnapshotNeeded(NodeId.NONE, ownFloor, 3, 0);
+        fetch.onSnapshotNeeded(N1, 40, 3, 0);
+
+        for (int round = 1; round <= 3; round++) {
+            long now = round * TIMEOUT_MILLIS;
+            var refusal = new SnapshotPiece(nonces.get(round - 1), SnapshotId.NONE, 0, Value.of(new byte[0]));
+            fetch.onPiece(N1, refusal, now - 1);
+            fetch.onSnapshotNeeded(N1, 25, 3, now - 1);
+            fetch.onTime(now);
+        }
+
+        assertEquals(List.of("n1 order 40", "n1 order 40", lastOrder), sent.subList(1, 4));
     }
 
     @Test
