@@ -110,7 +110,7 @@ final class SnapshotFetch {
 
     /** The floor of this node's own log, if its state is below that. No older snapshot is of use. */
     private long ownFloor;
-    /** Number of answers without a snapshot that covers {@link #floor}, since that was last lowered. */
+    /** Number of answers without a snapshot that covers {@link #floor}, since the floor was last lowered. */
     private int refusals;
 
     private long nonce;
@@ -361,8 +361,7 @@ final class SnapshotFetch {
     /** Handles a source's first answer. Only its snapshot id is used; its bytes are requested again later. */
     private void onSourceSnapshot(SnapshotPiece piece, long nowMillis) {
         sourceAnswered = true;
-        // While the source copied, others may have trimmed further. The source has kept the log after its snapshot.
-        long slotMin = order != null ? order.slot() : fetchesCopies && !id.isNone() ? id.slot() : floor;
+        long slotMin = lowestAcceptedSlot();
         order = null;
         if (filesOpen && piece.id().equals(id)) {
             state = State.FETCHING; // this member has the same snapshot, so resume
@@ -393,6 +392,14 @@ final class SnapshotFetch {
                 askSource(nextSource(source), nowMillis); // try each member once, then wait for the timeout
             }
         }
+    }
+
+    /** Others may have trimmed beyond an ordered or partly stored copy, but its source has kept the log after it. */
+    private long lowestAcceptedSlot() {
+        if (order != null) {
+            return order.slot();
+        }
+        return fetchesCopies && !id.isNone() ? id.slot() : floor;
     }
 
     private void requestPiece(long offset, int length, long nowMillis) {

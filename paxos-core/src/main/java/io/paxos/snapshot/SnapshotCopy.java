@@ -73,7 +73,7 @@ public final class SnapshotCopy {
 
             @Override
             public void write(byte[] bytes, int from, int length) throws IOException {
-                chunks.append(SnapshotLayout.KIND_STATE, bytes, from, length);
+                chunks.appendState(bytes, from, length);
                 total += length;
                 progress.accept(total);
             }

@@ -126,7 +126,7 @@ public final class SnapshotWriter implements Closeable {
             Objects.checkFromIndexSize(from, length, bytes.length);
             requireOpen();
             try {
-                chunks.append(SnapshotLayout.KIND_STATE, bytes, from, length);
+                chunks.appendState(bytes, from, length);
             } catch (SnapshotException failed) {
                 throw abandonAfter(failed);
             }
