@@ -197,7 +197,8 @@ public final class ClientSession {
             }
             next = commands.peekQueued();
         }
-        if (closing && next == null && !closeSent) {
+        // Closing deletes the stored results. A new home could not report those that have not arrived yet.
+        if (closing && commands.isEmpty() && !closeSent) {
             closeSent = true;
             send(commands.assignSequence(PendingCommand.sessionClose(), id()), nowMillis);
         }
@@ -397,7 +398,6 @@ public final class ClientSession {
             retiring |= commands.hasReportedUnknownFrom(sequence);
             commands.refuse(sequence, new Refused(Reason.INVALID, detail));
             windowSizeMax = 1;
-            closeSent = false;
             fenced = true;
         } else {
             commands.replaceBySessionClose(sequence, id(), detail + "; an earlier copy may have been accepted");
@@ -470,7 +470,7 @@ public final class ClientSession {
 
     // ---- closing -------------------------------------------------------------------------------------------------
 
-    /** Refuses further commands, and closes the session after the submitted ones. */
+    /** Refuses further commands, and closes the session once the submitted ones have their results. */
     public void close() {
         closing = true;
     }

@@ -485,13 +485,29 @@ class ClientSessionTest {
         client.close();
         submit(9, 5_000);
         client.flush(11);
-        assertSent("close 4/2");
         assertOutcomes("9 CLOSED");
         result(20, 2, Status.APPLIED);
+        assertSent();
         result(20, 3, Status.APPLIED);
+        assertSent("close 4/4");
         assertFalse(client.isClosed());
         result(21, 4, Status.APPLIED);
         assertTrue(client.isClosed());
+    }
+
+    @Test
+    void homeThatChangesDuringCloseStillHasTheResults() {
+        open();
+        client.close();
+        client.flush(11);
+        assertSent();
+        client.onHomeLost();
+        client.onHomeConnected(LIMITS, 20);
+        client.flush(20);
+        client.onResults(client.id(), List.of(applied(2), applied(3)), 21);
+        attached(21, 4);
+        assertOutcomes("1 done", "2 done");
+        assertSent("attach", "close 4/4");
     }
 
     @Test
@@ -555,10 +571,12 @@ class ClientSessionTest {
         open();
         client.close();
         client.flush(11);
-        assertSent("close 4/2");
         result(20, 2, Status.EXPIRED);
         openNext(30);
-        assertSent("2/2", "3/2", "close 4/2");
+        assertSent("2/2", "3/2");
+        result(40, 2, Status.APPLIED);
+        result(40, 3, Status.APPLIED);
+        assertSent("close 4/4");
     }
 
     @Test

@@ -85,6 +85,11 @@ final class ClientSessionMutants {
                         .in(SESSION, "if (opener.wasOpened()) {", "if (closeSent) {")
                         .caughtBy(
                                 TEST + "oldRefusalOfTheOpeningFromALaggingNodeDoesNotEndTheSession",
-                                "no run fills the session table"));
+                                "no run fills the session table"),
+                Mutant.of("client-closes-before-results", "C3", "the close deletes results that have not arrived")
+                        .in(SESSION, "closing && commands.isEmpty() && !closeSent", "closing && !closeSent")
+                        .caughtBy(
+                                TEST + "homeThatChangesDuringCloseStillHasTheResults",
+                                "an unknown outcome breaks no property"));
     }
 }
