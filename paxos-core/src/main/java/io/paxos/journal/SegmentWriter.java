@@ -17,7 +17,10 @@ import java.nio.ByteBuffer;
  */
 final class SegmentWriter implements Closeable {
 
-    private static final int EXTENSION_BYTES = 1 << 20;
+    private static final int EXTENSION_BYTES_MAX = 1 << 20;
+
+    /** An extension has space for at least this many full buffers, up to its limit. */
+    private static final int EXTENSION_BUFFERS_MIN = 4;
 
     private final StorageFile file;
     private final SegmentHeader header;
@@ -131,7 +134,13 @@ final class SegmentWriter implements Closeable {
      * @throws IOException if the zeros cannot be written; all records remain intact
      */
     void extendIfNearEnd(long fileBytesMax) throws IOException {
-        preallocate(Math.min(fileBytesMax & -blockBytes, size() + EXTENSION_BYTES / 2), fileBytesMax);
+        preallocate(Math.min(fileBytesMax & -blockBytes, size() + extensionBytes() / 2), fileBytesMax);
+    }
+
+    /** Grows with the batches and the segment. Each start writes and reads these zeros, also for an idle replica. */
+    private long extensionBytes() {
+        long wanted = Math.max((long) EXTENSION_BUFFERS_MIN * buffer.capacity(), size());
+        return Math.min(EXTENSION_BYTES_MAX, Long.highestOneBit(wanted));
     }
 
     /** Returns whether the file already has space up to this offset. */
@@ -147,8 +156,9 @@ final class SegmentWriter implements Closeable {
     void preallocate(long fileBytesMin, long fileBytesMax) throws IOException {
         fileBytes = StorageIo.roundUpToBlocks(Math.max(fileBytes, size()), blockBytes);
         long limit = Math.max(fileBytesMax & -blockBytes, StorageIo.roundUpToBlocks(fileBytesMin, blockBytes));
+        long stepBytes = extensionBytes();
         while (fileBytes < fileBytesMin) {
-            long end = Math.min(limit, (fileBytes / EXTENSION_BYTES + 1) * EXTENSION_BYTES);
+            long end = Math.min(limit, (fileBytes / stepBytes + 1) * stepBytes);
             StorageIo.writeFully(file, StorageIo.zeros((int) (end - fileBytes)), fileBytes);
             fileBytes = end;
         }

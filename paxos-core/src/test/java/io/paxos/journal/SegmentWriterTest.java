@@ -7,6 +7,7 @@ import io.paxos.build.Effort;
 import io.paxos.cost.CountedStorage;
 import io.paxos.model.DurableRecord;
 import io.paxos.storage.Storage;
+import io.paxos.storage.StorageFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,6 +36,28 @@ final class SegmentWriterTest {
         SegmentedJournal journal = SegmentedJournal.open(storage, Samples.CLUSTER, Samples.A.node(), options);
         journal.append(Samples.founding());
         return journal;
+    }
+
+    @Test
+    void anIdleJournalReservesLittleSpaceAndABusyOneMore() throws IOException {
+        MemoryStorage storage = new MemoryStorage(BLOCK_BYTES);
+        try (SegmentedJournal journal = founded(storage, new JournalOptions(8 << 20, true, 32 << 10))) {
+            journal.prepare();
+            assertEquals(128 << 10, largestFileBytes(storage));
+            journal.append(List.of(Samples.accepted(1, Samples.ballot(1, Samples.A), Samples.value(1, 1_600_000))));
+            journal.prepare();
+            assertEquals(3 << 20, largestFileBytes(storage));
+        }
+    }
+
+    private static long largestFileBytes(Storage storage) throws IOException {
+        long largest = 0;
+        for (String name : storage.list()) {
+            try (StorageFile file = storage.open(name)) {
+                largest = Math.max(largest, file.size());
+            }
+        }
+        return largest;
     }
 
     /**
