@@ -193,9 +193,11 @@ final class EventReporter {
             case NOT_TAKEN ->
                 LOG.atLevel(closing ? Level.INFO : Level.WARN)
                         .log(
-                                "{}: resigns, because the leadership transfer to {} did not complete",
+                                "{}: resigns, because the leadership transfer {}",
                                 node,
-                                finished.target());
+                                finished.target().isNone()
+                                        ? "found no successor in time"
+                                        : "to " + finished.target() + " did not complete");
             case NO_SUCCESSOR ->
                 LOG.atLevel(closing ? Level.INFO : Level.WARN)
                         .log("{}: cannot transfer leadership: no suitable successor is available", node);
