@@ -131,6 +131,11 @@ public final class JournalTasks {
      * @return the milliseconds until more work is due
      */
     public long runPeriodicWork() throws IOException {
+        return runPeriodicWork(Journal.OWNERSHIP_CHECK_MILLIS);
+    }
+
+    /** Like {@link #runPeriodicWork()}, with this interval between the checks of a journal that appends nothing. */
+    public long runPeriodicWork(long idleCheckMillis) throws IOException {
         long nowMillis = clockMillis.getAsLong();
         checkOwnershipIfDue(nowMillis);
         long untilMarkMillis = lastAppendEndMillis + Journal.IDLE_MARK_MILLIS - nowMillis;
@@ -144,7 +149,7 @@ public final class JournalTasks {
         if (deferred == null) {
             reportSpace();
         }
-        long untilCheckMillis = ownershipCheckedMillis + Journal.OWNERSHIP_CHECK_MILLIS - nowMillis;
+        long untilCheckMillis = ownershipCheckedMillis + idleCheckMillis - nowMillis;
         if (!idleMarkWritten) {
             return Math.min(untilCheckMillis, untilMarkMillis);
         }

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 
 /** Runs the {@link HostAgent} on a thread, and its disk work on a few more. The same thread shuts the host down. */
 public final class AgentThread {
-    /** The most replicas that start, close or are deleted at once. */
-    private static final int BACKGROUND_THREADS = 4;
+    /** The most replicas that start, close or are deleted at once. They mostly wait for the disk. */
+    private static final int BACKGROUND_THREADS = 12;
 
     /** The pause after each step, so that the events of many replicas share the next one. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -111,7 +111,7 @@ public final class AgentThread {
 
     /** Runs a few of the tasks at a time, and waits for them. Each must end in a bounded time. */
     public void runAll(List<Runnable> tasks) {
-        ThreadPoolExecutor pool = new WorkerPool(name + "-close", 2 * BACKGROUND_THREADS);
+        ThreadPoolExecutor pool = new WorkerPool(name + "-close", BACKGROUND_THREADS);
         tasks.forEach(pool::execute);
         awaitEnd(pool, Long.MAX_VALUE);
     }

@@ -51,7 +51,7 @@ record WorkerThreads(
         }
         return new WorkerThreads(
                 tasks,
-                new JournalWriter(tasks.journal(), inbox, stop, instruments),
+                new JournalWriter(tasks.journal(), inbox, stop, instruments, components.host() != null),
                 new ApplyWorker(node, tasks.applier(), appliesInline, stop, instruments),
                 new DiskReader(tasks.journal(), tasks.snapshots(), stop),
                 snapshots);

@@ -45,6 +45,18 @@ class JournalTasksTest {
     }
 
     @Test
+    void aLongerIdleIntervalDoesNotDelayTheCheckBeforeAnAppend() throws IOException {
+        long idleMillis = 10 * Journal.OWNERSHIP_CHECK_MILLIS;
+        node.nowMillis += Journal.OWNERSHIP_CHECK_MILLIS;
+        assertEquals(idleMillis, tasks.runPeriodicWork(idleMillis));
+        journal.onOwnershipCheck = () -> {
+            throw new IOException("another process uses the directory");
+        };
+        node.nowMillis += Journal.OWNERSHIP_CHECK_MILLIS;
+        assertThrows(IOException.class, () -> append(1, 1));
+    }
+
+    @Test
     void deferredRecordsAreAppendedOnceAndBeforeLaterOnes() throws IOException {
         journal.freeRecords = 1;
         assertNull(append(1, 1, 2));

@@ -47,7 +47,11 @@ class JournalWriterTest {
     private final RecordingJournal journal = new RecordingJournal();
     private final NodeClock clock = new NodeClock();
     private final JournalWriter writer = new JournalWriter(
-            new JournalTasks(journal, inbox, clock::nowMillis), inbox, stop, new NodeInstruments("n1", clock, 20));
+            new JournalTasks(journal, inbox, clock::nowMillis),
+            inbox,
+            stop,
+            new NodeInstruments("n1", clock, 20),
+            false);
     private final Thread thread = new Thread(() -> DedicatedThread.run("journal", writer, stop));
     private long sequence;
 

@@ -39,7 +39,7 @@ class ThreadBodiesTest {
             stop.close();
             throw new IOException("planted");
         };
-        var writer = new JournalWriter(tasks, inbox, stop, instruments);
+        var writer = new JournalWriter(tasks, inbox, stop, instruments, false);
         writer.append(write(2), false);
         DedicatedThread.run("journal", writer, stop);
         assertEquals(List.of("append"), node.journal.calls);
