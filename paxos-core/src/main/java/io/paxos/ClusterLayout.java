@@ -81,13 +81,15 @@ public final class ClusterLayout {
                 Optional.ofNullable(log)
                         .map(known -> known.leader().owner().node())
                         .filter(voters::contains),
-                group.isPinned());
+                group.isPinned(),
+                group.blockingHolds());
         groups.put(group.number(), layout);
         if (layout.hashSlotCount() > 0) {
             byFirstHashSlot.put(layout.firstHashSlot(), layout);
         }
         if (layout.state() == GroupLayout.State.MOVING) {
-            pendingWork.add("group " + group.number() + " moves from " + voters + " to " + group.target());
+            String wait = layout.blockingHolds().isEmpty() ? "" : ", and waits for the holds " + layout.blockingHolds();
+            pendingWork.add("group " + group.number() + " moves from " + voters + " to " + group.target() + wait);
         } else if (layout.state() == GroupLayout.State.FOUNDING) {
             pendingWork.add("group " + group.number() + " waits for its first start on " + group.unreportedHosts());
         }

@@ -20,6 +20,8 @@ import java.util.Optional;
  * @param target the hosts that should vote. The first one should lead
  * @param leader the last reported leader, if it still votes
  * @param isPinned whether an operator chose the target
+ * @param blockingHolds the {@linkplain LogReader#hold holds} that exist only on voters that should leave. The move
+ *     waits until a remaining replica has them, they are released, or those hosts stop
  */
 public record GroupLayout(
         int number,
@@ -32,7 +34,8 @@ public record GroupLayout(
         List<NodeId> lostVotes,
         List<NodeId> target,
         Optional<NodeId> leader,
-        boolean isPinned) {
+        boolean isPinned,
+        List<String> blockingHolds) {
 
     /** The states of a group. It serves commands in {@code RUNNING} and {@code MOVING}. */
     public enum State {
@@ -50,5 +53,6 @@ public record GroupLayout(
         replicas = List.copyOf(replicas);
         lostVotes = List.copyOf(lostVotes);
         target = List.copyOf(target);
+        blockingHolds = List.copyOf(blockingHolds);
     }
 }

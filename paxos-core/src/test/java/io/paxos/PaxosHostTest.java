@@ -4,6 +4,7 @@ package io.paxos;
 import static io.paxos.Eventually.eventually;
 import static io.paxos.TestHosts.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,7 @@ import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,6 +78,34 @@ class PaxosHostTest {
                     .contains("n1 is drained. Stop it, and delete its directory"));
             hosts.stop(1);
             IntStream.rangeClosed(1, 4).forEach(group -> assertEquals(2, hosts.increment(group)));
+        }
+    }
+
+    @Test
+    void aMoveWaitsForTheLastReplicaWithAHold() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 4, 1).startAll()) {
+            PaxosHost<?> first = hosts.host(1);
+            first.moveGroup(1, TestHosts.nodes(1, 2, 3), TIMEOUT).join();
+            hosts.awaitSettled(1);
+            assertEquals(1, hosts.increment(1));
+            LogReader reader = hosts.host(3).group(1).orElseThrow().node().reader();
+            long revision = first.layout().revision();
+            reader.hold("audit", reader.end().join()).join();
+            eventually("the placement has changed", () -> first.layout().revision() > revision);
+
+            first.moveGroup(1, TestHosts.nodes(1, 2, 4), TIMEOUT).join();
+            eventually("n4 has caught up", () -> hosts.host(4)
+                    .group(1)
+                    .filter(group -> group.node().status().isReady())
+                    .isPresent());
+            assertFalse(first.awaitSettled(Duration.ofSeconds(1)));
+            assertEquals(
+                    List.of("group 1 moves from [n1, n2, n3] to [n1, n2, n4], and waits for the holds [audit]"),
+                    first.layout().pendingWork());
+
+            reader.release("audit").join();
+            hosts.awaitSettled(1);
+            assertEquals(2, hosts.increment(1));
         }
     }
 

@@ -13,6 +13,7 @@ import io.paxos.placement.GroupRecord.Phase;
 import io.paxos.placement.HostRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
+import io.paxos.placement.ReplicaHolds;
 import io.paxos.placement.ReplicaRecord;
 import io.paxos.placement.Report;
 import java.util.ArrayList;
@@ -27,11 +28,15 @@ final class HostReports {
     /** Maximum number of reports in one command. */
     private static final int REPORTS_MAX = 512;
 
+    /** Maximum number of reports about holds in one command. Each can have 2 KiB. */
+    private static final int HOLD_REPORTS_MAX = 32;
+
     private final Placement placement;
     private final NodeId self;
     private final RandomGenerator random;
     private final List<Report> reports = new ArrayList<>();
     private boolean holdsAllVotes = true;
+    private int holdReports;
 
     HostReports(Placement placement, NodeId self, RandomGenerator random) {
         this.placement = placement;
@@ -65,6 +70,21 @@ final class HostReports {
             HostRecord host = placement.hosts().get(self);
             holdsAllVotes &=
                     isCurrent && !group.hasLostVote(self) && host != null && local.isCheckedAfter(host.replaceOrder());
+            addHolds(assignment, replica, local.node());
+        }
+    }
+
+    private void addHolds(Report.Assignment assignment, ReplicaRecord replica, @Nullable HostedNode node) {
+        if (node == null || holdReports == HOLD_REPORTS_MAX) {
+            return;
+        }
+        DriverStatus status = node.status();
+        ReplicaHolds holds = ReplicaHolds.of(status.log().holds().keySet());
+        if (!holds.equals(replica.holds())
+                && !status.loading()
+                && status.self().incarnation().equals(replica.incarnation())) {
+            holdReports++;
+            reports.add(new Report.Holds(assignment, replica.incarnation(), holds));
         }
     }
 

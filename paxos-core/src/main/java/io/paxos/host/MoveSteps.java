@@ -65,14 +65,18 @@ final class MoveSteps {
 
     private static @Nullable MembershipEdits promotion(
             GroupRecord group, Membership base, List<NodeId> voters, LeaderView leader) {
-        List<NodeId> surplus =
-                voters.stream().filter(voter -> !group.target().contains(voter)).toList();
         for (NodeId host : group.target()) {
             ReplicaRecord replica = group.replicas().get(host);
             if (base.isLearner(host) && replica != null && replica.isReported() && leader.answers(host)) {
                 MembershipEdits request =
                         MembershipEdits.basedOn(base.version()).promote(host).onlyWith(directoryOf(group, host));
-                return voters.size() < group.target().size() ? request : request.remove(leader.leastNeeded(surplus));
+                if (voters.size() < group.target().size()) {
+                    return request;
+                }
+                List<NodeId> removable = group.removableVoters(host, leader::answers, leader.isReachable());
+                if (!removable.isEmpty()) {
+                    return request.remove(leader.leastNeeded(removable));
+                }
             }
         }
         return null;

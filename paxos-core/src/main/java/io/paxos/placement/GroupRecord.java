@@ -7,11 +7,17 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.range.AllowedRange;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,12 +122,63 @@ public record GroupRecord(
         return true;
     }
 
+    /** Returns the voters that are not part of the target. */
+    private List<NodeId> surplusVoters() {
+        return voters().stream().filter(voter -> !target.contains(voter)).toList();
+    }
+
+    /**
+     * Returns the surplus voters that the promoted host may replace. The last voter with some hold stays, because its
+     * reader would lose entries. A dead host serves no reader, and may leave. Silence alone does not prove that a host
+     * is dead, because a new leader has not received any answers yet.
+     */
+    public List<NodeId> removableVoters(NodeId promoted, Predicate<NodeId> answers, Predicate<NodeId> isReachable) {
+        List<NodeId> answering = Stream.concat(voters().stream(), Stream.of(promoted))
+                .filter(answers)
+                .toList();
+        return surplusVoters().stream()
+                .filter(voter -> !answers.or(isReachable).test(voter)
+                        || holdsOnlyOn(voter, answering).isEmpty())
+                .toList();
+    }
+
+    /** Returns the holds of the host's replica that none of the other given hosts has. */
+    private List<String> holdsOnlyOn(NodeId host, Collection<NodeId> others) {
+        List<String> names = new ArrayList<>(holdsOf(host));
+        others.stream().filter(other -> !other.equals(host)).forEach(other -> names.removeAll(holdsOf(other)));
+        return names;
+    }
+
+    private List<String> holdsOf(NodeId host) {
+        ReplicaRecord replica = replicas.get(host);
+        return replica == null ? List.of() : replica.holds().names();
+    }
+
+    /** Returns the holds for which a move waits while all hosts run. Empty if some surplus voter may leave. */
+    public List<String> blockingHolds() {
+        SortedSet<String> names = new TreeSet<>();
+        for (NodeId voter : surplusVoters()) {
+            List<String> sole = holdsOnlyOn(voter, replicas.keySet());
+            if (sole.isEmpty()) {
+                return List.of();
+            }
+            names.addAll(sole);
+        }
+        return List.copyOf(names);
+    }
+
     GroupRecord withTarget(List<NodeId> hosts, boolean pinned) {
         return new GroupRecord(number, hashSlots, phase, hosts, pinned, log, replicas);
     }
 
     GroupRecord withReplicas(SortedMap<NodeId, ReplicaRecord> next) {
         return new GroupRecord(number, hashSlots, phase, target, isPinned, log, next);
+    }
+
+    GroupRecord withReplica(NodeId host, ReplicaRecord replica) {
+        SortedMap<NodeId, ReplicaRecord> next = new TreeMap<>(replicas);
+        next.put(host, replica);
+        return withReplicas(next);
     }
 
     GroupRecord running(Log next) {

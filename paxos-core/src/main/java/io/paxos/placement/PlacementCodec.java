@@ -25,6 +25,7 @@ public final class PlacementCodec {
     private static final int RESTORED = 5;
     private static final int REPLACED = 6;
     private static final int ADVERTISED = 7;
+    private static final int HOLDS = 8;
 
     private PlacementCodec() {}
 
@@ -56,6 +57,11 @@ public final class PlacementCodec {
             out.u8(RESTORED).assignment(restored.assignment()).founding(restored.founding());
         } else if (report instanceof Report.Replaced replaced) {
             out.u8(REPLACED).node(replaced.host()).u64(replaced.order());
+        } else if (report instanceof Report.Holds held) {
+            out.u8(HOLDS)
+                    .assignment(held.assignment())
+                    .u64(held.incarnation().bits())
+                    .holds(held.holds());
         } else {
             Report.Advertised advertised = (Report.Advertised) report;
             out.u8(ADVERTISED).node(advertised.host()).services(advertised.services());
@@ -86,6 +92,7 @@ public final class PlacementCodec {
             case RESTORED -> new Report.Restored(in.assignment(), in.founding());
             case REPLACED -> new Report.Replaced(in.node(), in.u64());
             case ADVERTISED -> new Report.Advertised(in.node(), in.services());
+            case HOLDS -> new Report.Holds(in.assignment(), new Incarnation(in.u64()), in.holds());
             default -> throw new IllegalArgumentException("unknown kind of report");
         };
     }
@@ -112,7 +119,8 @@ public final class PlacementCodec {
                 log -> out.founding(log.founding()).membership(log.settled()).ballot(log.leader()));
         out.list(group.replicas().entrySet(), replica -> out.node(replica.getKey())
                 .u64(replica.getValue().assignment())
-                .u64(replica.getValue().incarnation().bits()));
+                .u64(replica.getValue().incarnation().bits())
+                .holds(replica.getValue().holds()));
     }
 
     public static Placement decodePlacement(byte[] bytes) {
@@ -142,7 +150,7 @@ public final class PlacementCodec {
                 in.list(in::node),
                 in.flag(),
                 in.optional(() -> new GroupRecord.Log(in.founding(), in.membership(), in.ballot())),
-                in.map(() -> Map.entry(in.node(), new ReplicaRecord(in.u64(), new Incarnation(in.u64())))));
+                in.map(() -> Map.entry(in.node(), new ReplicaRecord(in.u64(), new Incarnation(in.u64()), in.holds()))));
     }
 
     private static <T> T decode(byte[] bytes, Function<PlacementReader, T> body) {

@@ -107,6 +107,10 @@ final class PlacementReader {
         return map(() -> Map.entry(text(), text()));
     }
 
+    ReplicaHolds holds() {
+        return new ReplicaHolds(list(this::text));
+    }
+
     Report.Assignment assignment() {
         return new Report.Assignment(u32(), node(), u64());
     }

@@ -175,6 +175,8 @@ final class PlacementUpdate {
             return onRestored(restored);
         } else if (report instanceof Report.Replaced replaced) {
             return onReplaced(replaced);
+        } else if (report instanceof Report.Holds held) {
+            return onHolds(held);
         }
         Report.Advertised advertised = (Report.Advertised) report;
         return hosts.computeIfPresent(
@@ -191,9 +193,7 @@ final class PlacementUpdate {
     }
 
     private static GroupRecord withDirectory(GroupRecord group, Report.Assignment assignment, Incarnation directory) {
-        SortedMap<NodeId, ReplicaRecord> replicas = new TreeMap<>(group.replicas());
-        replicas.put(assignment.host(), new ReplicaRecord(assignment.revision(), directory));
-        return group.withReplicas(replicas);
+        return group.withReplica(assignment.host(), new ReplicaRecord(assignment.revision(), directory));
     }
 
     /**
@@ -249,6 +249,17 @@ final class PlacementUpdate {
     private static GroupRecord.@Nullable Log logOf(@Nullable GroupRecord group, FoundingId founding) {
         GroupRecord.Log log = group == null ? null : group.log();
         return log != null && log.founding().id().equals(founding) ? log : null;
+    }
+
+    private boolean onHolds(Report.Holds report) {
+        GroupRecord group = groupWith(report.assignment());
+        NodeId host = report.assignment().host();
+        ReplicaRecord known = group == null ? null : group.replicas().get(host);
+        return group != null
+                && known != null
+                && known.incarnation().equals(report.incarnation())
+                && put(group.withReplica(
+                        host, new ReplicaRecord(known.assignment(), known.incarnation(), report.holds())));
     }
 
     private boolean onKept(Report.Assignment assignment) {

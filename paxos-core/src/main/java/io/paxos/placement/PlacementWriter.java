@@ -89,6 +89,10 @@ final class PlacementWriter {
         return list(services.entrySet(), service -> text(service.getKey()).text(service.getValue()));
     }
 
+    PlacementWriter holds(ReplicaHolds holds) {
+        return list(holds.names(), this::text);
+    }
+
     PlacementWriter assignment(Report.Assignment assignment) {
         return u32(assignment.group()).node(assignment.host()).u64(assignment.revision());
     }

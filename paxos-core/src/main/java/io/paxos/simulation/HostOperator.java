@@ -207,6 +207,9 @@ final class HostOperator {
     /** Takes one step towards a healthy cluster. */
     void repair() {
         continueRestores();
+        if (!cluster.hasFaults()) {
+            settleHolds();
+        }
         cluster.hosts().stream()
                 .map(SimulatedHost::placementNode)
                 .filter(node -> !node.isLostPermanently())
@@ -262,6 +265,20 @@ final class HostOperator {
                 || latest().groups().values().stream().anyMatch(group -> group.hasLostVote(victim.id()));
         if (hasLostVote && !latest().isBeingReplaced(victim.id())) {
             plan(planner -> planner.replaceHost(victim.id()));
+        }
+    }
+
+    /**
+     * Ends the readers' changes of holds, so that the placement becomes idle. Releases holds only if the layout names
+     * them, so a move that waits for another reason fails the run.
+     */
+    private void settleHolds() {
+        for (SimulatedGroup<?, ?, ?> group : cluster.checks().groups()) {
+            GroupRecord known = latest().groups().get(group.group());
+            group.logReaders().freezeHolds();
+            if (known != null && !known.blockingHolds().isEmpty()) {
+                group.logReaders().releaseHolds();
+            }
         }
     }
 

@@ -131,6 +131,10 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
         return clients.isDone() && reads.isDone() && clients.hasProgressed() && hasConverged();
     }
 
+    SimulatedLogReaders logReaders() {
+        return logReaders;
+    }
+
     /** Checks the final state of the members, and lets the readers finish. */
     void endRun(LongConsumer runUntil, long waitMillis) {
         List<NodeId> members =

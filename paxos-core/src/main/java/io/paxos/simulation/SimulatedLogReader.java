@@ -26,7 +26,7 @@ final class SimulatedLogReader {
     private final long pauseMicrosMax;
     private final int rewindOneIn;
     /** The number of pages per request for a hold, on average, or 0 for a reader without holds. */
-    private final int holdOneIn;
+    private int holdOneIn;
 
     private SimulatedNode node;
     private Position from = Position.FIRST;
@@ -142,6 +142,15 @@ final class SimulatedLogReader {
             cluster.nodes().forEach(each -> requestHold(each, releases ? Long.MAX_VALUE : next.slot()));
         }
         readAfter(random.nextLong(1, isFinishing() ? FAST_PAUSE_MICROS_MAX : pauseMicrosMax));
+    }
+
+    /** From now on, the reader leaves its hold as it is. */
+    void freezeHold() {
+        holdOneIn = 0;
+    }
+
+    void releaseHold() {
+        cluster.nodes().forEach(each -> requestHold(each, Long.MAX_VALUE));
     }
 
     /** @param slot {@link Long#MAX_VALUE} for a release */

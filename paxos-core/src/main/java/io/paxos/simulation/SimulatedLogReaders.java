@@ -33,6 +33,14 @@ final class SimulatedLogReaders {
         readers.forEach(SimulatedLogReader::stop);
     }
 
+    void freezeHolds() {
+        readers.forEach(SimulatedLogReader::freezeHold);
+    }
+
+    void releaseHolds() {
+        readers.forEach(SimulatedLogReader::releaseHold);
+    }
+
     /** Returns all readers to the first position. */
     void rewind() {
         readers.forEach(SimulatedLogReader::rewind);

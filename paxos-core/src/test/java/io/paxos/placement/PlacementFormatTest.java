@@ -42,7 +42,8 @@ class PlacementFormatTest {
             new Report.Kept(assignment(RUNNING, 1, 2)),
             new Report.Restored(assignment(RUNNING, 1, 2), FOUNDING),
             new Report.Replaced(n(3), 9),
-            new Report.Advertised(n(1), new TreeMap<>(Map.of("client", "a:1", "redis", "a:2"))));
+            new Report.Advertised(n(1), new TreeMap<>(Map.of("client", "a:1", "redis", "a:2"))),
+            new Report.Holds(assignment(RUNNING, 1, 2), new Incarnation(2), new ReplicaHolds(List.of("audit", "cdc"))));
 
     private static final Plan PLAN = new Plan(
             7,

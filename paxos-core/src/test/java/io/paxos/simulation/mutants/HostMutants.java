@@ -63,6 +63,14 @@ final class HostMutants {
                         .caughtBy(
                                 "io.paxos.simulation.HostCrashTest#aHostConfirmsAStopOnlyAfterItsReplicaIsDurablyKept",
                                 "the replica stops before a simulated restore ends"),
+                Mutant.of("move-ignores-holds", "M10", "a move deletes the last replica that holds a reader's entries")
+                        .in(
+                                "placement/GroupRecord",
+                                "holdsOnlyOn(voter, answering).isEmpty()",
+                                "answering.contains(promoted)")
+                        .caughtBy(
+                                "io.paxos.placement.ReplicaHoldsTest#theLastRunningVoterWithAHoldStays",
+                                "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of("frame-of-another-group", "V11", "a frame reaches the replica of another group")
                         .in(ROUTER, "current.indexOf(frame.group())", "0")
                         .caughtBy(ROUTER_TEST + "aFrameReachesOnlyTheReplicaOfItsGroup", "the foundings differ too"),

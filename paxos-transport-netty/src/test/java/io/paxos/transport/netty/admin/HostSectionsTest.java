@@ -45,7 +45,8 @@ class HostSectionsTest {
                 lost,
                 target,
                 Optional.of(voters.get(0)),
-                number == 2);
+                number == 2,
+                List.of());
     }
 
     /** Group 1 has failed on n1, group 2 moves to n1, and n2 has lost its vote in group 3. The last host is down. */

@@ -146,7 +146,19 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
                 .toList();
         MemberReply moving = MemberReply.pending(nameAll(open) + (open.size() == 1 ? " is" : " are") + " moving"
                 + (silent.isEmpty() ? "" : ", but " + silent + " cannot be reached; start them, or run host drain"));
-        return obstacleOf(open).or(() -> Optional.of(moving));
+        return obstacleOf(open)
+                .or(() -> silent.isEmpty() ? waitForHolds(open) : Optional.empty())
+                .or(() -> Optional.of(moving));
+    }
+
+    /** Names the first group whose move waits for readers of the log. It does not wait for an unreachable voter. */
+    private Optional<MemberReply> waitForHolds(List<GroupLayout> groups) {
+        return groups.stream()
+                .filter(group -> !group.blockingHolds().isEmpty())
+                .filter(group -> group.voters().stream().noneMatch(report.unreachable()::contains))
+                .findFirst()
+                .map(group -> MemberReply.pending("group " + group.number() + " waits for the holds "
+                        + group.blockingHolds() + "; let their readers catch up, or release them"));
     }
 
     /** Returns why one of these groups cannot change its voters, or empty. */

@@ -69,7 +69,8 @@ public record LayoutReport(
                 group.lostVotes(),
                 group.target(),
                 leader,
-                group.isPinned());
+                group.isPinned(),
+                group.blockingHolds());
     }
 
     public Optional<HostLayout> host(NodeId node) {

@@ -26,6 +26,11 @@ class LayoutProgressTest {
 
     /** One pinned group, which n1 leads. */
     private static LayoutProgress layout(HostLayout.State ofN4, List<NodeId> voters, List<NodeId> target, int... down) {
+        return layout(ofN4, voters, target, List.of(), down);
+    }
+
+    private static LayoutProgress layout(
+            HostLayout.State ofN4, List<NodeId> voters, List<NodeId> target, List<String> holds, int... down) {
         List<HostLayout> hosts = nodes(1, 2, 3, 4).stream()
                 .map(node ->
                         new HostLayout(node, "", node.equals(N4) ? ofN4 : HostLayout.State.SERVING, true, Map.of()))
@@ -41,7 +46,8 @@ class LayoutProgressTest {
                 List.of(),
                 target,
                 Optional.of(new NodeId(1)),
-                true);
+                true,
+                holds);
         LayoutReport report =
                 new LayoutReport(new NodeId(1), 5, hosts, List.of(group), Set.copyOf(nodes(down)), Map.of(), List.of());
         return new LayoutProgress(report, Set.copyOf(nodes(1, 2, 3, 4)));
@@ -63,6 +69,22 @@ class LayoutProgressTest {
         assertEquals(
                 MemberReply.done("n4 votes in 1 of 1 groups"),
                 layout(serving, nodes(1, 2, 4), nodes(1, 2, 4)).ofServing(N4, ""));
+    }
+
+    @Test
+    void aDrainNamesTheHoldsForWhichItWaits() {
+        HostLayout.State draining = HostLayout.State.DRAINING;
+        List<String> holds = List.of("audit");
+        assertEquals(
+                "PENDING group 7 waits for the holds [audit]; let their readers catch up, or release them",
+                layout(draining, nodes(1, 2, 4), nodes(1, 2, 3), holds)
+                        .ofLeaving(N4)
+                        .text());
+        assertEquals(
+                "PENDING group 7 is moving",
+                layout(draining, nodes(1, 2, 4), nodes(1, 2, 3), holds, 4)
+                        .ofLeaving(N4)
+                        .text());
     }
 
     @Test
