@@ -9,13 +9,8 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.protocol.Backlog;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -47,14 +42,6 @@ final class SnapshotFetch {
         INSTALLING
     }
 
-    /**
-     * @param nonces the nonces of the latest requests for the piece; an answer to any of them is accepted
-     * @param atMillis when the last request was sent
-     */
-    private record PieceRequest(List<Long> nonces, int length, long atMillis) {}
-
-    private static final int NONCES_MAX = 4;
-
     /** Interval of keepalive requests during the installation. The source retains recently requested snapshots. */
     private static final int KEEPALIVE_MILLIS = 1_000;
 
@@ -79,21 +66,11 @@ final class SnapshotFetch {
     private final BiConsumer<NodeId, Message> send;
     private final SplittableRandom random;
     private final Backlog backlog;
-
-    private List<NodeId> members = List.of();
-
-    /** Members that did not answer in time. Each is skipped once, because asking a dead member costs a timeout. */
-    private final Set<NodeId> silentMembers = new TreeSet<>();
-
-    /** The member that last reported a trimmed log. It was alive then, so it is asked after a silent source. */
-    private NodeId reporter = NodeId.NONE;
-
-    /** Each reporter is preferred once in a fetch, because it may be unable to serve. */
-    private final Set<NodeId> askedReporters = new TreeSet<>();
+    private final FetchSources sources = new FetchSources();
+    private final PieceWindow window;
 
     private State state = State.NONE;
     private NodeId source = NodeId.NONE;
-    private NodeId leader = NodeId.NONE;
     private SnapshotId id = SnapshotId.NONE;
 
     /** The snapshot that an earlier process received in part; none once a transfer has begun. */
@@ -120,7 +97,6 @@ final class SnapshotFetch {
     /** Number of members without a suitable snapshot since the last timeout. */
     private int failedAttempts;
 
-    private long lastProgressMillis;
     private long notBeforeMillis;
 
     /** Whether {@link #notBeforeMillis} only waits for the name of the leader. */
@@ -128,19 +104,6 @@ final class SnapshotFetch {
 
     private long startedMillis;
     private long startOffset;
-    private long budgetRefilledAtMillis;
-    private long budgetBytes;
-
-    /** The fraction of a byte that the rate limit allows in addition to {@link #budgetBytes}, in thousandths. */
-    private long budgetFraction;
-
-    /** Outstanding requests by offset. {@link #arrivedPieces} holds the pieces that wait for an earlier one. */
-    private final TreeMap<Long, PieceRequest> requests = new TreeMap<>();
-
-    private final TreeMap<Long, Value> arrivedPieces = new TreeMap<>();
-
-    private long nextRequestOffset;
-    private long nextWriteOffset;
 
     /** The number of bytes whose write has completed. */
     private long stored;
@@ -157,6 +120,21 @@ final class SnapshotFetch {
         this.send = send;
         this.random = new SplittableRandom(seed);
         this.backlog = new Backlog(timeoutMillis);
+        this.window = new PieceWindow(options, new WindowPorts());
+    }
+
+    private final class WindowPorts implements PieceWindow.Ports {
+        @Override
+        public long request(long offset, int length) {
+            long requestNonce = newNonce();
+            send.accept(source, new SnapshotRequest(requestNonce, id, offset, length));
+            return requestNonce;
+        }
+
+        @Override
+        public void store(long offset, Value piece) {
+            ports.store(id, offset, piece);
+        }
     }
 
     /** Lets the source's answers take longer, because they wait on a slow link. */
@@ -184,19 +162,19 @@ final class SnapshotFetch {
 
     /** Sets the members that can serve snapshots. */
     void members(List<NodeId> others) {
-        members = List.copyOf(others);
+        sources.setMembers(others);
     }
 
     /** Spares a new fetch the timeouts for members that have just failed to answer. */
     void skipOnce(List<NodeId> silent) {
         if (state == State.NONE) {
-            silentMembers.addAll(silent);
+            silent.forEach(sources::skipOnce);
         }
     }
 
     /** Sets the leader, which is asked last to spare it the load. */
     void leader(NodeId current) {
-        leader = current;
+        sources.setLeader(current);
         if (awaitsLeader && !current.isNone()) {
             awaitsLeader = false;
             notBeforeMillis = 0;
@@ -212,13 +190,13 @@ final class SnapshotFetch {
         if (trimmedSlot <= applied || state == State.INSTALLING) {
             return;
         }
-        if (applied == 0 && floor == 0 && leader.isNone() && !from.isNone() && members.size() > 1) {
+        if (applied == 0 && floor == 0 && !sources.knowsLeader() && !from.isNone() && sources.count() > 1) {
             // A new member learns of the trimmed log before its first heartbeat, and could pick the leader unknowingly.
             awaitsLeader = true;
             notBeforeMillis = nowMillis + timeoutMillis;
         }
         ownFloor = from.isNone() ? trimmedSlot : ownFloor;
-        if (state == State.ASKING && trimmedSlot < floor && refusals > 2 * members.size()) {
+        if (state == State.ASKING && trimmedSlot < floor && refusals > 2 * sources.count()) {
             // The only member that had applied the floor may have lost its disk. A leader would wait indefinitely.
             floor = ownFloor;
             refusals = 0;
@@ -226,9 +204,9 @@ final class SnapshotFetch {
         floor = Math.max(floor, trimmedSlot);
         partial = partial.slot() > applied ? partial : SnapshotId.NONE;
         if (state == State.NONE && nowMillis >= notBeforeMillis) {
-            askSource(from.isNone() || from.equals(leader) ? nextSource(from) : from, nowMillis);
+            askSource(sources.first(from), nowMillis);
         } else if (state == State.ASKING) {
-            reporter = from;
+            sources.onTrimReported(from);
         }
     }
 
@@ -267,27 +245,12 @@ final class SnapshotFetch {
         stored = 0;
         floor = 0;
         refusals = 0;
-        silentMembers.clear();
-        reporter = NodeId.NONE;
-        askedReporters.clear();
-        requests.clear();
-        arrivedPieces.clear();
+        sources.reset();
+        window.clear();
     }
 
-    /** Returns the next source in cyclic order. The leader is included last, because it may be the only source. */
-    private NodeId nextSource(NodeId after) {
-        List<NodeId> order = new ArrayList<>(members);
-        if (order.remove(leader)) {
-            order.add(leader);
-        }
-        NodeId next = order.isEmpty() ? after : order.get((order.indexOf(after) + 1) % order.size());
-        return silentMembers.remove(next) ? nextSource(next) : next;
-    }
-
-    /** A lagging node may know many members that no longer exist. Asking each of them would cost a timeout. */
-    private NodeId sourceAfterTimeout() {
-        boolean prefersReporter = !reporter.isNone() && !reporter.equals(source) && !reporter.equals(leader);
-        return prefersReporter && askedReporters.add(reporter) ? reporter : nextSource(source);
+    private void askNextSource(long nowMillis) {
+        askSource(sources.after(source), nowMillis);
     }
 
     private void askSource(NodeId target, long nowMillis) {
@@ -299,8 +262,7 @@ final class SnapshotFetch {
         source = target;
         backlog.clear();
         sourceAnswered = false;
-        requests.clear();
-        arrivedPieces.clear();
+        window.clear();
         if (!filesOpen) {
             id = fetchesCopies || partial.slot() >= floor ? partial : SnapshotId.NONE;
         }
@@ -332,29 +294,15 @@ final class SnapshotFetch {
             onSourceSnapshot(piece, nowMillis);
         } else if (state == State.FETCHING && piece.id().isNone()) {
             // This answer has no offset, so only its nonce identifies the request.
-            if (requests.values().stream().anyMatch(request -> request.nonces().contains(piece.nonce()))) {
-                askSource(nextSource(source), nowMillis);
+            if (window.hasNonce(piece.nonce())) {
+                askNextSource(nowMillis);
             }
-        } else if (state == State.FETCHING) {
-            PieceRequest request = requests.get(piece.offset());
-            if (request == null || !request.nonces().contains(piece.nonce())) {
-                return;
-            }
+        } else if (state == State.FETCHING && window.awaits(piece)) {
             if (!piece.id().equals(id) || piece.piece().length() == 0) {
-                askSource(nextSource(source), nowMillis); // the source cannot serve this snapshot
-                return;
+                askNextSource(nowMillis); // the source cannot serve this snapshot
+            } else {
+                window.accept(piece, nowMillis);
             }
-            requests.remove(piece.offset());
-            lastProgressMillis = nowMillis;
-            if (request.nonces().indexOf(piece.nonce()) == request.nonces().size() - 1) {
-                askForLost(request.atMillis(), nowMillis);
-            }
-            arrivedPieces.put(piece.offset(), piece.piece());
-            int missingBytes = request.length() - piece.piece().length();
-            if (missingBytes > 0) {
-                requestPiece(piece.offset() + piece.piece().length(), missingBytes, nowMillis);
-            }
-            storeArrivedPieces();
         }
     }
 
@@ -366,12 +314,11 @@ final class SnapshotFetch {
         if (filesOpen && piece.id().equals(id)) {
             state = State.FETCHING; // this member has the same snapshot, so resume
             sourcesTried = 0;
-            lastProgressMillis = nowMillis;
-            nextRequestOffset = nextWriteOffset;
+            window.resume(nowMillis);
             requestMore(nowMillis);
         } else if (!id.isNone() && !piece.id().equals(id)) {
-            if (sourcesTried < members.size()) {
-                askSource(nextSource(source), nowMillis); // another member may have the partly stored snapshot
+            if (sourcesTried < sources.count()) {
+                askNextSource(nowMillis); // another member may have the partly stored snapshot
                 return;
             }
             partial = SnapshotId.NONE; // no member has it, so fetch the newest instead
@@ -388,8 +335,8 @@ final class SnapshotFetch {
             ports.receive(id);
         } else {
             refusals++;
-            if (++failedAttempts < members.size()) {
-                askSource(nextSource(source), nowMillis); // try each member once, then wait for the timeout
+            if (++failedAttempts < sources.count()) {
+                askNextSource(nowMillis); // try each member once, then wait for the timeout
             }
         }
     }
@@ -402,59 +349,8 @@ final class SnapshotFetch {
         return fetchesCopies && !id.isNone() ? id.slot() : floor;
     }
 
-    private void requestPiece(long offset, int length, long nowMillis) {
-        PieceRequest previous = requests.get(offset);
-        List<Long> nonces = new ArrayList<>(previous == null ? List.of() : previous.nonces());
-        if (nonces.size() == NONCES_MAX) {
-            nonces.remove(0);
-        }
-        long nonce = newNonce();
-        nonces.add(nonce);
-        requests.put(offset, new PieceRequest(nonces, length, nowMillis));
-        send.accept(source, new SnapshotRequest(nonce, id, offset, length));
-    }
-
     private void requestMore(long nowMillis) {
-        refillBudget(nowMillis);
-        if (requests.isEmpty()) {
-            lastProgressMillis = nowMillis; // no request is outstanding, so the source is not overdue
-        }
-        while (state == State.FETCHING
-                && nextRequestOffset < id.bytes()
-                && requests.size() + arrivedPieces.size() + piecesBeingStored() < options.piecesMax()
-                && budgetBytes > 0) {
-            int length = (int) Math.min(options.pieceBytes(), id.bytes() - nextRequestOffset);
-            requestPiece(nextRequestOffset, length, nowMillis);
-            nextRequestOffset += length;
-            budgetBytes -= length;
-        }
-    }
-
-    private long piecesBeingStored() {
-        return (nextWriteOffset - stored + options.pieceBytes() - 1) / options.pieceBytes();
-    }
-
-    private void refillBudget(long nowMillis) {
-        if (options.bytesPerSecond() == 0) {
-            budgetBytes = Long.MAX_VALUE;
-            return;
-        }
-        long elapsedMillis = Math.min(1_000, nowMillis - budgetRefilledAtMillis);
-        budgetRefilledAtMillis = nowMillis;
-        long burstBytesMax = Math.max(options.pieceBytes(), options.bytesPerSecond() / 10);
-        long earnedThousandths = budgetFraction + elapsedMillis * options.bytesPerSecond();
-        budgetFraction = earnedThousandths % 1_000;
-        budgetBytes = Math.min(burstBytesMax, budgetBytes + earnedThousandths / 1_000);
-    }
-
-    private void storeArrivedPieces() {
-        for (Map.Entry<Long, Value> first = arrivedPieces.firstEntry();
-                first != null && first.getKey() == nextWriteOffset;
-                first = arrivedPieces.firstEntry()) {
-            arrivedPieces.remove(first.getKey());
-            ports.store(id, nextWriteOffset, first.getValue());
-            nextWriteOffset += first.getValue().length();
-        }
+        window.requestMore(stored, state == State.FETCHING ? id.bytes() : 0, nowMillis);
     }
 
     /** Records that all bytes before the offset are stored. */
@@ -465,15 +361,13 @@ final class SnapshotFetch {
         stored = offset;
         if (state == State.OPENING) {
             startOffset = offset;
-            nextWriteOffset = offset;
-            nextRequestOffset = offset;
+            window.begin(offset, nowMillis);
             state = State.FETCHING;
-            lastProgressMillis = nowMillis;
         }
         if (state == State.FETCHING || state == State.ASKING) {
             if (stored == id.bytes()) {
                 state = State.INSTALLING;
-                requests.clear();
+                window.clear();
                 ports.install(id);
             } else {
                 requestMore(nowMillis);
@@ -510,11 +404,11 @@ final class SnapshotFetch {
                 && nowMillis - sourceAskedAtMillis >= timeoutMillis
                 && !backlog.excuses(sourceAskedAtMillis, nowMillis)) {
             if (!sourceAnswered) {
-                silentMembers.add(source);
+                sources.skipOnce(source);
             }
-            askSource(sourceAfterTimeout(), nowMillis);
+            askSource(sources.afterTimeoutOf(source), nowMillis);
         } else if (state == State.NONE && floor > 0 && nowMillis >= notBeforeMillis) {
-            askSource(nextSource(source), nowMillis);
+            askNextSource(nowMillis);
         } else if (state == State.FETCHING) {
             repeatOverdueRequests(nowMillis);
             requestMore(nowMillis);
@@ -534,37 +428,13 @@ final class SnapshotFetch {
     }
 
     private void repeatOverdueRequests(long nowMillis) {
-        Map.Entry<Long, PieceRequest> first = requests.firstEntry();
-        if (first == null || backlog.excuses(lastProgressMillis, nowMillis)) {
+        if (!window.hasRequests() || backlog.excuses(window.lastProgressMillis(), nowMillis)) {
             return;
         }
-        if (nowMillis - lastProgressMillis >= 4 * timeoutMillis) {
-            askSource(nextSource(source), nowMillis); // another member may have the same snapshot
-            return;
-        }
-        // Repeat an overdue request if a later piece has arrived, because its answer was then lost. If no pieces arrive
-        // at all, repeat only the first request. Its answer makes askForLost repeat the others.
-        boolean stalled = nowMillis - lastProgressMillis >= timeoutMillis;
-        long highestArrivedOffset = arrivedPieces.isEmpty() ? 0 : arrivedPieces.lastKey();
-        for (Map.Entry<Long, PieceRequest> each : List.copyOf(requests.entrySet())) {
-            boolean overdue = nowMillis - each.getValue().atMillis() >= timeoutMillis;
-            if (overdue
-                    && (each.getKey() < highestArrivedOffset
-                            || (stalled && each.getKey().equals(first.getKey())))) {
-                requestPiece(each.getKey(), each.getValue().length(), nowMillis);
-            }
-        }
-    }
-
-    /**
-     * Repeats the unanswered requests that were sent before the one just answered. Answers arrive in order, so the
-     * earlier requests or their answers were lost.
-     */
-    private void askForLost(long beforeMillis, long nowMillis) {
-        for (Map.Entry<Long, PieceRequest> each : List.copyOf(requests.entrySet())) {
-            if (each.getValue().atMillis() < beforeMillis) {
-                requestPiece(each.getKey(), each.getValue().length(), nowMillis);
-            }
+        if (nowMillis - window.lastProgressMillis() >= 4 * timeoutMillis) {
+            askNextSource(nowMillis); // another member may have the same snapshot
+        } else {
+            window.repeatOverdue(timeoutMillis, nowMillis);
         }
     }
 
@@ -587,11 +457,7 @@ final class SnapshotFetch {
 
     /** Returns the size of the pieces that have arrived but are not yet stored. */
     long bufferedBytes() {
-        long bytes = filesOpen && state != State.OPENING ? nextWriteOffset - stored : 0;
-        for (Value piece : arrivedPieces.values()) {
-            bytes += piece.length();
-        }
-        return bytes;
+        return window.waitingBytes() + (filesOpen && state != State.OPENING ? window.bytesBeingStored(stored) : 0);
     }
 
     long bytesPerSecond(long nowMillis) {
