@@ -12,10 +12,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a node with a store orders a copy. Member 2 runs an older release, which reads no orders. */
 class StoreOrdersTest {
@@ -35,8 +32,7 @@ class StoreOrdersTest {
         nonces.add(message instanceof SnapshotOrder order ? order.nonce() : ((SnapshotRequest) message).nonce());
     }
 
-    @BeforeEach
-    void useStore() {
+    StoreOrdersTest() {
         fetch.members(List.of(N1, N2));
         fetch.orderFrom(N1::equals);
     }
@@ -120,9 +116,17 @@ class StoreOrdersTest {
         assertEquals(List.of("n1 order 40"), sent);
     }
 
-    @ParameterizedTest
-    @CsvSource({"10, n1 order 25", "30, n1 order 30"})
-    void floorThatNoMemberReachesAnyMoreFallsToTheReportedOneButNotBelowTheOwn(long ownFloor, String lastOrder) {
+    @Test
+    void floorThatNoMemberReachesAnyMoreFallsToTheReportedOne() {
+        assertOrdersAfterRefusals(10, "n1 order 25");
+    }
+
+    @Test
+    void floorNeverFallsBelowTheOwn() {
+        assertOrdersAfterRefusals(30, "n1 order 30");
+    }
+
+    private void assertOrdersAfterRefusals(long ownFloor, String lastOrder) {
         fetch.members(List.of(N1));
         fetch.onSnapshotNeeded(NodeId.NONE, ownFloor, 3, 0);
         fetch.onSnapshotNeeded(N1, 40, 3, 0);

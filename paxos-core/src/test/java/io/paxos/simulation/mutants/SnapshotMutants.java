@@ -146,6 +146,11 @@ final class SnapshotMutants {
                         .caughtBy(
                                 "io.paxos.driver.SnapshotFetchTest#partialSnapshotIsResumedAfterARestart",
                                 "the transfer only takes longer"),
+                Mutant.of("fetch-keeps-a-lost-floor", "R7", "a fetch waits for a slot whose only holder lost its disk")
+                        .in(FETCH, "floor = ownFloor;", "")
+                        .caughtBy(
+                                "io.paxos.driver.StoreOrdersTest#floorThatNoMemberReachesAnyMoreFallsToTheReportedOne",
+                                "about one seed in 5,000 loses that disk in time"),
                 Mutant.of("membership-not-in-the-snapshot", "R8", "a snapshot contains the wrong membership")
                         .in(
                                 "apply/SnapshotFiles",

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.build.GoldenFile;
+import io.paxos.model.Ballot;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.model.Value;
+import io.paxos.snapshot.LogGap;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class OldLogFilterTest {
+    private static final Ballot BALLOT = new Ballot(1, new MemberId(new NodeId(1), new Incarnation(1)));
+    private static final Value BATCH = Value.of(new byte[64]);
+
+    /** Filters a log of the slots 10 to 16, in which slot 12 ends a gap. */
+    private static List<Long> slotsPassedOn(long stateSlot, long lastDependentSlot) {
+        List<Long> slots = new ArrayList<>();
+        OldLogFilter filter = new OldLogFilter(stateSlot, proposal -> slots.add(proposal.slot()));
+        for (long slot = 10; slot <= 16; slot++) {
+            filter.accept(new Proposal(slot, BALLOT, slot == 12 ? new LogGap(lastDependentSlot).encode() : BATCH));
+        }
+        return slots;
+    }
+
+    @Test
+    void aStateBeforeTheGapSkipsTheSlotsThatDependOnIt() {
+        assertEquals(List.of(11L, 15L, 16L), slotsPassedOn(10, 14));
+        assertEquals(List.of(15L, 16L), slotsPassedOn(11, 14));
+    }
+
+    @Test
+    void aStateThatIncludesTheGapContinuesAfterIt() {
+        assertEquals(List.of(13L, 14L, 15L, 16L), slotsPassedOn(12, 14));
+        assertEquals(List.of(14L, 15L, 16L), slotsPassedOn(13, 14));
+    }
+
+    @Test
+    void theGapKeepsItsEncoding() throws IOException {
+        byte[] sample = GoldenFile.read("store", "log-gap-v1.hex");
+        assertArrayEquals(sample, new LogGap(300).encode().bytes());
+        assertEquals(new LogGap(300), LogGap.decode(Value.of(sample)));
+    }
+}
