@@ -6,6 +6,7 @@ import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -92,7 +93,7 @@ final class PieceWindow {
 
     /** Accepts a piece that the window {@link #awaits}. */
     void accept(SnapshotPiece piece, long nowMillis) {
-        Request request = requests.remove(piece.offset());
+        Request request = Objects.requireNonNull(requests.remove(piece.offset()));
         lastProgressMillis = nowMillis;
         if (request.nonces().indexOf(piece.nonce()) == request.nonces().size() - 1) {
             repeatLost(request.atMillis(), nowMillis);
