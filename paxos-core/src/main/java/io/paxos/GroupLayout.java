@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param target the hosts that should vote. The first one should lead
  * @param leader the last reported leader, if it still votes
  * @param isPinned whether an operator chose the target
- * @param blockingHolds the {@linkplain LogReader#hold holds} that exist only on voters that should leave. The move
+ * @param blockingHolds the {@linkplain LogReader#hold holds} that only voters that should leave can serve. The move
  *     waits until a remaining replica has them, they are released, or those hosts stop
  */
 public record GroupLayout(

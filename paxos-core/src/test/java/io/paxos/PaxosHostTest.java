@@ -92,6 +92,8 @@ class PaxosHostTest {
             long revision = first.layout().revision();
             reader.hold("audit", reader.end().join()).join();
             eventually("the placement has changed", () -> first.layout().revision() > revision);
+            LogReader other = hosts.host(2).group(1).orElseThrow().node().reader();
+            other.hold("cdc", other.end().join()).join();
 
             first.moveGroup(1, TestHosts.nodes(1, 2, 4), TIMEOUT).join();
             eventually("n4 has caught up", () -> hosts.host(4)
@@ -106,6 +108,7 @@ class PaxosHostTest {
             reader.release("audit").join();
             hosts.awaitSettled(1);
             assertEquals(2, hosts.increment(1));
+            assertTrue(first.layout().revision() < revision + 20, "an unchanged hold is reported once");
         }
     }
 

@@ -38,6 +38,7 @@ public final class HostAgent {
     private final NodeId self;
     private final ReplicaWork work;
     private final LeaderSpreading spreading;
+    private final HostAbsences absences;
     private final SortedMap<Integer, LocalReplica> replicas = new TreeMap<>();
     private final Map<Integer, OpenChange> changes = new TreeMap<>();
 
@@ -71,6 +72,7 @@ public final class HostAgent {
         this.self = identity.node();
         this.work = new ReplicaWork(new ReplicaDirectories(storage, identity.cluster(), self), ports);
         this.spreading = new LeaderSpreading(settings);
+        this.absences = new HostAbsences(settings.electionTimeoutMillis());
         work.directories().open().forEach((group, found) -> replicas.put(group, newReplica(group, found)));
     }
 
@@ -100,6 +102,7 @@ public final class HostAgent {
         advanceReplicas(placement, placementNode.ready(), nowMillis);
         changes.values().removeIf(change -> change.outcome.isDone());
         spreading.observe(placement, ports::isReachable, nowMillis);
+        absences.observe(placement.hosts().keySet(), host -> host.equals(self) || ports.isReachable(host), nowMillis);
         HostReports reports = new HostReports(placement, self, random);
         for (LocalReplica replica : replicas.values()) {
             reports.addReplica(replica);
@@ -167,7 +170,7 @@ public final class HostAgent {
             return;
         }
         boolean isQuiet = group.isAtTarget() && group.target().stream().noneMatch(placement::isBeingReplaced);
-        MembershipEdits change = isQuiet ? null : MoveSteps.next(placement, group, leader);
+        MembershipEdits change = isQuiet ? null : MoveSteps.next(placement, group, leader, absences);
         if (change != null) {
             request(group.number(), node, change);
             return;

@@ -28,7 +28,7 @@ final class HostReports {
     /** Maximum number of reports in one command. */
     private static final int REPORTS_MAX = 512;
 
-    /** Maximum number of reports about holds in one command. Each can have 2 KiB. */
+    /** Maximum number of reports about holds in one command. Each can exceed 1 KiB. */
     private static final int HOLD_REPORTS_MAX = 32;
 
     private final Placement placement;
@@ -70,17 +70,19 @@ final class HostReports {
             HostRecord host = placement.hosts().get(self);
             holdsAllVotes &=
                     isCurrent && !group.hasLostVote(self) && host != null && local.isCheckedAfter(host.replaceOrder());
-            addHolds(assignment, replica, local.node());
+            addHolds(group, assignment, replica, local.node());
         }
     }
 
-    private void addHolds(Report.Assignment assignment, ReplicaRecord replica, @Nullable HostedNode node) {
+    private void addHolds(
+            GroupRecord group, Report.Assignment assignment, ReplicaRecord replica, @Nullable HostedNode node) {
         if (node == null || holdReports == HOLD_REPORTS_MAX) {
             return;
         }
         DriverStatus status = node.status();
-        ReplicaHolds holds = ReplicaHolds.of(status.log().holds().keySet());
-        if (!holds.equals(replica.holds())
+        ReplicaHolds holds =
+                ReplicaHolds.of(status.log().firstSlot(), status.log().holds());
+        if (group.needsReport(self, holds)
                 && !status.loading()
                 && status.self().incarnation().equals(replica.incarnation())) {
             holdReports++;

@@ -26,7 +26,8 @@ final class MoveSteps {
      * has risen, and the rise ends the change. With its own version, a leader with an old target could promote D while
      * D deletes its replica.
      */
-    static @Nullable MembershipEdits next(Placement placement, GroupRecord group, LeaderView leader) {
+    static @Nullable MembershipEdits next(
+            Placement placement, GroupRecord group, LeaderView leader, HostAbsences absences) {
         Membership base = Objects.requireNonNull(group.log()).settled();
         if (base.version() != leader.history().current().version()) {
             return null;
@@ -46,7 +47,7 @@ final class MoveSteps {
         if (!request.edits().isEmpty()) {
             return request;
         }
-        MembershipEdits promotion = promotion(group, base, voters, leader);
+        MembershipEdits promotion = promotion(group, base, voters, leader, absences);
         MembershipEdits replacement = replacement(placement, group, base, leader);
         return replacement != null ? replacement : promotion;
     }
@@ -64,7 +65,7 @@ final class MoveSteps {
     }
 
     private static @Nullable MembershipEdits promotion(
-            GroupRecord group, Membership base, List<NodeId> voters, LeaderView leader) {
+            GroupRecord group, Membership base, List<NodeId> voters, LeaderView leader, HostAbsences absences) {
         for (NodeId host : group.target()) {
             ReplicaRecord replica = group.replicas().get(host);
             if (base.isLearner(host) && replica != null && replica.isReported() && leader.answers(host)) {
@@ -73,7 +74,7 @@ final class MoveSteps {
                 if (voters.size() < group.target().size()) {
                     return request;
                 }
-                List<NodeId> removable = group.removableVoters(host, leader::answers, leader.isReachable());
+                List<NodeId> removable = group.removableVoters(host, leader::answers, absences::isDead);
                 if (!removable.isEmpty()) {
                     return request.remove(leader.leastNeeded(removable));
                 }

@@ -13,7 +13,7 @@ import java.io.IOException;
 
 /** The state machine of group 0. Any thread may read the {@link #placement}. */
 public final class PlacementMachine implements Application {
-    /** The largest placement has a few megabytes. */
+    /** The largest placement has a few megabytes, or about 50 MB if each replica reports all the holds it can. */
     private static final int SNAPSHOT_BYTES_MAX = 64 << 20;
 
     private final Runnable onChange;

@@ -8,7 +8,6 @@ import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.range.AllowedRange;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -128,43 +127,61 @@ public record GroupRecord(
     }
 
     /**
-     * Returns the surplus voters that the promoted host may replace. The last voter with some hold stays, because its
-     * reader would lose entries. A dead host serves no reader, and may leave. Silence alone does not prove that a host
-     * is dead, because a new leader has not received any answers yet.
+     * Returns the surplus voters that the promoted host may replace. The last voter that can serve some hold stays,
+     * because its reader would lose entries. A dead host serves no reader, and may leave.
      */
-    public List<NodeId> removableVoters(NodeId promoted, Predicate<NodeId> answers, Predicate<NodeId> isReachable) {
-        List<NodeId> answering = Stream.concat(voters().stream(), Stream.of(promoted))
-                .filter(answers)
-                .toList();
+    public List<NodeId> removableVoters(NodeId promoted, Predicate<NodeId> answers, Predicate<NodeId> isDead) {
         return surplusVoters().stream()
-                .filter(voter -> !answers.or(isReachable).test(voter)
-                        || holdsOnlyOn(voter, answering).isEmpty())
+                .filter(voter -> isDead.test(voter)
+                        || holdsOnlyOn(voter, promoted, answers).isEmpty())
                 .toList();
     }
 
-    /** Returns the holds of the host's replica that none of the other given hosts has. */
-    private List<String> holdsOnlyOn(NodeId host, Collection<NodeId> others) {
-        List<String> names = new ArrayList<>(holdsOf(host));
-        others.stream().filter(other -> !other.equals(host)).forEach(other -> names.removeAll(holdsOf(other)));
+    /** Returns the voter's holds that neither another answering voter nor the promoted host covers. */
+    private List<String> holdsOnlyOn(NodeId voter, NodeId promoted, Predicate<NodeId> answers) {
+        ReplicaHolds holds = holdsOf(voter);
+        List<String> names = new ArrayList<>(holds.slots().keySet());
+        Stream.concat(voters().stream(), Stream.of(promoted))
+                .filter(other -> !other.equals(voter) && answers.test(other))
+                .forEach(other -> names.retainAll(holds.notCoveredBy(holdsOf(other))));
         return names;
     }
 
-    private List<String> holdsOf(NodeId host) {
+    private ReplicaHolds holdsOf(NodeId host) {
         ReplicaRecord replica = replicas.get(host);
-        return replica == null ? List.of() : replica.holds().names();
+        return replica == null ? ReplicaHolds.NONE : replica.holds();
     }
 
-    /** Returns the holds for which a move waits while all hosts run. Empty if some surplus voter may leave. */
+    /** Returns the holds for which a move waits while all hosts answer. Empty if some surplus voter may leave. */
     public List<String> blockingHolds() {
         SortedSet<String> names = new TreeSet<>();
         for (NodeId voter : surplusVoters()) {
-            List<String> sole = holdsOnlyOn(voter, replicas.keySet());
-            if (sole.isEmpty()) {
-                return List.of();
+            for (NodeId promoted : target) {
+                List<String> sole = holdsOnlyOn(voter, promoted, host -> true);
+                if (sole.isEmpty()) {
+                    return List.of();
+                }
+                names.addAll(sole);
             }
-            names.addAll(sole);
         }
         return List.copyOf(names);
+    }
+
+    /**
+     * Returns whether the host must report its current holds. Slots advance constantly, so they count only if they
+     * change which replica covers which.
+     */
+    public boolean needsReport(NodeId host, ReplicaHolds current) {
+        ReplicaHolds known = holdsOf(host);
+        if (current.equals(known)) {
+            return false;
+        }
+        return !current.slots().keySet().equals(known.slots().keySet())
+                || replicas.keySet().stream()
+                        .filter(other -> !other.equals(host))
+                        .map(this::holdsOf)
+                        .anyMatch(other -> !current.notCoveredBy(other).equals(known.notCoveredBy(other))
+                                || !other.notCoveredBy(current).equals(other.notCoveredBy(known)));
     }
 
     GroupRecord withTarget(List<NodeId> hosts, boolean pinned) {

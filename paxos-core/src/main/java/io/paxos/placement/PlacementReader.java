@@ -108,7 +108,7 @@ final class PlacementReader {
     }
 
     ReplicaHolds holds() {
-        return new ReplicaHolds(list(this::text));
+        return new ReplicaHolds(u64(), map(() -> Map.entry(text(), u64())));
     }
 
     Report.Assignment assignment() {

@@ -193,7 +193,10 @@ final class PlacementUpdate {
     }
 
     private static GroupRecord withDirectory(GroupRecord group, Report.Assignment assignment, Incarnation directory) {
-        return group.withReplica(assignment.host(), new ReplicaRecord(assignment.revision(), directory));
+        ReplicaRecord known = Objects.requireNonNull(group.replicas().get(assignment.host()));
+        return known.incarnation().equals(directory)
+                ? group
+                : group.withReplica(assignment.host(), new ReplicaRecord(assignment.revision(), directory));
     }
 
     /**

@@ -90,7 +90,8 @@ final class PlacementWriter {
     }
 
     PlacementWriter holds(ReplicaHolds holds) {
-        return list(holds.names(), this::text);
+        return u64(holds.firstSlot())
+                .list(holds.slots().entrySet(), hold -> text(hold.getKey()).u64(hold.getValue()));
     }
 
     PlacementWriter assignment(Report.Assignment assignment) {

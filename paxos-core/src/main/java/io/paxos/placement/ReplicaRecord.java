@@ -8,7 +8,7 @@ import io.paxos.model.Incarnation;
  *
  * @param assignment the revision in which the host was given the replica. It is part of the directory's name
  * @param incarnation the directory that the host has last reported; {@link Incarnation#NONE} before the first report
- * @param holds the holds that the host has last reported for that directory
+ * @param holds the holds that the host has last reported for that directory. Their slots may be old
  */
 public record ReplicaRecord(long assignment, Incarnation incarnation, ReplicaHolds holds) {
     /** A replica without holds. */

@@ -43,7 +43,10 @@ class PlacementFormatTest {
             new Report.Restored(assignment(RUNNING, 1, 2), FOUNDING),
             new Report.Replaced(n(3), 9),
             new Report.Advertised(n(1), new TreeMap<>(Map.of("client", "a:1", "redis", "a:2"))),
-            new Report.Holds(assignment(RUNNING, 1, 2), new Incarnation(2), new ReplicaHolds(List.of("audit", "cdc"))));
+            new Report.Holds(
+                    assignment(RUNNING, 1, 2),
+                    new Incarnation(2),
+                    new ReplicaHolds(5, new TreeMap<>(Map.of("audit", 7L, "cdc", 9L)))));
 
     private static final Plan PLAN = new Plan(
             7,

@@ -11,13 +11,18 @@ import static io.paxos.placement.Placements.plan;
 import static io.paxos.placement.Placements.planned;
 import static io.paxos.placement.Placements.reports;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.HoldName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -31,13 +36,22 @@ class ReplicaHoldsTest {
         return accepted(moving, reports(formatted(moving, 1, 4, 4), formatted(moving, 1, 5, 5)));
     }
 
-    private PlacementCommand holds(int host, long incarnation, String... names) {
-        return reports(new Report.Holds(
-                assignment(placement, 1, host), new Incarnation(incarnation), new ReplicaHolds(List.of(names))));
+    private static ReplicaHolds holds(long firstSlot, long slot, String... names) {
+        SortedMap<HoldName, Long> slots = new TreeMap<>();
+        Arrays.stream(names).forEach(name -> slots.put(new HoldName(name), slot));
+        return ReplicaHolds.of(firstSlot, slots);
+    }
+
+    private PlacementCommand report(int host, long incarnation, ReplicaHolds holds) {
+        return reports(new Report.Holds(assignment(placement, 1, host), new Incarnation(incarnation), holds));
+    }
+
+    private void hold(int host, ReplicaHolds holds) {
+        placement = accepted(placement, report(host, host, holds));
     }
 
     private void hold(int host, String... names) {
-        placement = accepted(placement, holds(host, host, names));
+        hold(host, holds(1, 7, names));
     }
 
     private GroupRecord group() {
@@ -45,7 +59,7 @@ class ReplicaHoldsTest {
     }
 
     private List<NodeId> removableFor(int promoted) {
-        return group().removableVoters(n(promoted), node -> true, node -> true);
+        return group().removableVoters(n(promoted), node -> true, node -> false);
     }
 
     @Test
@@ -69,12 +83,47 @@ class ReplicaHoldsTest {
     }
 
     @Test
+    void holdsThatAreSplitOverTwoLearnersAreNamed() {
+        hold(2, "audit", "cdc");
+        hold(3, "outbox");
+        hold(4, "audit");
+        hold(5, "cdc");
+        assertEquals(List.of("audit", "cdc", "outbox"), group().blockingHolds());
+        hold(5, "audit", "cdc");
+        assertEquals(List.of(), group().blockingHolds());
+    }
+
+    @Test
+    void aHoldFromTheStartOfALaterLogCoversNoReader() {
+        hold(2, holds(1, 7, "audit"));
+        hold(4, holds(342, 342, "audit"));
+        assertEquals(nodes(3), removableFor(4));
+        hold(4, holds(342, 343, "audit"));
+        assertEquals(nodes(2, 3), removableFor(4));
+        hold(4, holds(342, 342, "audit"));
+        hold(2, holds(1, 342, "audit"));
+        assertEquals(nodes(2, 3), removableFor(4));
+        hold(2, holds(342, 7, "audit"));
+        assertEquals(nodes(2, 3), removableFor(4), "n2 has lost the same entries");
+    }
+
+    @Test
+    void anAdvancingReaderIsReportedOnlyIfItChangesTheCover() {
+        assertFalse(group().needsReport(n(2), ReplicaHolds.NONE));
+        assertTrue(group().needsReport(n(2), holds(1, 7, "audit")));
+        hold(2, holds(1, 7, "audit"));
+        hold(4, holds(342, 342, "audit"));
+        assertFalse(group().needsReport(n(2), holds(100, 341, "audit")));
+        assertTrue(group().needsReport(n(2), holds(100, 342, "audit")));
+        assertTrue(group().needsReport(n(4), holds(342, 343, "audit")));
+        assertTrue(group().needsReport(n(2), ReplicaHolds.NONE));
+    }
+
+    @Test
     void onlyADeadHostLeavesWithItsHold() {
         hold(2, "audit");
-        assertEquals(nodes(3), group().removableVoters(n(4), node -> !node.equals(n(2)), node -> true));
-        assertEquals(nodes(3), group().removableVoters(n(4), node -> true, node -> !node.equals(n(2))));
-        List<NodeId> running = nodes(1, 3, 4);
-        assertEquals(nodes(2, 3), group().removableVoters(n(4), running::contains, running::contains));
+        assertEquals(nodes(3), group().removableVoters(n(4), node -> !node.equals(n(2)), node -> false));
+        assertEquals(nodes(2, 3), group().removableVoters(n(4), node -> !node.equals(n(2)), n(2)::equals));
     }
 
     @Test
@@ -82,29 +131,31 @@ class ReplicaHoldsTest {
         hold(1, "audit");
         hold(2, "audit");
         assertEquals(nodes(2, 3), removableFor(4));
-        assertEquals(nodes(3), group().removableVoters(n(4), node -> !node.equals(n(1)), node -> true));
+        assertEquals(nodes(3), group().removableVoters(n(4), node -> !node.equals(n(1)), node -> false));
     }
 
     @Test
-    void aNewDirectoryHasNoHoldsOfTheOldOne() {
+    void onlyANewDirectoryClearsTheHolds() {
         hold(2, "audit");
+        placement = accepted(placement, reports(formatted(placement, 1, 2, 2)));
+        assertEquals(holds(1, 7, "audit"), placement.replicaOf(1, n(2)).holds());
         placement = accepted(placement, reports(formatted(placement, 1, 2, 22)));
         assertEquals(ReplicaHolds.NONE, placement.replicaOf(1, n(2)).holds());
-        assertEquals(placement.revision(), placement.after(holds(2, 2, "audit")).revision());
+        assertEquals(
+                placement.revision(),
+                placement.after(report(2, 2, holds(1, 7, "audit"))).revision());
     }
 
     @Test
     void oneEntryStandsForAllHoldsBeyondTheLimit() {
-        assertEquals(ReplicaHolds.NAMES_MAX + 1, numbered(0, 1_024).names().size());
-        assertEquals(numbered(0, 40), numbered(0, 40));
-        assertNotEquals(
-                numbered(0, 40).names().get(ReplicaHolds.NAMES_MAX),
-                numbered(1, 41).names().get(ReplicaHolds.NAMES_MAX));
-        assertThrows(IllegalArgumentException.class, () -> new ReplicaHolds(List.of("a\nb")));
+        assertEquals(ReplicaHolds.NAMES_MAX + 1, numbered(0, 1_024).slots().size());
+        assertEquals(List.of(), numbered(0, 40).notCoveredBy(numbered(0, 40)));
+        assertEquals(1, numbered(0, 40).notCoveredBy(numbered(0, 39)).size());
+        assertThrows(IllegalArgumentException.class, () -> new ReplicaHolds(1, new TreeMap<>(Map.of("a\nb", 1L))));
     }
 
     private static ReplicaHolds numbered(int from, int to) {
-        return ReplicaHolds.of(
-                IntStream.range(from, to).mapToObj(i -> new HoldName("h" + i)).toList());
+        return holds(
+                1, 7, IntStream.range(from, to).mapToObj(i -> "h" + (1_000 + i)).toArray(String[]::new));
     }
 }

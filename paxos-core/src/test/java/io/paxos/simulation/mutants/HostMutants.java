@@ -64,12 +64,14 @@ final class HostMutants {
                                 "io.paxos.simulation.HostCrashTest#aHostConfirmsAStopOnlyAfterItsReplicaIsDurablyKept",
                                 "the replica stops before a simulated restore ends"),
                 Mutant.of("move-ignores-holds", "M10", "a move deletes the last replica that holds a reader's entries")
-                        .in(
-                                "placement/GroupRecord",
-                                "holdsOnlyOn(voter, answering).isEmpty()",
-                                "answering.contains(promoted)")
+                        .in("placement/GroupRecord", "isDead.test(voter)", "answers.test(voter)")
                         .caughtBy(
                                 "io.paxos.placement.ReplicaHoldsTest#theLastRunningVoterWithAHoldStays",
+                                "a simulated reader accepts a trimmed log on another node"),
+                Mutant.of("hold-covered-by-name", "M10", "a new replica's hold counts although its log begins too late")
+                        .in("placement/ReplicaHolds", "otherSlot > other.firstSlot", "otherSlot > 0")
+                        .caughtBy(
+                                "io.paxos.placement.ReplicaHoldsTest#aHoldFromTheStartOfALaterLogCoversNoReader",
                                 "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of("frame-of-another-group", "V11", "a frame reaches the replica of another group")
                         .in(ROUTER, "current.indexOf(frame.group())", "0")

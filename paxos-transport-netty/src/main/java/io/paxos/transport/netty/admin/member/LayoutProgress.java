@@ -151,14 +151,14 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
                 .or(() -> Optional.of(moving));
     }
 
-    /** Names the first group whose move waits for readers of the log. It does not wait for an unreachable voter. */
+    /** Names the first group whose move waits for readers of the log. */
     private Optional<MemberReply> waitForHolds(List<GroupLayout> groups) {
         return groups.stream()
                 .filter(group -> !group.blockingHolds().isEmpty())
-                .filter(group -> group.voters().stream().noneMatch(report.unreachable()::contains))
                 .findFirst()
-                .map(group -> MemberReply.pending("group " + group.number() + " waits for the holds "
-                        + group.blockingHolds() + "; let their readers catch up, or release them"));
+                .map(group ->
+                        MemberReply.pending("group " + group.number() + " waits for the holds " + group.blockingHolds()
+                                + "; let their readers catch up, release them, or stop the hosts that leave"));
     }
 
     /** Returns why one of these groups cannot change its voters, or empty. */

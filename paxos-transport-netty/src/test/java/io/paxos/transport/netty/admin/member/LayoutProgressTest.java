@@ -76,13 +76,14 @@ class LayoutProgressTest {
         HostLayout.State draining = HostLayout.State.DRAINING;
         List<String> holds = List.of("audit");
         assertEquals(
-                "PENDING group 7 waits for the holds [audit]; let their readers catch up, or release them",
+                "PENDING group 7 waits for the holds [audit]; let their readers catch up, release them,"
+                        + " or stop the hosts that leave",
                 layout(draining, nodes(1, 2, 4), nodes(1, 2, 3), holds)
                         .ofLeaving(N4)
                         .text());
         assertEquals(
-                "PENDING group 7 is moving",
-                layout(draining, nodes(1, 2, 4), nodes(1, 2, 3), holds, 4)
+                "PENDING group 7 is moving, but [n3] cannot be reached; start them, or run host drain",
+                layout(draining, nodes(1, 2, 4), nodes(1, 2, 3), holds, 3)
                         .ofLeaving(N4)
                         .text());
     }

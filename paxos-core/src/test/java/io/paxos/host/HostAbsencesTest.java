@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.model.NodeId;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class HostAbsencesTest {
+    private static final NodeId HOST = new NodeId(2);
+    private static final long LIMIT_MILLIS = 10L * HostAbsences.TIMEOUTS_MAX;
+
+    private final HostAbsences absences = new HostAbsences(10);
+
+    private boolean isDeadAt(long nowMillis, boolean isReachable) {
+        absences.observe(Set.of(HOST), host -> isReachable, nowMillis);
+        return absences.isDead(HOST);
+    }
+
+    @Test
+    void onlyAnUninterruptedAbsenceCounts() {
+        assertFalse(isDeadAt(0, false));
+        assertFalse(isDeadAt(LIMIT_MILLIS - 1, false));
+        assertFalse(isDeadAt(LIMIT_MILLIS, true));
+        assertFalse(isDeadAt(LIMIT_MILLIS + 1, false));
+        assertTrue(isDeadAt(2 * LIMIT_MILLIS + 1, false));
+        assertFalse(isDeadAt(2 * LIMIT_MILLIS + 2, true));
+    }
+}
