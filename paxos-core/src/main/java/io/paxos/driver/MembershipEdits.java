@@ -137,6 +137,11 @@ public record MembershipEdits(
     private MembershipEdits with(EditKind kind, NodeId node, String address) {
         List<Edit> all = new ArrayList<>(edits);
         all.add(new Edit(kind, node, address));
-        return new MembershipEdits(baseVersion, all, quorums, force, directories, learnersMax);
+        return withEdits(all);
+    }
+
+    /** Returns a copy with these edits, and the same conditions. */
+    public MembershipEdits withEdits(List<Edit> replacement) {
+        return new MembershipEdits(baseVersion, replacement, quorums, force, directories, learnersMax);
     }
 }

@@ -96,6 +96,6 @@ final class AddressBook {
                 .map(edit ->
                         edit.address().isEmpty() ? edit : new Edit(edit.kind(), edit.node(), addressOf(edit.node())))
                 .toList();
-        return new MembershipEdits(request.baseVersion(), edits, request.quorums(), request.force());
+        return request.withEdits(edits);
     }
 }

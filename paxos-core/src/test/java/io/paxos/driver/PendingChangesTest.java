@@ -15,6 +15,7 @@ import io.paxos.driver.ChangeOutcome.Open;
 import io.paxos.driver.ChangeOutcome.Reason;
 import io.paxos.driver.ChangeOutcome.Refused;
 import io.paxos.message.Message;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
@@ -122,6 +123,17 @@ class PendingChangesTest {
             assertEquals(done, ask(node, ADD_N4));
             assertServes(node);
         }
+    }
+
+    @Test
+    void onlyTheNamedDirectoryGetsTheVote() {
+        MemberId running = cluster.join(4).self;
+        done(1, FIRST.addLearner(n(4), "d:1"));
+        MembershipEdits promotion = MembershipEdits.basedOn(2).promote(n(4));
+        progressOf(promotion.onlyWith(
+                new MemberId(n(4), new Incarnation(running.incarnation().bits() + 1))));
+        assertEquals(2, view(1).history().current().version());
+        assertEquals(3, done(1, promotion.onlyWith(running)).membership().version());
     }
 
     @Test

@@ -56,6 +56,11 @@ final class HostMutants {
         return List.of(
                 Mutant.of("incomplete-change-settled", "M10", "an old voter is deleted before the change is complete")
                         .in("host/HostReports", "history.isComplete() && history.current()", "history.current()"),
+                Mutant.of("unreported-directory-promoted", "M10", "a directory of an old assignment gets the vote")
+                        .in("driver/MembershipEdits", "directories.contains(directory)", "!directory.node().isNone()")
+                        .caughtBy(
+                                "io.paxos.driver.PendingChangesTest#onlyTheNamedDirectoryGetsTheVote",
+                                "about one seed in 20,000 wipes a host between its report and its promotion"),
                 Mutant.of("unnamed-directory-adopts", "S18", "a directory adopts a founding that does not name it")
                         .in(STEP, "log.founding().membership().isVoter(owner.member()) ? ADOPT : RUN", "ADOPT"),
                 Mutant.of("restore-skips-a-replica", "M9", "a host confirms a stop while its replica still runs")
