@@ -20,8 +20,8 @@ import java.util.Optional;
  * @param target the hosts that should vote. The first one should lead
  * @param leader the last reported leader, if it still votes
  * @param isPinned whether an operator chose the target
- * @param blockingHolds the {@linkplain LogReader#hold holds} that only voters that should leave can serve. The move
- *     waits until a remaining replica has them, they are released, or those hosts stop
+ * @param blockingHolds the {@linkplain LogReader#hold holds} for which the move waits. Only a leaving voter can serve
+ *     them. The wait ends when their readers catch up, after a release, or when that voter's host is dead
  */
 public record GroupLayout(
         int number,

@@ -137,7 +137,7 @@ final class SegmentWriter implements Closeable {
         preallocate(Math.min(fileBytesMax & -blockBytes, size() + extensionBytes() / 2), fileBytesMax);
     }
 
-    /** Grows with the batches and the segment. Each start writes and reads these zeros, also for an idle replica. */
+    /** Returns the size of the next extension. It is small at first, because each start writes and reads its zeros. */
     private long extensionBytes() {
         long wanted = Math.max((long) EXTENSION_BUFFERS_MIN * buffer.capacity(), size());
         return Math.min(EXTENSION_BYTES_MAX, Long.highestOneBit(wanted));

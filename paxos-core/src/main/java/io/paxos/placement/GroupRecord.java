@@ -168,8 +168,8 @@ public record GroupRecord(
     }
 
     /**
-     * Returns whether the host must report its current holds. Slots advance constantly, so they count only if they
-     * change which replica covers which.
+     * Returns whether the host must report its current holds. Slots advance constantly. A new slot needs a report only
+     * if it changes whether one replica can serve the readers of another.
      */
     public boolean needsReport(NodeId host, ReplicaHolds current) {
         ReplicaHolds known = holdsOf(host);

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  * The holds of one replica's log, as the placement knows them.
  *
  * @param firstSlot the replica's first readable slot; 0 without holds
- * @param slots the held slot of the first names. One further entry has the lowest slot of all others, so that the
- *     placement stays small. Its name is the same on two replicas if their remaining names are the same
+ * @param slots the held slot by name, for at most 16 names. One further entry summarizes all other holds, so that the
+ *     placement stays small. It has their lowest slot, and its name contains a hash of their names
  */
 public record ReplicaHolds(long firstSlot, SortedMap<String, Long> slots) {
     static final int NAMES_MAX = 16;

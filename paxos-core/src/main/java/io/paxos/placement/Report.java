@@ -34,7 +34,7 @@ public sealed interface Report {
     /** The owner of the ballot leads the group. */
     record Leads(int group, FoundingId founding, Ballot ballot) implements Report {}
 
-    /** Readers hold the replica's log under these names. */
+    /** The directory with this incarnation has these holds on its log. */
     record Holds(Assignment assignment, Incarnation incarnation, ReplicaHolds holds) implements Report {}
 
     /** The replica of a stopped group will never run again. */
