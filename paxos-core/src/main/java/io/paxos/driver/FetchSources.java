@@ -3,23 +3,44 @@ package io.paxos.driver;
 
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
-/** Chooses the member that a {@link SnapshotFetch} asks next. */
+/**
+ * Chooses the member that a {@link SnapshotFetch} asks next. A <em>round</em> asks each live member once.
+ *
+ * <p>A lagging node may know many members that no longer exist. While the source's answer is late, the node probes all
+ * other members at once. So the dead members together cost one timeout.
+ */
 final class FetchSources {
+    /** Number of probes before a timeout. Several are sent, so that one lost message hides no member. */
+    private static final int PROBES_MAX = 3;
+
+    private final long probeIntervalMillis;
+    private final Consumer<NodeId> probe;
     private List<NodeId> members = List.of();
     private NodeId leader = NodeId.NONE;
 
-    /** Members that did not answer in time. Each is skipped once, because asking a dead member costs a timeout. */
-    private final Set<NodeId> silentMembers = new TreeSet<>();
+    /** Members that did not answer in time. They are skipped until they answer a probe. */
+    private final Set<NodeId> silent = new TreeSet<>();
 
-    /** The member that last reported a trimmed log. It was alive then, so it is asked after a silent source. */
-    private NodeId reporter = NodeId.NONE;
+    /** Members that lacked the wanted snapshot in this round. */
+    private final Set<NodeId> refusing = new TreeSet<>();
 
-    /** Each reporter is preferred once in a fetch, because it may be unable to serve. */
-    private final Set<NodeId> askedReporters = new TreeSet<>();
+    /** Members that have not answered the current probes. */
+    private final Set<NodeId> probed = new TreeSet<>();
+
+    private boolean isProbing;
+    private long probeDueMillis;
+
+    /** @param probe sends a request that every live member answers at once */
+    FetchSources(long timeoutMillis, Consumer<NodeId> probe) {
+        this.probeIntervalMillis = timeoutMillis / (PROBES_MAX + 1);
+        this.probe = probe;
+    }
 
     void setMembers(List<NodeId> others) {
         members = List.copyOf(others);
@@ -37,19 +58,69 @@ final class FetchSources {
         return !leader.isNone();
     }
 
-    void skipOnce(NodeId silent) {
-        silentMembers.add(silent);
+    void onSilent(List<NodeId> nodes) {
+        silent.addAll(nodes);
     }
 
-    void onTrimReported(NodeId from) {
-        reporter = from;
+    void onAlive(NodeId member) {
+        silent.remove(member);
+        probed.remove(member);
     }
 
-    /** Forgets what the last fetch has learned about the members. */
+    void onRefused(NodeId source) {
+        refusing.add(source);
+    }
+
+    /** Schedules the probes, so that they end when the source's time is over. */
+    void probeBefore(long deadlineMillis) {
+        probed.clear();
+        isProbing = false;
+        probeDueMillis = deadlineMillis - PROBES_MAX * probeIntervalMillis;
+    }
+
+    void probeIfDue(NodeId source, long nowMillis) {
+        if (nowMillis < probeDueMillis) {
+            return;
+        }
+        if (!isProbing) {
+            isProbing = true;
+            probed.addAll(members);
+            probed.remove(source);
+        }
+        probeDueMillis = nowMillis + probeIntervalMillis;
+        probed.forEach(probe);
+    }
+
+    /** Records that the source's time is over. Begins the next round if no member is left to ask. */
+    void onTimeout(NodeId source) {
+        silent.addAll(probed);
+        if (!refusing.contains(source)) {
+            silent.add(source);
+        }
+        if (silent.containsAll(members)) {
+            silent.clear(); // This node is probably cut off, so the silence reveals nothing about the others.
+        }
+        if (isRoundOver()) {
+            beginRound();
+        }
+    }
+
+    boolean isRoundOver() {
+        return members.stream().noneMatch(this::isCandidate);
+    }
+
+    private boolean isCandidate(NodeId member) {
+        return !silent.contains(member) && !refusing.contains(member);
+    }
+
+    void beginRound() {
+        refusing.clear();
+    }
+
+    /** Forgets the answers of the members, because they become outdated during a transfer. */
     void reset() {
-        silentMembers.clear();
-        reporter = NodeId.NONE;
-        askedReporters.clear();
+        silent.clear();
+        beginRound();
     }
 
     /** Returns the first source of a fetch: the member that has reported the trimmed log, unless it leads. */
@@ -63,13 +134,7 @@ final class FetchSources {
         if (order.remove(leader)) {
             order.add(leader);
         }
-        NodeId next = order.isEmpty() ? source : order.get((order.indexOf(source) + 1) % order.size());
-        return silentMembers.remove(next) ? after(next) : next;
-    }
-
-    /** A lagging node may know many members that no longer exist. Asking each of them would cost a timeout. */
-    NodeId afterTimeoutOf(NodeId source) {
-        boolean prefersReporter = !reporter.isNone() && !reporter.equals(source) && !reporter.equals(leader);
-        return prefersReporter && askedReporters.add(reporter) ? reporter : after(source);
+        Collections.rotate(order, -1 - order.indexOf(source));
+        return order.stream().filter(this::isCandidate).findFirst().orElse(order.isEmpty() ? source : order.get(0));
     }
 }

@@ -180,7 +180,7 @@ public final class SnapshotCoordinator {
         if (!trimmedPeers.isEmpty()) {
             Notice.SnapshotNeeded needed = trimmedPeers.poll(othersOf(members.stream()), nowMillis);
             if (needed != null) {
-                fetch.skipOnce(trimmedPeers.silent());
+                fetch.skip(trimmedPeers.silent());
                 fetchSnapshot(needed);
             }
         }
@@ -448,6 +448,7 @@ public final class SnapshotCoordinator {
         }
         onInstalled.accept(report);
         feed.onSnapshotInstalled(report.restored().slot());
+        trimmedPeers.onInstalled(report.restored().slot());
         recordRestore(report.restored());
         session.onSnapshotInstalled(report.ownNextSequence(), report.ownResults(), nowMillis);
         if (report.restored().slot() >= log.floor()) {

@@ -45,6 +45,12 @@ final class SnapshotFetch {
     /** Interval of keepalive requests during the installation. The source retains recently requested snapshots. */
     private static final int KEEPALIVE_MILLIS = 1_000;
 
+    /** Asks for a snapshot that cannot exist. Every release answers it, and neither reads nor retains a file. */
+    static final SnapshotRequest PROBE = new SnapshotRequest(1, new SnapshotId(1, 1, 0), 0, 1);
+
+    /** Number of rounds in which all members refuse the floor, before a lower one may replace it. */
+    private static final int REFUSED_ROUNDS_MAX = 2;
+
     private final SnapshotOptions options;
     private final long timeoutMillis;
 
@@ -66,7 +72,7 @@ final class SnapshotFetch {
     private final BiConsumer<NodeId, Message> send;
     private final SplittableRandom random;
     private final Backlog backlog;
-    private final FetchSources sources = new FetchSources();
+    private final FetchSources sources;
     private final PieceWindow window;
 
     private State state = State.NONE;
@@ -79,24 +85,16 @@ final class SnapshotFetch {
     /** Whether the files are open for {@link #id}. */
     private boolean filesOpen;
 
-    /** Number of members asked for {@link #id} since the transfer last started or resumed. */
-    private int sourcesTried;
-
     /** The slot that the fetched snapshot must cover, or 0 if no snapshot is needed. */
     private long floor;
 
     /** The floor of this node's own log, if its state is below that. No older snapshot is of use. */
     private long ownFloor;
-    /** Number of answers without a snapshot that covers {@link #floor}, since the floor was last lowered. */
-    private int refusals;
+    /** Number of rounds without a snapshot that covers {@link #floor}, since the floor was last lowered. */
+    private int refusedRounds;
 
     private long nonce;
     private long sourceAskedAtMillis;
-    private boolean sourceAnswered;
-
-    /** Number of members without a suitable snapshot since the last timeout. */
-    private int failedAttempts;
-
     private long notBeforeMillis;
 
     /** Whether {@link #notBeforeMillis} only waits for the name of the leader. */
@@ -120,6 +118,7 @@ final class SnapshotFetch {
         this.send = send;
         this.random = new SplittableRandom(seed);
         this.backlog = new Backlog(timeoutMillis);
+        this.sources = new FetchSources(timeoutMillis, member -> send.accept(member, PROBE));
         this.window = new PieceWindow(options, new WindowPorts());
     }
 
@@ -139,6 +138,7 @@ final class SnapshotFetch {
 
     /** Lets the source's answers take longer, because they wait on a slow link. */
     void onBacklog(NodeId peer, long nowMillis) {
+        sources.onAlive(peer);
         if (peer.equals(source)) {
             backlog.report(nowMillis);
         }
@@ -166,9 +166,9 @@ final class SnapshotFetch {
     }
 
     /** Spares a new fetch the timeouts for members that have just failed to answer. */
-    void skipOnce(List<NodeId> silent) {
+    void skip(List<NodeId> silent) {
         if (state == State.NONE) {
-            silent.forEach(sources::skipOnce);
+            sources.onSilent(silent);
         }
     }
 
@@ -196,17 +196,16 @@ final class SnapshotFetch {
             notBeforeMillis = nowMillis + timeoutMillis;
         }
         ownFloor = from.isNone() ? trimmedSlot : ownFloor;
-        if (state == State.ASKING && trimmedSlot < floor && refusals > 2 * sources.count()) {
+        if (state == State.ASKING && trimmedSlot < floor && refusedRounds > REFUSED_ROUNDS_MAX) {
             // The only member that had applied the floor may have lost its disk. A leader would wait indefinitely.
             floor = ownFloor;
-            refusals = 0;
+            refusedRounds = 0;
         }
         floor = Math.max(floor, trimmedSlot);
         partial = partial.slot() > applied ? partial : SnapshotId.NONE;
+        sources.onAlive(from);
         if (state == State.NONE && nowMillis >= notBeforeMillis) {
             askSource(sources.first(from), nowMillis);
-        } else if (state == State.ASKING) {
-            sources.onTrimReported(from);
         }
     }
 
@@ -241,10 +240,9 @@ final class SnapshotFetch {
         source = NodeId.NONE;
         id = SnapshotId.NONE;
         filesOpen = false;
-        sourcesTried = 0;
         stored = 0;
         floor = 0;
-        refusals = 0;
+        refusedRounds = 0;
         sources.reset();
         window.clear();
     }
@@ -261,16 +259,15 @@ final class SnapshotFetch {
         awaitsLeader = false;
         source = target;
         backlog.clear();
-        sourceAnswered = false;
         window.clear();
         if (!filesOpen) {
             id = fetchesCopies || partial.slot() >= floor ? partial : SnapshotId.NONE;
         }
-        sourcesTried++;
         nonce = newNonce();
         sourceAskedAtMillis = nowMillis;
         order = id.isNone() && takesOrders.test(target) ? new SnapshotOrder(nonce, floor) : null;
         orderDeadlineMillis = nowMillis + timeoutMillis;
+        sources.probeBefore(orderDeadlineMillis);
         long offset = id.isNone() && wantsOldest ? floor : stored;
         send.accept(target, order != null ? order : new SnapshotRequest(nonce, id, offset, options.pieceBytes()));
     }
@@ -279,6 +276,7 @@ final class SnapshotFetch {
     void onPending(NodeId from, long orderNonce, long nowMillis) {
         if (state == State.ASKING && from.equals(source) && orderNonce == nonce) {
             orderDeadlineMillis = nowMillis + 4 * timeoutMillis;
+            sources.probeBefore(orderDeadlineMillis);
         }
     }
 
@@ -287,6 +285,7 @@ final class SnapshotFetch {
     }
 
     void onPiece(NodeId from, SnapshotPiece piece, long nowMillis) {
+        sources.onAlive(from);
         if (!from.equals(source)) {
             return;
         }
@@ -308,35 +307,38 @@ final class SnapshotFetch {
 
     /** Handles a source's first answer. Only its snapshot id is used; its bytes are requested again later. */
     private void onSourceSnapshot(SnapshotPiece piece, long nowMillis) {
-        sourceAnswered = true;
         long slotMin = lowestAcceptedSlot();
         order = null;
         if (filesOpen && piece.id().equals(id)) {
             state = State.FETCHING; // this member has the same snapshot, so resume
-            sourcesTried = 0;
+            sources.reset();
             window.resume(nowMillis);
             requestMore(nowMillis);
         } else if (!id.isNone() && !piece.id().equals(id)) {
-            if (sourcesTried < sources.count()) {
+            sources.onRefused(source);
+            if (!sources.isRoundOver()) {
                 askNextSource(nowMillis); // another member may have the partly stored snapshot
                 return;
             }
             partial = SnapshotId.NONE; // no member has it, so fetch the newest instead
             stopReceiving();
             stored = 0;
+            sources.beginRound();
             askSource(source, nowMillis);
         } else if (piece.id().slot() >= slotMin && !piece.id().isNone()) {
             id = piece.id();
             partial = SnapshotId.NONE;
             filesOpen = true;
-            sourcesTried = 0;
+            sources.reset();
             state = State.OPENING;
             startedMillis = nowMillis;
             ports.receive(id);
         } else {
-            refusals++;
-            if (++failedAttempts < sources.count()) {
-                askNextSource(nowMillis); // try each member once, then wait for the timeout
+            sources.onRefused(source);
+            if (sources.isRoundOver()) {
+                refusedRounds++; // the next round waits for the timeout
+            } else {
+                askNextSource(nowMillis);
             }
         }
     }
@@ -395,18 +397,8 @@ final class SnapshotFetch {
     }
 
     void onTime(long nowMillis) {
-        if (state == State.ASKING || state == State.NONE) {
-            failedAttempts = nowMillis - sourceAskedAtMillis >= timeoutMillis ? 0 : failedAttempts;
-        }
-        if (state == State.ASKING && order != null && nowMillis < orderDeadlineMillis) {
-            repeatOrderIfDue(order, nowMillis);
-        } else if (state == State.ASKING
-                && nowMillis - sourceAskedAtMillis >= timeoutMillis
-                && !backlog.excuses(sourceAskedAtMillis, nowMillis)) {
-            if (!sourceAnswered) {
-                sources.skipOnce(source);
-            }
-            askSource(sources.afterTimeoutOf(source), nowMillis);
+        if (state == State.ASKING) {
+            awaitSource(nowMillis);
         } else if (state == State.NONE && floor > 0 && nowMillis >= notBeforeMillis) {
             askNextSource(nowMillis);
         } else if (state == State.FETCHING) {
@@ -418,6 +410,17 @@ final class SnapshotFetch {
             sourceAskedAtMillis = nowMillis;
             send.accept(source, new SnapshotRequest(newNonce(), id, Math.max(0, id.bytes() - 1), 1));
         }
+    }
+
+    private void awaitSource(long nowMillis) {
+        if (order != null && nowMillis < orderDeadlineMillis) {
+            repeatOrderIfDue(order, nowMillis);
+        } else if (nowMillis - sourceAskedAtMillis >= timeoutMillis
+                && !backlog.excuses(sourceAskedAtMillis, nowMillis)) {
+            sources.onTimeout(source);
+            askNextSource(nowMillis);
+        }
+        sources.probeIfDue(source, nowMillis);
     }
 
     private void repeatOrderIfDue(SnapshotOrder unfinished, long nowMillis) {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The fetch begins when all other members have reported a trimmed log or lag too, or after four election timeouts
  * without progress. It starts from the lowest reported floor from which the members' logs reach the highest one.
+ *
+ * <p>Right after an installation, the node has no log to lose. It then waits only one timeout for the members that were
+ * already silent before.
  */
 final class TrimmedPeers {
     private static final int TIMEOUTS_MAX = 4;
@@ -37,6 +40,7 @@ final class TrimmedPeers {
     /** Whether the missing value is known to be chosen, but damaged. Only applied slots count as progress then. */
     private boolean isValueLost;
 
+    private long installedSlot = -1;
     private long stalledSlot;
     private long stalledSinceMillis;
     private long probeDueMillis;
@@ -61,6 +65,10 @@ final class TrimmedPeers {
             probeDueMillis = nowMillis;
         }
         floors.put(needed.from(), needed.floor());
+    }
+
+    void onInstalled(long slot) {
+        installedSlot = slot;
     }
 
     void onPrefix(NodeId from, long knownChosen) {
@@ -105,7 +113,8 @@ final class TrimmedPeers {
         }
         List<NodeId> unreported =
                 others.stream().filter(node -> !lacksLog(node)).toList();
-        if (!unreported.isEmpty() && nowMillis - stalledSinceMillis < TIMEOUTS_MAX * timeoutMillis) {
+        int timeouts = stalledSlot == installedSlot && silent.containsAll(unreported) ? 1 : TIMEOUTS_MAX;
+        if (!unreported.isEmpty() && nowMillis - stalledSinceMillis < timeouts * timeoutMillis) {
             probe(unreported, nowMillis);
             return null;
         }

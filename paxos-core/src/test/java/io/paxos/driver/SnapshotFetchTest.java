@@ -32,11 +32,11 @@ class SnapshotFetchTest {
     private static final NodeId A = new NodeId(1);
     private static final NodeId B = new NodeId(2);
     private static final NodeId C = new NodeId(3);
-    private static final long PATIENCE = 100;
+    private static final long TIMEOUT_MILLIS = 100;
     private static final SnapshotId TEN = new SnapshotId(30, 10_000, 77);
     private static final SnapshotId OTHER = new SnapshotId(30, 9_000, 78);
 
-    private record Asked(NodeId whom, SnapshotRequest request) {}
+    private record Asked(NodeId member, SnapshotRequest request) {}
 
     private final List<Asked> asked = new ArrayList<>();
     private final AskedOfSnapshots ports = new AskedOfSnapshots();
@@ -45,7 +45,7 @@ class SnapshotFetchTest {
     private SnapshotFetch fetch(long bytesPerSecond) {
         SnapshotFetch made = new SnapshotFetch(
                 new SnapshotOptions(0, 0, 0, 1_000, 3, bytesPerSecond),
-                PATIENCE,
+                TIMEOUT_MILLIS,
                 ports,
                 (to, request) -> asked.add(new Asked(to, (SnapshotRequest) request)),
                 4);
@@ -77,7 +77,7 @@ class SnapshotFetchTest {
     private List<Asked> begun() {
         fetch.onSnapshotNeeded(B, 25, 3, 0);
         Asked which = takeAsked().get(0);
-        assertEquals(B, which.whom());
+        assertEquals(B, which.member());
         assertTrue(which.request().wanted().isNone());
         fetch.onPiece(B, piece(which, TEN), 1);
         assertEquals(List.of("receive " + TEN), ports.take());
@@ -99,37 +99,41 @@ class SnapshotFetchTest {
     @Test
     void newMemberWaitsForTheNameOfTheLeaderAndAsksAnotherMember() {
         fetch.onSnapshotNeeded(A, 25, 0, 0);
-        fetch.onTime(PATIENCE / 2);
+        fetch.onTime(TIMEOUT_MILLIS / 2);
         assertEquals(List.of(), takeAsked());
 
         fetch.leader(A);
-        fetch.onTime(PATIENCE / 2);
+        fetch.onTime(TIMEOUT_MILLIS / 2);
 
-        assertEquals(List.of(B), takeAsked().stream().map(Asked::whom).toList());
+        assertEquals(List.of(B), takeAsked().stream().map(Asked::member).toList());
     }
 
     @Test
     void newMemberFetchesAfterOneTimeoutIfThereIsNoLeader() {
         fetch.onSnapshotNeeded(A, 25, 0, 0);
-        fetch.onSnapshotNeeded(B, 25, 0, PATIENCE - 1);
+        fetch.onSnapshotNeeded(B, 25, 0, TIMEOUT_MILLIS - 1);
         assertEquals(List.of(), takeAsked());
 
-        fetch.onTime(PATIENCE);
+        fetch.onTime(TIMEOUT_MILLIS);
 
-        assertEquals(List.of(A), takeAsked().stream().map(Asked::whom).toList());
+        assertEquals(List.of(A), takeAsked().stream().map(Asked::member).toList());
     }
 
     @Test
-    void silentMemberIsSkippedInTheNextRoundOnly() {
+    void silentMemberIsSkippedUntilItAnswers() {
         fetch.onSnapshotNeeded(A, 25, 3, 0);
-        for (long now = PATIENCE; asked.size() < 6; now += PATIENCE) {
+        for (long now = TIMEOUT_MILLIS; asked.size() < 6; now += TIMEOUT_MILLIS) {
             Asked last = asked.get(asked.size() - 1);
-            if (!last.whom().equals(A)) {
-                fetch.onPiece(last.whom(), piece(last, SnapshotId.NONE), now);
+            if (!last.member().equals(A)) {
+                fetch.onPiece(last.member(), piece(last, SnapshotId.NONE), now);
+            }
+            if (asked.size() == 5) {
+                fetch.onPiece(A, piece(new Asked(A, SnapshotFetch.PROBE), SnapshotId.NONE), now);
             }
             fetch.onTime(now);
         }
-        assertEquals(List.of(A, B, C, B, C, A), asked.stream().map(Asked::whom).toList());
+        assertEquals(
+                List.of(A, B, C, B, C, A), asked.stream().map(Asked::member).toList());
     }
 
     @Test
@@ -165,7 +169,7 @@ class SnapshotFetchTest {
         fetch.onPiece(B, new SnapshotPiece(first.get(0).request().nonce(), OTHER, 0, bytes(1_000)), 3);
         assertEquals(List.of(), ports.take());
         Asked next = takeAsked().get(0);
-        assertEquals(C, next.whom());
+        assertEquals(C, next.member());
         assertEquals(TEN, next.request().wanted());
     }
 
@@ -209,13 +213,13 @@ class SnapshotFetchTest {
     @Test
     void overdueRequestIsRepeatedWithANewNonceAndThenSentElsewhere() {
         List<Asked> first = begun();
-        fetch.onTime(2 + PATIENCE);
+        fetch.onTime(2 + TIMEOUT_MILLIS);
         List<Asked> again = takeAsked();
         assertEquals(List.of(0L), offsets(again), "one is enough to find out whether they are lost");
         assertTrue(first.get(0).request().nonce() != again.get(0).request().nonce());
-        fetch.onTime(2 + 4 * PATIENCE);
+        fetch.onTime(2 + 4 * TIMEOUT_MILLIS);
         Asked next = takeAsked().get(0);
-        assertEquals(C, next.whom());
+        assertEquals(C, next.member());
         assertEquals(TEN, next.request().wanted());
     }
 
@@ -223,9 +227,9 @@ class SnapshotFetchTest {
     @Test
     void answeredRetryCausesEarlierRequestsToBeRepeated() {
         List<Asked> first = begun();
-        fetch.onTime(2 + PATIENCE);
+        fetch.onTime(2 + TIMEOUT_MILLIS);
         Asked again = takeAsked().get(0);
-        fetch.onPiece(B, piece(again, TEN), 3 + PATIENCE);
+        fetch.onPiece(B, piece(again, TEN), 3 + TIMEOUT_MILLIS);
         assertEquals(offsets(first.subList(1, first.size())), offsets(takeAsked()));
     }
 
@@ -233,15 +237,15 @@ class SnapshotFetchTest {
     @Test
     void latePiecesAreAcceptedAndOnlyOvertakenRequestsAreRepeated() {
         List<Asked> first = begun();
-        fetch.onTime(2 + PATIENCE);
+        fetch.onTime(2 + TIMEOUT_MILLIS);
         List<Asked> again = takeAsked();
-        fetch.onPiece(B, piece(first.get(0), TEN), 3 + PATIENCE);
-        fetch.onPiece(B, piece(again.get(0), TEN), 4 + PATIENCE); // a duplicate
+        fetch.onPiece(B, piece(first.get(0), TEN), 3 + TIMEOUT_MILLIS);
+        fetch.onPiece(B, piece(again.get(0), TEN), 4 + TIMEOUT_MILLIS); // a duplicate
         assertEquals(List.of("store " + TEN + " at 0, 1000"), ports.take());
-        fetch.onTime(2 + 2 * PATIENCE);
+        fetch.onTime(2 + 2 * TIMEOUT_MILLIS);
         assertEquals(List.of(), takeAsked(), "pieces are still arriving");
-        fetch.onPiece(B, piece(first.get(2), TEN), 2 + 2 * PATIENCE);
-        fetch.onTime(3 + 2 * PATIENCE);
+        fetch.onPiece(B, piece(first.get(2), TEN), 2 + 2 * TIMEOUT_MILLIS);
+        fetch.onTime(3 + 2 * TIMEOUT_MILLIS);
         assertEquals(List.of(1_000L), offsets(takeAsked()), "it was overtaken");
     }
 
@@ -251,33 +255,35 @@ class SnapshotFetchTest {
         fetch.onPiece(B, piece(first.get(0), TEN), 3);
         fetch.stored(TEN, 1_000, 3);
         takeAsked();
-        fetch.onTime(3 + 4 * PATIENCE);
+        fetch.onTime(3 + 4 * TIMEOUT_MILLIS);
         fetch.onPiece(C, piece(takeAsked().get(0), TEN), 500);
         assertEquals(List.of(1_000L, 2_000L, 3_000L), offsets(takeAsked()));
         assertEquals(List.of("store " + TEN + " at 0, 1000"), ports.take());
     }
 
     private void hasNot(Asked what, long nowMillis) {
-        fetch.onPiece(what.whom(), new SnapshotPiece(what.request().nonce(), SnapshotId.NONE, 0, bytes(0)), nowMillis);
+        fetch.onPiece(
+                what.member(), new SnapshotPiece(what.request().nonce(), SnapshotId.NONE, 0, bytes(0)), nowMillis);
     }
 
     @Test
     void newestSnapshotIsRequestedWhenNoMemberHasTheCurrentOne() {
         begun();
-        fetch.onTime(2 + 4 * PATIENCE); // B is silent
+        fetch.onTime(2 + 4 * TIMEOUT_MILLIS); // B is silent
         for (NodeId each : List.of(C, A)) {
             Asked same = takeAsked().get(0);
-            assertEquals(each, same.whom());
+            assertEquals(each, same.member());
             assertEquals(TEN, same.request().wanted());
             hasNot(same, 500);
         }
-        assertEquals(B, takeAsked().get(0).whom());
-        fetch.onTime(500 + PATIENCE);
+        assertEquals(B, takeAsked().get(0).member());
+        fetch.onTime(500 + TIMEOUT_MILLIS);
+        hasNot(takeAsked().get(0), 601);
         hasNot(takeAsked().get(0), 601);
         Asked newest = takeAsked().get(0);
-        assertEquals(C, newest.whom());
+        assertEquals(A, newest.member());
         assertTrue(newest.request().wanted().isNone());
-        fetch.onPiece(C, piece(newest, OTHER), 602);
+        fetch.onPiece(A, piece(newest, OTHER), 602);
         assertEquals(List.of("stop receiving", "receive " + OTHER), ports.take());
     }
 
@@ -287,12 +293,12 @@ class SnapshotFetchTest {
         fetch.resumeFrom(TEN);
         fetch.onSnapshotNeeded(B, 25, 3, 0);
         Asked first = takeAsked().get(0);
-        assertEquals(B, first.whom());
+        assertEquals(B, first.member());
         assertEquals(TEN, first.request().wanted());
         hasNot(first, 1);
         hasNot(takeAsked().get(0), 2);
         Asked third = takeAsked().get(0);
-        assertEquals(A, third.whom());
+        assertEquals(A, third.member());
         fetch.onPiece(A, piece(third, TEN), 3);
         assertEquals(List.of("receive " + TEN), ports.take());
         fetch.stored(TEN, 9_000, 4);
@@ -316,7 +322,7 @@ class SnapshotFetchTest {
         }
         Asked newest = takeAsked().get(0);
         assertTrue(newest.request().wanted().isNone());
-        fetch.onPiece(newest.whom(), piece(newest, OTHER), 2);
+        fetch.onPiece(newest.member(), piece(newest, OTHER), 2);
         assertEquals(List.of("receive " + OTHER), ports.take());
     }
 
@@ -341,8 +347,8 @@ class SnapshotFetchTest {
         fetch.onSnapshotNeeded(B, 25, 3, 0);
         fetch.onPiece(B, piece(takeAsked().get(0), new SnapshotId(24, 500, 1)), 1);
         assertEquals(List.of(), ports.take());
-        fetch.onTime(PATIENCE);
-        assertEquals(C, takeAsked().get(0).whom());
+        fetch.onTime(TIMEOUT_MILLIS);
+        assertEquals(C, takeAsked().get(0).member());
     }
 
     @Test
@@ -360,17 +366,17 @@ class SnapshotFetchTest {
     void theLeaderIsAskedLast() {
         fetch.leader(B);
         fetch.onSnapshotNeeded(B, 25, 3, 0);
-        assertEquals(A, takeAsked().get(0).whom());
-        fetch.onTime(PATIENCE);
-        assertEquals(C, takeAsked().get(0).whom());
-        fetch.onTime(2 * PATIENCE);
-        assertEquals(B, takeAsked().get(0).whom());
+        assertEquals(A, takeAsked().get(0).member());
+        fetch.onTime(TIMEOUT_MILLIS);
+        assertEquals(C, takeAsked().get(0).member());
+        fetch.onTime(2 * TIMEOUT_MILLIS);
+        assertEquals(B, takeAsked().get(0).member());
 
         SnapshotFetch two = fetch(0);
         two.members(List.of(B));
         two.leader(B);
         two.onSnapshotNeeded(NodeId.NONE, 25, 3, 0);
-        assertEquals(B, takeAsked().get(0).whom());
+        assertEquals(B, takeAsked().get(0).member());
     }
 
     @Test
@@ -379,7 +385,7 @@ class SnapshotFetchTest {
         fetch.onStoreFailed(TEN, 10);
         fetch.onTime(11);
         assertEquals(List.of(), takeAsked());
-        fetch.onTime(10 + 4 * PATIENCE);
+        fetch.onTime(10 + 4 * TIMEOUT_MILLIS);
         Asked next = takeAsked().get(0);
         assertTrue(next.request().wanted().isNone());
     }
@@ -387,13 +393,13 @@ class SnapshotFetchTest {
     @Test
     void aLateNameOfTheLeaderDoesNotEndTheDelayAfterAStorageFailure() {
         fetch.onSnapshotNeeded(A, 25, 0, 0);
-        fetch.onTime(PATIENCE);
-        fetch.onPiece(A, piece(takeAsked().get(0), TEN), PATIENCE);
-        fetch.onStoreFailed(TEN, PATIENCE);
+        fetch.onTime(TIMEOUT_MILLIS);
+        fetch.onPiece(A, piece(takeAsked().get(0), TEN), TIMEOUT_MILLIS);
+        fetch.onStoreFailed(TEN, TIMEOUT_MILLIS);
         takeAsked();
 
         fetch.leader(B);
-        fetch.onTime(PATIENCE + 1);
+        fetch.onTime(TIMEOUT_MILLIS + 1);
 
         assertEquals(List.of(), takeAsked());
     }
@@ -426,7 +432,7 @@ class SnapshotFetchTest {
         hasNot(first.get(0), 4);
         assertEquals(List.of(), takeAsked(), "that request is already answered");
         hasNot(first.get(1), 4);
-        assertEquals(List.of(C), takeAsked().stream().map(Asked::whom).toList());
+        assertEquals(List.of(C), takeAsked().stream().map(Asked::member).toList());
     }
 
     @Test
@@ -439,7 +445,7 @@ class SnapshotFetchTest {
             List<Asked> inFlight = takeAsked();
             slow.onTime(now);
             for (Asked each : inFlight) {
-                assertEquals(B, each.whom());
+                assertEquals(B, each.member());
                 slow.onPiece(B, piece(each, TEN), now);
                 slow.stored(TEN, each.request().offset() + 1_000, now);
             }

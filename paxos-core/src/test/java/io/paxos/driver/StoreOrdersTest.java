@@ -28,6 +28,9 @@ class StoreOrdersTest {
             new SnapshotFetch(SnapshotOptions.DEFAULT, TIMEOUT_MILLIS, ports, this::send, 1);
 
     private void send(NodeId to, Message message) {
+        if (message.equals(SnapshotFetch.PROBE)) {
+            return;
+        }
         sent.add(to + (message instanceof SnapshotOrder order ? " order " + order.slot() : " request"));
         nonces.add(message instanceof SnapshotOrder order ? order.nonce() : ((SnapshotRequest) message).nonce());
     }
@@ -60,21 +63,20 @@ class StoreOrdersTest {
 
     @Test
     void memberThatHasNotAnsweredTheSearchForTheLogIsSkipped() {
-        fetch.skipOnce(List.of(N1));
+        fetch.skip(List.of(N1));
         fetch.onSnapshotNeeded(NodeId.NONE, 25, 3, 0);
         assertEquals(List.of("n2 request"), sent);
     }
 
     @Test
-    void memberThatReportsItsTrimmedLogIsAskedOnceBeforeFurtherSilentOnes() {
+    void memberThatReportsItsTrimmedLogIsAskedBeforeSilentOnes() {
         NodeId alive = new NodeId(4);
         fetch.members(List.of(N1, N2, new NodeId(3), alive));
         fetch.onSnapshotNeeded(N1, 25, 3, 0);
-        for (int timeouts = 1; timeouts <= 3; timeouts++) {
-            fetch.onSnapshotNeeded(alive, 25, 3, timeouts * TIMEOUT_MILLIS - 1);
-            fetch.onTime(timeouts * TIMEOUT_MILLIS);
-        }
-        assertEquals(List.of("n1 order 25", "n4 request", "n2 request", "n3 request"), sent);
+        fetch.onTime(TIMEOUT_MILLIS / 2);
+        fetch.onSnapshotNeeded(alive, 25, 3, TIMEOUT_MILLIS - 1);
+        fetch.onTime(TIMEOUT_MILLIS);
+        assertEquals(List.of("n1 order 25", "n4 request"), sent);
     }
 
     @Test

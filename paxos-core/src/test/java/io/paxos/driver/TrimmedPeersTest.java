@@ -65,4 +65,32 @@ class TrimmedPeersTest {
         answer(B, 50, 90);
         assertEquals(new Notice.SnapshotNeeded(C, 20), peers.poll(OTHERS, 1));
     }
+
+    @Test
+    void membersThatWereSilentBeforeAnInstallationDelayTheNextFetchByOneTimeout() {
+        answer(A, 90, 100);
+        assertEquals(new Notice.SnapshotNeeded(A, 90), peers.poll(OTHERS, 400));
+        peers.onInstalled(10);
+        peers.add(new Notice.SnapshotNeeded(A, 95), 1_000);
+        assertNull(peers.poll(OTHERS, 1_099));
+        assertEquals(new Notice.SnapshotNeeded(A, 95), peers.poll(OTHERS, 1_100));
+    }
+
+    @Test
+    void sourceOfAnInstallationGetsTheFullTimeToProvideItsLog() {
+        answer(A, 90, 100);
+        assertEquals(new Notice.SnapshotNeeded(A, 90), peers.poll(OTHERS, 400));
+        peers.onInstalled(10);
+        peers.add(new Notice.SnapshotNeeded(B, 95), 1_000);
+        assertNull(peers.poll(OTHERS, 1_399));
+    }
+
+    @Test
+    void nodeWithALogAfterItsInstallationWaitsTheFullTime() {
+        answer(A, 90, 100);
+        assertEquals(new Notice.SnapshotNeeded(A, 90), peers.poll(OTHERS, 400));
+        peers.onInstalled(9);
+        peers.add(new Notice.SnapshotNeeded(A, 95), 1_000);
+        assertNull(peers.poll(OTHERS, 1_399));
+    }
 }
