@@ -21,6 +21,7 @@ import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionResult.Status;
 import io.paxos.session.SessionTable;
+import io.paxos.snapshot.OldLogFilter;
 import io.paxos.snapshot.SnapshotReader;
 import java.io.DataInput;
 import java.io.IOException;
