@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,13 +83,18 @@ public final class ClusterLayout {
                         .map(known -> known.leader().owner().node())
                         .filter(voters::contains),
                 group.isPinned(),
-                group.blockingHolds());
+                new GroupHolds(
+                        group.holds().reported(),
+                        group.holds().blocking(),
+                        log == null ? Map.of() : log.abandonedHolds()));
         groups.put(group.number(), layout);
         if (layout.hashSlotCount() > 0) {
             byFirstHashSlot.put(layout.firstHashSlot(), layout);
         }
         if (layout.state() == GroupLayout.State.MOVING) {
-            String wait = layout.blockingHolds().isEmpty() ? "" : ", and waits for the holds " + layout.blockingHolds();
+            String wait = layout.holds().blocking().entrySet().stream()
+                    .map(host -> ", and waits for the holds " + host.getValue() + " on " + host.getKey())
+                    .collect(Collectors.joining());
             pendingWork.add("group " + group.number() + " moves from " + voters + " to " + group.target() + wait);
         } else if (layout.state() == GroupLayout.State.FOUNDING) {
             pendingWork.add("group " + group.number() + " waits for its first start on " + group.unreportedHosts());

@@ -20,8 +20,7 @@ import java.util.Optional;
  * @param target the hosts that should vote. The first one should lead
  * @param leader the last reported leader, if it still votes
  * @param isPinned whether an operator chose the target
- * @param blockingHolds the {@linkplain LogReader#hold holds} for which the move waits. Only a leaving voter can serve
- *     them. The wait ends when their readers catch up, after a release, or when that voter's host is dead
+ * @param holds the holds of its log
  */
 public record GroupLayout(
         int number,
@@ -35,7 +34,7 @@ public record GroupLayout(
         List<NodeId> target,
         Optional<NodeId> leader,
         boolean isPinned,
-        List<String> blockingHolds) {
+        GroupHolds holds) {
 
     /** The states of a group. It serves commands in {@code RUNNING} and {@code MOVING}. */
     public enum State {
@@ -53,6 +52,5 @@ public record GroupLayout(
         replicas = List.copyOf(replicas);
         lostVotes = List.copyOf(lostVotes);
         target = List.copyOf(target);
-        blockingHolds = List.copyOf(blockingHolds);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.host.AbandonedHoldWarnings;
 import io.paxos.host.HostAgent;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
@@ -56,7 +57,8 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     /** Receives each replica after its start. */
     volatile Consumer<HostedGroup<?>> startListener = group -> {};
 
-    // Only the agent's thread uses this field.
+    // Only the agent's thread uses these fields.
+    private final AbandonedHoldWarnings holdWarnings = new AbandonedHoldWarnings();
     private boolean hasCheckedSettings;
 
     private HostRuntime(HostConfiguration<M> configuration, HostDirectory directory, GroupMultiplexer multiplexer) {
@@ -252,6 +254,7 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
             warnIfIgnored("groups", configuration.settings.groups(), founded.groups());
             warnIfIgnored("replicas", configuration.settings.replicas(), founded.replicas());
         }
+        holdWarnings.poll(placement()).forEach(warning -> LOG.warn("{}: {}", configuration.node, warning));
         if (placementNode.runtime().stopOutcome() instanceof CommandOutcome.Failed failed) {
             needsOperator = placementNode.needsOperator();
             fail(failed.reason(), failed.cause());

@@ -188,7 +188,7 @@ class HostFailuresTest {
         List<MemberId> voters = List.of(new MemberId(N3, new Incarnation(3)));
         var membership = new Membership(1, voters, List.of(), new QuorumSystem.Majority(), 8);
         Founding winner = new Founding(new FoundingId(1, 1), membership);
-        var log = new GroupRecord.Log(winner, membership, Ballot.NONE);
+        var log = new GroupRecord.Log(winner, membership, Ballot.NONE, new TreeMap<>());
         var group = new GroupRecord(
                 1, new HashSlotRange(0, 1), GroupRecord.Phase.RUNNING, List.of(N3), false, log, new TreeMap<>());
 

@@ -102,7 +102,7 @@ class PaxosHostTest {
                     .isPresent());
             assertFalse(first.awaitSettled(Duration.ofSeconds(1)));
             assertEquals(
-                    List.of("group 1 moves from [n1, n2, n3] to [n1, n2, n4], and waits for the holds [audit]"),
+                    List.of("group 1 moves from [n1, n2, n3] to [n1, n2, n4], and waits for the holds [audit] on n3"),
                     first.layout().pendingWork());
 
             reader.release("audit").join();

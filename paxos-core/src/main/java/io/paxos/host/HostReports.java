@@ -82,7 +82,7 @@ final class HostReports {
         DriverStatus status = node.status();
         ReplicaHolds holds =
                 ReplicaHolds.of(status.log().firstSlot(), status.log().holds());
-        if (group.needsReport(self, holds)
+        if (group.holds().needsReport(self, holds)
                 && !status.loading()
                 && status.self().incarnation().equals(replica.incarnation())) {
             holdReports++;

@@ -7,16 +7,11 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.range.AllowedRange;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,10 +51,29 @@ public record GroupRecord(
      *
      * @param settled the newest reported membership that is complete
      * @param leader the ballot of the latest reported leader, as a hint for clients
+     * @param abandonedHolds the holds that have lost their last voter since the latest move began, by that voter
      */
-    public record Log(Founding founding, Membership settled, Ballot leader) {
+    public record Log(
+            Founding founding, Membership settled, Ballot leader, SortedMap<NodeId, List<String>> abandonedHolds) {
+        public Log {
+            abandonedHolds = Collections.unmodifiableSortedMap(new TreeMap<>(abandonedHolds));
+            abandonedHolds.values().forEach(ReplicaHolds::requireNames);
+        }
+
         static Log founded(Founding founding) {
-            return new Log(founding, founding.membership(), Ballot.NONE);
+            return new Log(founding, founding.membership(), Ballot.NONE, new TreeMap<>());
+        }
+
+        Log withSettled(Membership next) {
+            return new Log(founding, next, leader, abandonedHolds);
+        }
+
+        Log withLeader(Ballot next) {
+            return new Log(founding, settled, next, abandonedHolds);
+        }
+
+        Log withAbandonedHolds(SortedMap<NodeId, List<String>> next) {
+            return new Log(founding, settled, leader, next);
         }
 
         /**
@@ -121,71 +135,24 @@ public record GroupRecord(
         return true;
     }
 
-    /** Returns the voters that are not part of the target. */
-    private List<NodeId> surplusVoters() {
-        return voters().stream().filter(voter -> !target.contains(voter)).toList();
+    public HoldCoverage holds() {
+        return new HoldCoverage(this);
     }
 
-    /**
-     * Returns the surplus voters that the promoted host may replace. The last voter that can serve some hold stays,
-     * because its reader would lose entries. A dead host serves no reader, and may leave.
-     */
-    public List<NodeId> removableVoters(NodeId promoted, Predicate<NodeId> answers, Predicate<NodeId> isDead) {
-        return surplusVoters().stream()
-                .filter(voter -> isDead.test(voter)
-                        || holdsOnlyOn(voter, promoted, answers).isEmpty())
-                .toList();
-    }
-
-    /** Returns the voter's holds that neither another answering voter nor the promoted host covers. */
-    private List<String> holdsOnlyOn(NodeId voter, NodeId promoted, Predicate<NodeId> answers) {
-        ReplicaHolds holds = holdsOf(voter);
-        List<String> names = new ArrayList<>(holds.slots().keySet());
-        Stream.concat(voters().stream(), Stream.of(promoted))
-                .filter(other -> !other.equals(voter) && answers.test(other))
-                .forEach(other -> names.retainAll(holds.notCoveredBy(holdsOf(other))));
-        return names;
-    }
-
-    private ReplicaHolds holdsOf(NodeId host) {
-        ReplicaRecord replica = replicas.get(host);
-        return replica == null ? ReplicaHolds.NONE : replica.holds();
-    }
-
-    /** Returns the holds for which a move waits while all hosts answer. Empty if some surplus voter may leave. */
-    public List<String> blockingHolds() {
-        SortedSet<String> names = new TreeSet<>();
-        for (NodeId voter : surplusVoters()) {
-            for (NodeId promoted : target) {
-                List<String> sole = holdsOnlyOn(voter, promoted, host -> true);
-                if (sole.isEmpty()) {
-                    return List.of();
-                }
-                names.addAll(sole);
-            }
+    /** Records the holds that have lost their last voter since the earlier state of this group. */
+    GroupRecord withHoldsAbandonedSince(GroupRecord earlier) {
+        if (log == null) {
+            return this;
         }
-        return List.copyOf(names);
-    }
-
-    /**
-     * Returns whether the host must report its current holds. Slots advance constantly. A new slot needs a report only
-     * if it changes whether one replica can serve the readers of another.
-     */
-    public boolean needsReport(NodeId host, ReplicaHolds current) {
-        ReplicaHolds known = holdsOf(host);
-        if (current.equals(known)) {
-            return false;
-        }
-        return !current.slots().keySet().equals(known.slots().keySet())
-                || replicas.keySet().stream()
-                        .filter(other -> !other.equals(host))
-                        .map(this::holdsOf)
-                        .anyMatch(other -> !current.notCoveredBy(other).equals(known.notCoveredBy(other))
-                                || !other.notCoveredBy(current).equals(other.notCoveredBy(known)));
+        SortedMap<NodeId, List<String>> abandoned = new TreeMap<>(log.abandonedHolds());
+        abandoned.putAll(earlier.holds().lostIn(this));
+        return running(log.withAbandonedHolds(abandoned));
     }
 
     GroupRecord withTarget(List<NodeId> hosts, boolean pinned) {
-        return new GroupRecord(number, hashSlots, phase, hosts, pinned, log, replicas);
+        boolean beginsMove = isAtTarget() && !target.containsAll(hosts);
+        Log next = log != null && beginsMove ? log.withAbandonedHolds(new TreeMap<>()) : log;
+        return new GroupRecord(number, hashSlots, phase, hosts, pinned, next, replicas);
     }
 
     GroupRecord withReplicas(SortedMap<NodeId, ReplicaRecord> next) {

@@ -114,9 +114,10 @@ public final class PlacementCodec {
                 .u32(group.hashSlots().first())
                 .u32(group.hashSlots().count());
         out.constant(group.phase()).list(group.target(), out::node).flag(group.isPinned());
-        out.optional(
-                group.log(),
-                log -> out.founding(log.founding()).membership(log.settled()).ballot(log.leader()));
+        out.optional(group.log(), log -> out.founding(log.founding())
+                .membership(log.settled())
+                .ballot(log.leader())
+                .holdNames(log.abandonedHolds()));
         out.list(group.replicas().entrySet(), replica -> out.node(replica.getKey())
                 .u64(replica.getValue().assignment())
                 .u64(replica.getValue().incarnation().bits())
@@ -149,7 +150,7 @@ public final class PlacementCodec {
                 in.constant(GroupRecord.Phase.values()),
                 in.list(in::node),
                 in.flag(),
-                in.optional(() -> new GroupRecord.Log(in.founding(), in.membership(), in.ballot())),
+                in.optional(() -> new GroupRecord.Log(in.founding(), in.membership(), in.ballot(), in.holdNames())),
                 in.map(() -> Map.entry(in.node(), new ReplicaRecord(in.u64(), new Incarnation(in.u64()), in.holds()))));
     }
 

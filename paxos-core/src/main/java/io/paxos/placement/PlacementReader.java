@@ -111,6 +111,10 @@ final class PlacementReader {
         return new ReplicaHolds(u64(), map(() -> Map.entry(text(), u64())));
     }
 
+    SortedMap<NodeId, List<String>> holdNames() {
+        return map(() -> Map.entry(node(), List.copyOf(list(this::text))));
+    }
+
     Report.Assignment assignment() {
         return new Report.Assignment(u32(), node(), u64());
     }

@@ -216,7 +216,7 @@ final class PlacementUpdate {
             var first = new Membership(1, voters, List.of(), new QuorumSystem.Majority(), settings.alpha());
             return put(group.running(GroupRecord.Log.founded(new Founding(report.foundingId(), first))));
         }
-        return put(group);
+        return put(group.withHoldsAbandonedSince(known));
     }
 
     /**
@@ -233,11 +233,11 @@ final class PlacementUpdate {
                 || report.membership().version() <= log.settled().version()) {
             return false;
         }
-        GroupRecord settled = group.running(new GroupRecord.Log(log.founding(), report.membership(), log.leader()));
+        GroupRecord settled = group.running(log.withSettled(report.membership()));
         List<NodeId> voters = settled.voters();
         GroupRecord members = retain(
                 settled, host -> voters.contains(host) || report.membership().isLearner(host));
-        return put(assign(members, group.target()));
+        return put(assign(members, group.target()).withHoldsAbandonedSince(group));
     }
 
     private boolean onLeads(Report.Leads report) {
@@ -246,7 +246,7 @@ final class PlacementUpdate {
         return group != null
                 && log != null
                 && log.isLaterLeader(report.ballot())
-                && put(group.running(new GroupRecord.Log(log.founding(), log.settled(), report.ballot())));
+                && put(group.running(log.withLeader(report.ballot())));
     }
 
     private static GroupRecord.@Nullable Log logOf(@Nullable GroupRecord group, FoundingId founding) {

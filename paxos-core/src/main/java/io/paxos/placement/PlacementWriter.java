@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,10 @@ final class PlacementWriter {
     PlacementWriter holds(ReplicaHolds holds) {
         return u64(holds.firstSlot())
                 .list(holds.slots().entrySet(), hold -> text(hold.getKey()).u64(hold.getValue()));
+    }
+
+    PlacementWriter holdNames(SortedMap<NodeId, List<String>> names) {
+        return list(names.entrySet(), host -> node(host.getKey()).list(host.getValue(), this::text));
     }
 
     PlacementWriter assignment(Report.Assignment assignment) {

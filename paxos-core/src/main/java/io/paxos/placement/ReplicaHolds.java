@@ -4,6 +4,7 @@ package io.paxos.placement;
 import io.paxos.model.HoldName;
 import io.paxos.model.range.AllowedRange;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -26,11 +27,15 @@ public record ReplicaHolds(long firstSlot, SortedMap<String, Long> slots) {
     public static final ReplicaHolds NONE = new ReplicaHolds(0, new TreeMap<>());
 
     public ReplicaHolds {
-        AllowedRange.require("holds", slots.size(), 0, NAMES_MAX + 1);
-        if (!slots.keySet().stream().allMatch(PRINTABLE.asMatchPredicate())) {
+        requireNames(slots.keySet());
+        slots = Collections.unmodifiableSortedMap(new TreeMap<>(slots));
+    }
+
+    static void requireNames(Collection<String> names) {
+        AllowedRange.require("holds", names.size(), 0, NAMES_MAX + 1);
+        if (!names.stream().allMatch(PRINTABLE.asMatchPredicate())) {
             throw new IllegalArgumentException("holds: a name must have 1 to 64 printable ASCII characters");
         }
-        slots = Collections.unmodifiableSortedMap(new TreeMap<>(slots));
     }
 
     public static ReplicaHolds of(long firstSlot, SortedMap<HoldName, Long> holds) {

@@ -276,7 +276,7 @@ final class HostOperator {
         for (SimulatedGroup<?, ?, ?> group : cluster.checks().groups()) {
             GroupRecord known = latest().groups().get(group.group());
             group.logReaders().freezeHolds();
-            if (known != null && !known.blockingHolds().isEmpty()) {
+            if (known != null && !known.holds().blocking().isEmpty()) {
                 group.logReaders().releaseHolds();
             }
         }

@@ -59,6 +59,12 @@ class PlacementFormatTest {
 
     private static Placement placement() {
         Placement placement = accepted(RUNNING, REPORTS);
+        var lost = new ReplicaHolds(1, new TreeMap<>(Map.of("lost", 3L)));
+        placement = accepted(
+                placement,
+                reports(
+                        new Report.Holds(assignment(RUNNING, 1, 3), new Incarnation(3), lost),
+                        formatted(RUNNING, 1, 3, 33)));
         placement = plan(placement, planner -> planner.createGroup(8, Set.of()));
         placement = plan(placement, planner -> planner.createGroup(9, Set.of()));
         placement = plan(placement, planner -> planner.deleteGroup(8));

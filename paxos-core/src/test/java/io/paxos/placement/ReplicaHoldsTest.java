@@ -5,16 +5,19 @@ import static io.paxos.placement.Placements.accepted;
 import static io.paxos.placement.Placements.assignment;
 import static io.paxos.placement.Placements.formatted;
 import static io.paxos.placement.Placements.founded;
+import static io.paxos.placement.Placements.membership;
 import static io.paxos.placement.Placements.n;
 import static io.paxos.placement.Placements.nodes;
 import static io.paxos.placement.Placements.plan;
 import static io.paxos.placement.Placements.planned;
 import static io.paxos.placement.Placements.reports;
+import static io.paxos.placement.Placements.settled;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.host.AbandonedHoldWarnings;
 import io.paxos.model.HoldName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
@@ -59,19 +62,21 @@ class ReplicaHoldsTest {
     }
 
     private List<NodeId> removableFor(int promoted) {
-        return group().removableVoters(n(promoted), node -> true, node -> false);
+        return group().holds().removableVoters(n(promoted), node -> true, node -> false);
     }
 
     @Test
     void theLastRunningVoterWithAHoldStays() {
         hold(2, "audit");
         assertEquals(nodes(3), removableFor(4));
-        assertEquals(List.of(), group().blockingHolds(), "n3 can leave first");
+        assertEquals(Map.of(), group().holds().blocking(), "n3 can leave first");
         hold(3, "audit", "cdc");
         assertEquals(nodes(2), removableFor(4));
         hold(2, "outbox");
         assertEquals(nodes(), removableFor(4));
-        assertEquals(List.of("audit", "cdc", "outbox"), group().blockingHolds());
+        assertEquals(
+                Map.of(n(2), List.of("outbox"), n(3), List.of("audit", "cdc")),
+                group().holds().blocking());
     }
 
     @Test
@@ -88,9 +93,11 @@ class ReplicaHoldsTest {
         hold(3, "outbox");
         hold(4, "audit");
         hold(5, "cdc");
-        assertEquals(List.of("audit", "cdc", "outbox"), group().blockingHolds());
+        assertEquals(
+                Map.of(n(2), List.of("audit", "cdc"), n(3), List.of("outbox")),
+                group().holds().blocking());
         hold(5, "audit", "cdc");
-        assertEquals(List.of(), group().blockingHolds());
+        assertEquals(Map.of(), group().holds().blocking());
     }
 
     @Test
@@ -109,21 +116,21 @@ class ReplicaHoldsTest {
 
     @Test
     void anAdvancingReaderIsReportedOnlyIfItChangesTheCover() {
-        assertFalse(group().needsReport(n(2), ReplicaHolds.NONE));
-        assertTrue(group().needsReport(n(2), holds(1, 7, "audit")));
+        assertFalse(group().holds().needsReport(n(2), ReplicaHolds.NONE));
+        assertTrue(group().holds().needsReport(n(2), holds(1, 7, "audit")));
         hold(2, holds(1, 7, "audit"));
         hold(4, holds(342, 342, "audit"));
-        assertFalse(group().needsReport(n(2), holds(100, 341, "audit")));
-        assertTrue(group().needsReport(n(2), holds(100, 342, "audit")));
-        assertTrue(group().needsReport(n(4), holds(342, 343, "audit")));
-        assertTrue(group().needsReport(n(2), ReplicaHolds.NONE));
+        assertFalse(group().holds().needsReport(n(2), holds(100, 341, "audit")));
+        assertTrue(group().holds().needsReport(n(2), holds(100, 342, "audit")));
+        assertTrue(group().holds().needsReport(n(4), holds(342, 343, "audit")));
+        assertTrue(group().holds().needsReport(n(2), ReplicaHolds.NONE));
     }
 
     @Test
     void onlyADeadHostLeavesWithItsHold() {
         hold(2, "audit");
-        assertEquals(nodes(3), group().removableVoters(n(4), node -> !node.equals(n(2)), node -> false));
-        assertEquals(nodes(2, 3), group().removableVoters(n(4), node -> !node.equals(n(2)), n(2)::equals));
+        assertEquals(nodes(3), group().holds().removableVoters(n(4), node -> !node.equals(n(2)), node -> false));
+        assertEquals(nodes(2, 3), group().holds().removableVoters(n(4), node -> !node.equals(n(2)), n(2)::equals));
     }
 
     @Test
@@ -131,7 +138,7 @@ class ReplicaHoldsTest {
         hold(1, "audit");
         hold(2, "audit");
         assertEquals(nodes(2, 3), removableFor(4));
-        assertEquals(nodes(3), group().removableVoters(n(4), node -> !node.equals(n(1)), node -> false));
+        assertEquals(nodes(3), group().holds().removableVoters(n(4), node -> !node.equals(n(1)), node -> false));
     }
 
     @Test
@@ -157,5 +164,48 @@ class ReplicaHoldsTest {
     private static ReplicaHolds numbered(int from, int to) {
         return holds(
                 1, 7, IntStream.range(from, to).mapToObj(i -> "h" + (1_000 + i)).toArray(String[]::new));
+    }
+
+    @Test
+    void aHoldThatAllLearnersCoverIsNotNamed() {
+        hold(2, "audit", "cdc");
+        hold(3, "outbox");
+        hold(4, "audit");
+        hold(5, "audit");
+        assertEquals(
+                Map.of(n(2), List.of("cdc"), n(3), List.of("outbox")),
+                group().holds().blocking());
+    }
+
+    private void settle(long version, List<NodeId> voters, List<NodeId> learners) {
+        placement = accepted(placement, reports(settled(placement, 1, membership(version, voters, learners))));
+    }
+
+    @Test
+    void holdsThatLeaveWithTheirLastVoterAreRecordedUntilTheNextMove() {
+        hold(2, "audit", "cdc", "outbox");
+        hold(1, "cdc");
+        hold(4, "outbox");
+        settle(2, nodes(1, 3, 4), nodes(5));
+        settle(3, nodes(1, 4, 5), nodes());
+        placement = plan(placement, planner -> planner.pinGroup(1, nodes(5, 4, 1)));
+        assertEquals(Map.of(n(2), List.of("audit")), group().log().abandonedHolds());
+
+        placement = plan(placement, planner -> planner.pinGroup(1, nodes(1, 2, 4)));
+        assertEquals(Map.of(), group().log().abandonedHolds());
+    }
+
+    @Test
+    void holdsOfALostDirectoryCauseOneWarning() {
+        AbandonedHoldWarnings warnings = new AbandonedHoldWarnings();
+        hold(2, "audit");
+        assertEquals(List.of(), warnings.poll(placement));
+        placement = accepted(placement, reports(formatted(placement, 1, 2, 22)));
+        assertEquals(
+                List.of("group 1 has abandoned the holds [audit] of n2; no other voter keeps their entries,"
+                        + " so check their readers"),
+                warnings.poll(placement));
+        hold(1, "cdc");
+        assertEquals(List.of(), warnings.poll(placement));
     }
 }

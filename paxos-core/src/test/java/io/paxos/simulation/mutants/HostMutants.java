@@ -69,7 +69,7 @@ final class HostMutants {
                                 "io.paxos.simulation.HostCrashTest#aHostConfirmsAStopOnlyAfterItsReplicaIsDurablyKept",
                                 "the replica stops before a simulated restore ends"),
                 Mutant.of("move-ignores-holds", "M10", "a move deletes the last replica that holds a reader's entries")
-                        .in("placement/GroupRecord", "isDead.test(voter)", "answers.test(voter)")
+                        .in("placement/HoldCoverage", "isDead.test(voter)", "answers.test(voter)")
                         .caughtBy(
                                 "io.paxos.placement.ReplicaHoldsTest#theLastRunningVoterWithAHoldStays",
                                 "a simulated reader accepts a trimmed log on another node"),

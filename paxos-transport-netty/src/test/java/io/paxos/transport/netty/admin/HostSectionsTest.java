@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.GroupHolds;
 import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
 import io.paxos.model.FoundingId;
@@ -46,7 +47,7 @@ class HostSectionsTest {
                 target,
                 Optional.of(voters.get(0)),
                 number == 2,
-                List.of());
+                new GroupHolds(Map.of(), Map.of(), Map.of()));
     }
 
     /** Group 1 has failed on n1, group 2 moves to n1, and n2 has lost its vote in group 3. The last host is down. */

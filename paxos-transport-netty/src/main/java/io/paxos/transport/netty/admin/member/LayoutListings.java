@@ -61,6 +61,9 @@ record LayoutListings(LayoutReport report, boolean confirmed) {
             row.put("missing", textOf(report.missingVoters(group)));
             row.put("target", textOf(group.target()));
             row.put("pinned", yesOrNo(group.isPinned()));
+            row.put("holds", namesOf(group.holds().reported()));
+            row.put("waits_for", namesOf(group.holds().blocking()));
+            row.put("abandoned", namesOf(group.holds().abandoned()));
             rows.add(row);
         }
         return new MemberListing(summary(), rows);
@@ -78,5 +81,17 @@ record LayoutListings(LayoutReport report, boolean confirmed) {
 
     private static String textOf(List<NodeId> nodes) {
         return nodes.isEmpty() ? ABSENT : nodes.stream().map(NodeId::toString).collect(Collectors.joining(","));
+    }
+
+    /** A field must contain no space, but the entry that counts further holds has some. */
+    private static String namesOf(Map<NodeId, List<String>> holds) {
+        return holds.isEmpty()
+                ? ABSENT
+                : holds.values().stream()
+                        .flatMap(List::stream)
+                        .map(name -> name.replace(' ', '_'))
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining(","));
     }
 }

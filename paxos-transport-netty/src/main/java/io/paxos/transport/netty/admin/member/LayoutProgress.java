@@ -66,18 +66,22 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
         List<GroupLayout> running = own.stream()
                 .filter(group -> group.state() != GroupLayout.State.STOPPED)
                 .toList();
+        // The reply about a host that has left names its holds.
+        String warning =
+                HoldNotices.ofAbandoned(running, holder -> report.host(holder).isPresent());
         return waitFor(running)
                 .orElse(
                         members.contains(node)
                                 ? MemberReply.done(node + " votes in " + running.size() + " of "
-                                        + report.groups().size() + " groups")
+                                        + report.groups().size() + " groups" + warning)
                                 : MemberReply.pending(node + " joins group 0, which stores the placement"));
     }
 
     MemberReply ofLeaving(NodeId node) {
         HostLayout host = report.host(node).orElse(null);
         if (host == null) {
-            return MemberReply.done("the cluster runs without " + node + "; stop it, and delete its directory");
+            return MemberReply.done("the cluster runs without " + node + "; stop it, and delete its directory"
+                    + HoldNotices.ofAbandoned(report.groups(), node::equals));
         }
         if (host.state() != HostLayout.State.DRAINING) {
             return cancelled();
@@ -95,8 +99,8 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
         return waitFor(List.of(group))
                 .orElse(
                         report.leaderOf(group).equals(Optional.of(first))
-                                ? MemberReply.done(
-                                        "group " + number + " is pinned to " + hosts + ", and " + first + " leads it")
+                                ? MemberReply.done("group " + number + " is pinned to " + hosts + ", and " + first
+                                        + " leads it" + warningOf(group))
                                 : MemberReply.pending(first + " takes the lead of group " + number
                                         + " once it is up to date, and has been reachable for a while"));
     }
@@ -107,7 +111,12 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
             return cancelled();
         }
         return waitFor(List.of(group))
-                .orElse(MemberReply.done("group " + number + " is not pinned, and runs on " + group.voters()));
+                .orElse(MemberReply.done(
+                        "group " + number + " is not pinned, and runs on " + group.voters() + warningOf(group)));
+    }
+
+    private static String warningOf(GroupLayout group) {
+        return HoldNotices.ofAbandoned(List.of(group), holder -> true);
     }
 
     /** Returns whether the group probably accepts writes. A restored one may have a single voter. */
@@ -147,18 +156,10 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
         MemberReply moving = MemberReply.pending(nameAll(open) + (open.size() == 1 ? " is" : " are") + " moving"
                 + (silent.isEmpty() ? "" : ", but " + silent + " cannot be reached; start them, or run host drain"));
         return obstacleOf(open)
-                .or(() -> silent.isEmpty() ? waitForHolds(open) : Optional.empty())
+                .or(() -> silent.isEmpty()
+                        ? HoldNotices.ofWait(open, report.unreachable()).map(MemberReply::pending)
+                        : Optional.empty())
                 .or(() -> Optional.of(moving));
-    }
-
-    /** Names the first group whose move waits for readers of the log. */
-    private Optional<MemberReply> waitForHolds(List<GroupLayout> groups) {
-        return groups.stream()
-                .filter(group -> !group.blockingHolds().isEmpty())
-                .findFirst()
-                .map(group ->
-                        MemberReply.pending("group " + group.number() + " waits for the holds " + group.blockingHolds()
-                                + "; let their readers catch up, release them, or stop the hosts that leave"));
     }
 
     /** Returns why one of these groups cannot change its voters, or empty. */

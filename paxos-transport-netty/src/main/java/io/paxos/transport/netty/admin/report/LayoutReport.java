@@ -70,7 +70,7 @@ public record LayoutReport(
                 group.target(),
                 leader,
                 group.isPinned(),
-                group.blockingHolds());
+                group.holds());
     }
 
     public Optional<HostLayout> host(NodeId node) {

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.admin.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.GroupHolds;
 import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
 import io.paxos.model.FoundingId;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class LayoutProgressTest {
     private static final NodeId N4 = new NodeId(4);
+    private static final Map<NodeId, List<String>> AUDIT_ON_N4 = Map.of(N4, List.of("audit"));
 
     private static List<NodeId> nodes(int... numbers) {
         return Arrays.stream(numbers).mapToObj(NodeId::new).toList();
@@ -26,11 +28,11 @@ class LayoutProgressTest {
 
     /** One pinned group, which n1 leads. */
     private static LayoutProgress layout(HostLayout.State ofN4, List<NodeId> voters, List<NodeId> target, int... down) {
-        return layout(ofN4, voters, target, List.of(), down);
+        return layout(ofN4, voters, target, new GroupHolds(Map.of(), Map.of(), Map.of()), down);
     }
 
     private static LayoutProgress layout(
-            HostLayout.State ofN4, List<NodeId> voters, List<NodeId> target, List<String> holds, int... down) {
+            HostLayout.State ofN4, List<NodeId> voters, List<NodeId> target, GroupHolds holds, int... down) {
         List<HostLayout> hosts = nodes(1, 2, 3, 4).stream()
                 .map(node ->
                         new HostLayout(node, "", node.equals(N4) ? ofN4 : HostLayout.State.SERVING, true, Map.of()))
@@ -74,10 +76,16 @@ class LayoutProgressTest {
     @Test
     void aDrainNamesTheHoldsForWhichItWaits() {
         HostLayout.State draining = HostLayout.State.DRAINING;
-        List<String> holds = List.of("audit");
+        GroupHolds holds = new GroupHolds(AUDIT_ON_N4, AUDIT_ON_N4, Map.of());
         assertEquals(
-                "PENDING group 7 waits for the holds [audit]; let their readers catch up, release them,"
-                        + " or stop the hosts that leave",
+                "PENDING group 7 waits for the holds [audit] on n4, which is unreachable; start it,"
+                        + " or the holds are soon abandoned",
+                layout(draining, nodes(1, 2, 4), nodes(1, 2, 3), holds, 4)
+                        .ofLeaving(N4)
+                        .text());
+        assertEquals(
+                "PENDING group 7 waits for the holds [audit] on n4; let their readers catch up,"
+                        + " or release them and lose the unread entries",
                 layout(draining, nodes(1, 2, 4), nodes(1, 2, 3), holds)
                         .ofLeaving(N4)
                         .text());
@@ -115,5 +123,39 @@ class LayoutProgressTest {
             assertEquals(
                     MemberReply.failed("this is not the cluster's goal; another command may have replaced it"), reply);
         }
+    }
+
+    @Test
+    void aFinishedCommandNamesTheHoldsThatItHasAbandoned() {
+        NodeId left = new NodeId(5);
+        var holds = new GroupHolds(Map.of(), Map.of(), Map.of(N4, List.of("audit"), left, List.of("cdc")));
+        LayoutProgress layout = layout(HostLayout.State.SERVING, nodes(1, 2, 3), nodes(1, 2, 3), holds);
+        String ofN4 = "group 7 has abandoned the holds [audit] of n4";
+        String ofN5 = "group 7 has abandoned the holds [cdc] of n5";
+        assertEquals(
+                MemberReply.done("the cluster runs without n5; stop it, and delete its directory. Warning: " + ofN5
+                        + "; check their readers"),
+                layout.ofLeaving(left));
+        assertEquals(
+                MemberReply.done("n3 votes in 1 of 1 groups. Warning: " + ofN4 + "; check their readers"),
+                layout.ofServing(new NodeId(3), ""));
+        assertEquals(
+                MemberReply.done("group 7 is pinned to [n1, n2, n3], and n1 leads it. Warning: " + ofN4 + ", " + ofN5
+                        + "; check their readers"),
+                layout.ofPinned(7, nodes(1, 2, 3)));
+    }
+
+    @Test
+    void theListOfGroupsNamesTheHolds() {
+        var holds = new GroupHolds(
+                Map.of(N4, List.of("2 more #01", "audit"), new NodeId(1), List.of("audit")),
+                AUDIT_ON_N4,
+                Map.of(N4, List.of("cdc")));
+        LayoutReport report = layout(HostLayout.State.DRAINING, nodes(1, 2, 4), nodes(1, 2, 3), holds)
+                .report();
+        assertEquals(
+                "group=7 state=moving slots=- leader=n1 voters=n1,n2,n4 missing=- target=n1,n2,n3 pinned=yes"
+                        + " holds=2_more_#01,audit waits_for=audit abandoned=cdc",
+                new LayoutListings(report, true).groups().lines().get(1));
     }
 }

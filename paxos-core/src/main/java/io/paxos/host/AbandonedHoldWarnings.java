@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Placement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Words one warning for each voter whose holds a group has abandoned. Not thread-safe. */
+public final class AbandonedHoldWarnings {
+    private Placement previous = Placement.EMPTY;
+
+    /** Returns the warnings that are new since the previous call. */
+    public List<String> poll(Placement placement) {
+        if (placement.revision() == previous.revision()) {
+            return List.of();
+        }
+        List<String> warnings = new ArrayList<>();
+        placement.groups().forEach((number, group) -> abandonedIn(group).forEach((host, names) -> {
+            if (!names.equals(abandonedIn(previous.groups().get(number)).get(host))) {
+                warnings.add("group " + number + " has abandoned the holds " + names + " of " + host
+                        + "; no other voter keeps their entries, so check their readers");
+            }
+        }));
+        previous = placement;
+        return warnings;
+    }
+
+    private static Map<NodeId, List<String>> abandonedIn(@Nullable GroupRecord group) {
+        GroupRecord.Log log = group == null ? null : group.log();
+        return log == null ? Map.of() : log.abandonedHolds();
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin.member;
+
+import io.paxos.GroupLayout;
+import io.paxos.model.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Explains to an operator how moves affect the readers of the log. */
+final class HoldNotices {
+    private static final int NAMED_MAX = 3;
+
+    private HoldNotices() {}
+
+    /** Names one voter whose holds delay a move. An unreachable one comes first, because its holds are at risk. */
+    static Optional<String> ofWait(List<GroupLayout> groups, Set<NodeId> unreachable) {
+        return firstWait(groups, unreachable::contains)
+                .map(wait -> wait + ", which is unreachable; start it, or the holds are soon abandoned")
+                .or(() -> firstWait(groups, host -> true)
+                        .map(wait ->
+                                wait + "; let their readers catch up, or release them and lose the unread entries"));
+    }
+
+    private static Optional<String> firstWait(List<GroupLayout> groups, Predicate<NodeId> isRelevant) {
+        for (GroupLayout group : groups) {
+            for (Map.Entry<NodeId, List<String>> host : group.holds().blocking().entrySet()) {
+                if (isRelevant.test(host.getKey())) {
+                    return Optional.of("group " + group.number() + " waits for the holds " + host.getValue() + " on "
+                            + host.getKey());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns a warning to append to a reply, or the empty string if the groups have abandoned no relevant hold. */
+    static String ofAbandoned(List<GroupLayout> groups, Predicate<NodeId> isRelevant) {
+        List<String> losses = new ArrayList<>();
+        for (GroupLayout group : groups) {
+            group.holds().abandoned().forEach((host, names) -> {
+                if (isRelevant.test(host)) {
+                    losses.add("group " + group.number() + " has abandoned the holds " + names + " of " + host);
+                }
+            });
+        }
+        if (losses.isEmpty()) {
+            return "";
+        }
+        return ". Warning: " + String.join(", ", losses.subList(0, Math.min(NAMED_MAX, losses.size())))
+                + (losses.size() > NAMED_MAX ? ", and group list shows more" : "") + "; check their readers";
+    }
+}
