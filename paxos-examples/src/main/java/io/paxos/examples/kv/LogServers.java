@@ -50,6 +50,10 @@ final class LogServers {
     @Mixin
     HelpOption help = new HelpOption();
 
+    boolean hasGroup() {
+        return group != null;
+    }
+
     /** Runs the task with a new client, and returns its exit code. */
     int run(CommandLine command, ReaderTask task) throws IOException, InterruptedException, OperatorException {
         if (group != null) {

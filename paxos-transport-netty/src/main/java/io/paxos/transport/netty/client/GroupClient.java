@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Links a {@link LogClient} to the voters of one group. A move only changes the links, so the session continues. Only a
- * new founding id ends it. Runs on the event loop.
+ * Links a {@link LogClient} to the replicas of one group. A move only changes the links, so the session continues. Only
+ * a new founding id ends it. Runs on the event loop.
  */
 final class GroupClient {
     private static final Logger LOG = LoggerFactory.getLogger(GroupClient.class);
@@ -27,7 +27,7 @@ final class GroupClient {
     private final Runnable reloadRoutes;
     private final long createdMillis;
 
-    /** One link for each host that has been a voter. */
+    /** One link for each host that has had a replica. */
     private final List<ReplicaLink> links = new ArrayList<>();
 
     private final LogClient log;
@@ -88,18 +88,35 @@ final class GroupClient {
         if (!next.founding().isNone()) {
             founding = next.founding();
         }
-        for (NodeId voter : next.voters()) {
-            if (links.stream().noneMatch(link -> link.node().equals(voter))) {
-                links.add(new ReplicaLink(next.number(), voter, hosts, settings));
-                log.addNode();
-            }
-        }
+        next.voters().forEach(this::addLinkIfAbsent);
+        next.learners().forEach(this::addLinkIfAbsent);
         for (int index = 0; index < links.size(); index++) {
-            if (next.voters().contains(links.get(index).node())) {
-                links.get(index).activate();
-            } else {
+            updateRole(index);
+        }
+    }
+
+    private void addLinkIfAbsent(NodeId host) {
+        if (links.stream().noneMatch(link -> link.node().equals(host))) {
+            links.add(new ReplicaLink(route.number(), host, hosts, settings));
+            log.addNode();
+        }
+    }
+
+    private void updateRole(int index) {
+        ReplicaLink link = links.get(index);
+        if (route.voters().contains(link.node())) {
+            boolean isPromoted = link.isIncoming();
+            link.activate(false);
+            if (isPromoted && link.isOpen()) {
+                log.onOpened(index);
+            }
+        } else if (route.learners().contains(link.node())) {
+            if (!link.isIncoming()) {
                 close(index);
             }
+            link.activate(true);
+        } else {
+            close(index);
         }
     }
 

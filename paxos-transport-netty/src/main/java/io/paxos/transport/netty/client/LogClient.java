@@ -215,14 +215,18 @@ final class LogClient implements RemoteReads.Port {
 
     // ---- events of the links ----------------------------------------------------------------------------------------
 
+    /** Call it again when an incoming replica has become a voter. */
     void onOpened(int index) {
         NodeLink link = links.get(index);
+        log.onOpened(index);
+        if (link.isIncoming()) {
+            return;
+        }
         selector.onOpened(index, link.node(), link.reportedLeader().node());
         reads.opened(
                 index,
                 link.limits().readsMax(),
                 FramePacker.queryBytesMax(link.limits().frameBytesMax()));
-        log.onOpened(index);
         updateLeader();
     }
 

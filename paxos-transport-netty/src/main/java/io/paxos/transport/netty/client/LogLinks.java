@@ -94,6 +94,10 @@ final class LogLinks {
         return links.get(link).node();
     }
 
+    boolean isIncoming(int link) {
+        return links.get(link).isIncoming();
+    }
+
     FoundingId logId() {
         return logId;
     }
@@ -194,7 +198,7 @@ final class LogLinks {
         if (isSilent(link, nowMillis)) {
             return 4;
         }
-        if (nowMillis < states.get(link).avoidedUntilMillis) {
+        if (isIncoming(link) || nowMillis < states.get(link).avoidedUntilMillis) {
             return 3;
         }
         NodeId leader = links.get(link).reportedLeader().node();

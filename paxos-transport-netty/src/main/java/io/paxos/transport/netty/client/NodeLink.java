@@ -34,6 +34,11 @@ interface NodeLink {
 
     boolean supportsLog();
 
+    /** Returns whether the node is a new replica of a group. It may lag far behind, so only the log's reader uses it. */
+    default boolean isIncoming() {
+        return false;
+    }
+
     void send(ClientMessage message);
 
     /** Records that the node could not serve the session. */

@@ -130,10 +130,12 @@ final class PendingFetch {
         return RequestKind.LOCATE_OR_HOLD;
     }
 
+    /** Skips incoming replicas, because an empty one reports a first position that it will never serve. */
     private void askAll(LogCall.Bound bound, long nowMillis) {
         boolean isLate = nowMillis >= call.deadlineMillis();
         boolean haveAllAnswered = !links.isStarting()
                 && links.allServing(link -> hasReportedFirst(link)
+                        || links.isIncoming(link)
                         || retryMillisByLink.containsKey(link)
                         || links.isSilent(link, nowMillis));
         if (!firstByNode.isEmpty() && (isLate || haveAllAnswered)) {
@@ -143,6 +145,7 @@ final class PendingFetch {
         } else {
             for (int link = 0; link < links.size(); link++) {
                 if (links.serves(link)
+                        && !links.isIncoming(link)
                         && links.hasCapacity(link, RequestKind.LOCATE_OR_HOLD)
                         && mayAsk(link, nowMillis)) {
                     ask(link, nowMillis);

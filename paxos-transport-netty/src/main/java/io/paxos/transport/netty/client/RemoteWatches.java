@@ -129,6 +129,7 @@ final class RemoteWatches {
         for (int i = 0; i < links.size(); i++) {
             int index = (first + i) % links.size();
             if (links.get(index).isOpen()
+                    && !links.get(index).isIncoming()
                     && !links.get(index).reportedLeader().node().isNone()) {
                 return index;
             }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * WAITING ── pause over, and the host is connected ──▶ JOINING ── Joined ──▶ OPEN
  *
  * any state ── NotHosted, connection lost, or the log was replaced ──▶ WAITING
- * any state ── the host is no voter ──▶ CLOSED ── it is one again ──▶ WAITING
+ * any state ── the host has no replica ──▶ CLOSED ── it has one again ──▶ WAITING
  * </pre>
  */
 final class ReplicaLink implements NodeLink {
@@ -42,6 +42,7 @@ final class ReplicaLink implements NodeLink {
     private LeaderHint reportedLeader = LeaderHint.NONE;
     private @Nullable String leaveReason;
     private boolean hasFailed;
+    private boolean isIncoming;
     private long nextAttemptMillis = Long.MIN_VALUE;
     private long lastOpenMillis;
 
@@ -53,8 +54,13 @@ final class ReplicaLink implements NodeLink {
         this.lastOpenMillis = settings.nowMillis();
     }
 
-    /** Begins to use a closed link. */
-    void activate() {
+    /** Sets the replica's role, and begins to use the link if it is closed. */
+    void activate(boolean incoming) {
+        if (isIncoming && !incoming) {
+            nextAttemptMillis = Long.MIN_VALUE; // The failed attempts preceded the replica's start.
+            backoff.reset();
+        }
+        isIncoming = incoming;
         if (state == State.CLOSED) {
             state = State.WAITING;
             hasFailed = false;
@@ -157,6 +163,11 @@ final class ReplicaLink implements NodeLink {
     @Override
     public boolean supportsLog() {
         return true;
+    }
+
+    @Override
+    public boolean isIncoming() {
+        return isIncoming;
     }
 
     @Override

@@ -35,6 +35,9 @@ final class SessionRouter implements ClientSession.Port {
     /** The index of the home in {@link #links}. */
     private int home = NONE;
 
+    /** Whether the home knows the session. A host closes a connection that detaches a session outside any group. */
+    private boolean isAttached;
+
     /** Creates the session. The caller keeps the connections and the selector up to date. */
     SessionRouter(
             ClientSettings settings,
@@ -100,6 +103,7 @@ final class SessionRouter implements ClientSession.Port {
             session.onHomeLost();
             unsentCommands.clear();
             home = NONE;
+            isAttached = false;
         }
     }
 
@@ -136,12 +140,16 @@ final class SessionRouter implements ClientSession.Port {
     public void attach(SessionId id, long boot) {
         packCommands();
         links.get(home).send(new ClientMessage.Attach(id, boot));
+        isAttached = true;
     }
 
     @Override
     public void detach(SessionId id) {
         packCommands();
-        links.get(home).send(new ClientMessage.Detach(id));
+        if (isAttached) {
+            isAttached = false;
+            links.get(home).send(new ClientMessage.Detach(id));
+        }
     }
 
     @Override

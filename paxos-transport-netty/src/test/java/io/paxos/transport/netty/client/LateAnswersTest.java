@@ -70,7 +70,7 @@ class LateAnswersTest {
     }
 
     private static GroupRoute route(int group, FoundingId founding) {
-        return new GroupRoute(group, founding, 0, 0, List.of(N1, N2, N3));
+        return new GroupRoute(group, founding, 0, 0, List.of(N1, N2, N3), List.of());
     }
 
     private static Routes routes(long revision, GroupRoute... groups) {

@@ -105,8 +105,16 @@ final class ServedHost {
     }
 
     private static GroupRoute routeOf(GroupLayout group) {
+        List<NodeId> learners = group.replicas().stream()
+                .filter(node -> !group.founding().isNone() && !group.voters().contains(node))
+                .toList();
         return new GroupRoute(
-                group.number(), group.founding(), group.firstHashSlot(), group.hashSlotCount(), group.voters());
+                group.number(),
+                group.founding(),
+                group.firstHashSlot(),
+                group.hashSlotCount(),
+                group.voters(),
+                learners);
     }
 
     /** Completes once {@link #routes} contains all changes that were complete before the call. */

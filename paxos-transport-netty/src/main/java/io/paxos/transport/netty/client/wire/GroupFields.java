@@ -22,7 +22,7 @@ import java.util.function.Function;
 final class GroupFields {
     private static final int ID_BYTES = 16;
     private static final int HOST_BYTES_MIN = 4 + 2 + 2;
-    private static final int GROUP_BYTES_MIN = 4 + ID_BYTES + 2 + 2 + 4;
+    private static final int GROUP_BYTES_MIN = 4 + ID_BYTES + 2 + 2 + 4 + 4;
 
     private GroupFields() {}
 
@@ -45,7 +45,8 @@ final class GroupFields {
                 length += ClientFields.hintLength(hintOf(host));
             }
             for (GroupRoute group : routes.groups()) {
-                length += GROUP_BYTES_MIN + 4L * group.voters().size();
+                length += GROUP_BYTES_MIN
+                        + 4L * (group.voters().size() + group.learners().size());
             }
             return length;
         }
@@ -86,8 +87,13 @@ final class GroupFields {
         out.putInt(group.number());
         write(group.founding(), out);
         out.putShort((short) group.firstHashSlot()).putShort((short) group.hashSlotCount());
-        out.putInt(group.voters().size());
-        group.voters().forEach(voter -> out.putInt(voter.number()));
+        write(group.voters(), out);
+        write(group.learners(), out);
+    }
+
+    private static void write(List<NodeId> nodes, ByteBuffer out) {
+        out.putInt(nodes.size());
+        nodes.forEach(node -> out.putInt(node.number()));
     }
 
     private static void write(FoundingId id, ByteBuffer out) {
@@ -123,7 +129,12 @@ final class GroupFields {
                 readId(in),
                 Short.toUnsignedInt(in.getShort()),
                 Short.toUnsignedInt(in.getShort()),
-                readList("voters", in, 4, bytes -> new NodeId(bytes.getInt())));
+                readNodes("voters", in),
+                readNodes("learners", in));
+    }
+
+    private static List<NodeId> readNodes(String name, ByteBuffer in) {
+        return readList(name, in, 4, bytes -> new NodeId(bytes.getInt()));
     }
 
     static Joined readJoined(ByteBuffer in) {

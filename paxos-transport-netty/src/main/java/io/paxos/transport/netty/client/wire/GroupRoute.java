@@ -12,8 +12,15 @@ import java.util.List;
  *
  * @param founding the id of its log; none unless it runs
  * @param hashSlotCount how many consecutive {@link HashSlots} it owns
+ * @param learners the other hosts with a replica, during a move
  */
-public record GroupRoute(int number, FoundingId founding, int firstHashSlot, int hashSlotCount, List<NodeId> voters) {
+public record GroupRoute(
+        int number,
+        FoundingId founding,
+        int firstHashSlot,
+        int hashSlotCount,
+        List<NodeId> voters,
+        List<NodeId> learners) {
     /** The highest number of a group. */
     public static final int NUMBER_MAX = 1_000_000;
 
@@ -22,5 +29,6 @@ public record GroupRoute(int number, FoundingId founding, int firstHashSlot, int
         SettingRange.require("first hash slot", firstHashSlot, 0, HashSlots.COUNT - 1);
         SettingRange.require("hash slots", hashSlotCount, 0, HashSlots.COUNT - firstHashSlot);
         voters = List.copyOf(voters);
+        learners = List.copyOf(learners);
     }
 }

@@ -116,8 +116,14 @@ public final class ClientSamples {
                                 new HostRoute(new NodeId(2), new Address("b.example", 7400)),
                                 new HostRoute(new NodeId(5), null)),
                         List.of(
-                                new GroupRoute(1, log, 0, 16_384, List.of(new NodeId(2), new NodeId(5))),
-                                new GroupRoute(7, FoundingId.NONE, 0, 0, List.of()))));
+                                new GroupRoute(
+                                        1,
+                                        log,
+                                        0,
+                                        16_384,
+                                        List.of(new NodeId(2), new NodeId(5)),
+                                        List.of(new NodeId(6))),
+                                new GroupRoute(7, FoundingId.NONE, 0, 0, List.of(), List.of()))));
         all.put("join", new ClientMessage.Join(log));
         all.put("joined", new ClientMessage.Joined(log, 1_024, 1 << 20, new NodeId(2)));
         all.put("not_hosted", new ClientMessage.NotHosted(log));
