@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
@@ -78,6 +79,17 @@ class SimulationTest {
             cutOff = result.metrics().operations() < 10_000;
         }
         assertTrue(cutOff, "no run was cut off");
+    }
+
+    /** In both runs, a lagging node needs the state while members that it knows are dead. */
+    @ParameterizedTest
+    @ValueSource(longs = {15727, 19391})
+    void deadMembersDelayNoFetchBeyondTheProgressBound(long seed) {
+        FaultPlan faults = TestRuns.CHANGING_MEMBERS.faults().with(FaultClass.STORES_ON_DISK);
+        Simulation.of(new KeyValueWorkload(4))
+                .with(TestRuns.CHANGING_MEMBERS.withFaults(faults))
+                .run(seed)
+                .assertGood();
     }
 
     private static Workload<?, ?, ?> workload(long seed) {

@@ -4,6 +4,10 @@ package io.paxos.snapshot;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.paxos.build.GoldenFile;
 import io.paxos.model.Ballot;
 import io.paxos.model.Incarnation;
@@ -15,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class OldLogFilterTest {
     private static final Ballot BALLOT = new Ballot(1, new MemberId(new NodeId(1), new Incarnation(1)));
@@ -47,5 +52,25 @@ class OldLogFilterTest {
         byte[] sample = GoldenFile.read("store", "log-gap-v1.hex");
         assertArrayEquals(sample, new LogGap(300).encode().bytes());
         assertEquals(new LogGap(300), LogGap.decode(Value.of(sample)));
+    }
+
+    @Test
+    void onlySkippedSlotsCauseAWarning() {
+        Logger logger = (Logger) LoggerFactory.getLogger(OldLogFilter.class);
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.start();
+        logger.addAppender(events);
+        logger.setLevel(Level.WARN);
+        try {
+            slotsPassedOn(12, 15);
+            slotsPassedOn(11, 14);
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(events);
+        }
+        assertEquals(
+                List.of("the restored store lacks slot 12, so the old log up to slot 14 is left out;"
+                        + " another survivor may have it"),
+                events.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
     }
 }

@@ -272,7 +272,11 @@ public final class PaxosClientBuilder {
      * @throws IllegalArgumentException if there is no address, or a value is out of range
      */
     public PaxosClient connect() {
-        ClientSettings settings = new ClientSettings(
+        return new PaxosClient(toSettings());
+    }
+
+    ClientSettings toSettings() {
+        return new ClientSettings(
                 addresses,
                 cluster,
                 name,
@@ -293,6 +297,5 @@ public final class PaxosClientBuilder {
                 retryMillisMin,
                 retryMillisMax,
                 retriesPerSecond);
-        return new PaxosClient(settings);
     }
 }

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.ReadLevel;
+import io.paxos.model.HoldName;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.session.client.NodeLimits;
+import io.paxos.session.client.PendingCommand;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.client.wire.ClientMessageKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests which nodes receive the messages of a client. */
+class LogClientTest {
+    private static final byte[] BYTES = {1};
+    private static final int LIMIT = 1 << 20;
+
+    private final ClientSettings settings =
+            PaxosClient.builder().address("127.0.0.1", 1).toSettings();
+    private final long nowMillis = settings.nowMillis();
+    private final long deadlineMillis = nowMillis + 600_000;
+    private final List<RecordingLink> links = new ArrayList<>();
+    private final List<String> sent = new ArrayList<>();
+    private final FutureCompleter completer = new FutureCompleter("test", Runnable::run);
+    private final LogClient client = new LogClient(settings, links, new InFlightLimiter(settings), completer, () -> "");
+
+    /** An open link to a node that reports n2 as the leader. */
+    private record RecordingLink(NodeId node, boolean isIncoming, List<String> sent) implements NodeLink {
+        @Override
+        public boolean isOpen() {
+            return true;
+        }
+
+        @Override
+        public boolean isClosed() {
+            return false;
+        }
+
+        @Override
+        public boolean isInFirstAttempt() {
+            return false;
+        }
+
+        @Override
+        public long lastOpenMillis() {
+            return 0;
+        }
+
+        @Override
+        public NodeLimits limits() {
+            return new NodeLimits(64, LIMIT, 64, 1_024, LIMIT);
+        }
+
+        @Override
+        public LeaderHint reportedLeader() {
+            return new LeaderHint(new NodeId(2), "", 0);
+        }
+
+        @Override
+        public boolean supportsWatches() {
+            return true;
+        }
+
+        @Override
+        public boolean supportsLog() {
+            return true;
+        }
+
+        @Override
+        public void send(ClientMessage message) {
+            sent.add(node + " " + ClientMessageKind.of(message));
+        }
+
+        @Override
+        public void onSessionLeft(String reason) {}
+
+        @Override
+        public void onSessionArrived() {}
+
+        @Override
+        public String describe() {
+            return node.toString();
+        }
+    }
+
+    @AfterEach
+    void close() {
+        completer.close();
+    }
+
+    private void openNextNode(boolean isIncoming) {
+        links.add(new RecordingLink(new NodeId(links.size() + 1), isIncoming, sent));
+        client.addNode();
+        client.onOpened(links.size() - 1);
+        flush();
+    }
+
+    private void offer(Object request) {
+        client.offer(request);
+        flush();
+    }
+
+    private void flush() {
+        client.flush(new Denials(null, null, null), nowMillis);
+    }
+
+    private void submit() {
+        offer(new PendingCommand(BYTES, deadlineMillis, outcome -> {}));
+    }
+
+    @Test
+    void anUnusedSessionMovesWithoutAMessage() {
+        openNextNode(false);
+        openNextNode(false);
+        assertEquals(List.of(), sent);
+    }
+
+    @Test
+    void anAttachedSessionDetachesBeforeItMoves() {
+        openNextNode(false);
+        submit();
+        openNextNode(false);
+        assertEquals(List.of("n1 ATTACH", "n1 DETACH", "n2 ATTACH"), sent);
+    }
+
+    @Test
+    void anIncomingReplicaGetsNoCommandReadOrWatchBeforeItsPromotion() {
+        openNextNode(true);
+        submit();
+        offer(new PendingRead(ReadLevel.LOCAL, BYTES, deadlineMillis, new CompletableFuture<>()));
+        offer(new QueryWatch(BYTES, result -> {}, watch -> {}));
+        assertEquals(List.of(), sent);
+
+        links.set(0, new RecordingLink(new NodeId(1), false, sent));
+        client.onOpened(0);
+        flush();
+        assertEquals(List.of("n1 ATTACH", "n1 SUBSCRIBE", "n1 READS"), sent);
+    }
+
+    @Test
+    void aReaderHoldsAllReplicasButReadsFromAVoter() {
+        openNextNode(true);
+        openNextNode(false);
+        offer(new LogCall.Bound(false, deadlineMillis, new CompletableFuture<>()));
+        offer(new LogCall.Read(Position.FIRST, 0, deadlineMillis, new CompletableFuture<>()));
+        offer(new LogCall.HoldChange(new HoldName("audit"), Position.FIRST, deadlineMillis, new CompletableFuture<>()));
+        assertEquals(List.of("n2 LOCATE", "n2 FETCH", "n1 HOLD", "n2 HOLD"), sent);
+    }
+}
