@@ -88,6 +88,7 @@ public final class Driver {
     private final UncertainVoters uncertainVoters;
     private final RivalClusters rivals;
     private final MemberStates memberStates;
+    private final FetchingMembers fetchingMembers;
     private final LeaderPreference preference;
     private final int release;
     private final long heartbeatMillis;
@@ -196,6 +197,7 @@ public final class Driver {
         this.release = release;
         this.memberStates =
                 new MemberStates(self.node(), release, this::ownState, ports, outbox::send, options.timing());
+        this.fetchingMembers = new FetchingMembers(options.timing().electionTimeoutMaxMillis());
         this.preference = new LeaderPreference(self.node(), options.preferredLeaders(), options.timing());
         outbox.setSnapshotStatusSource(snapshots::status);
         members.recover(recovered, restored);
@@ -543,6 +545,11 @@ public final class Driver {
     private void pollMemberStates(long nowMillis) {
         boolean leads = leaderMonitor.isSelfLeading();
         memberStates.poll(members.others(), node -> leads && preference.ranksAboveSelf(node), nowMillis);
+        if (leads && snapshots.floor() > 0) {
+            for (NodeId member : fetchingMembers.poll(replica.memberProgress(), snapshots.floor(), nowMillis)) {
+                outbox.send(member, new Message.ProgressRequest(feed.knownChosen()));
+            }
+        }
         NodeId successor = leads
                 ? preference.poll(memberStates::reportOf, members.history(), feed.knownChosen(), nowMillis)
                 : null;

@@ -14,7 +14,8 @@ import java.util.Map;
  * @param history the latest chosen membership, and the change in progress
  * @param addresses the addresses in the applied log, or else the newest known ones; may include recently removed nodes
  * @param progress the last reports of other members; omits members that have not reported to this node
- * @param snapshotPercent how much of a snapshot each fetching member has received; known only during a change
+ * @param snapshotPercent how much of a snapshot each fetching member has received; known to the leader, and
+ *     during a change
  * @param wipedVoters the voters whose node is known to run on another data directory, and has therefore lost its vote
  * @param releases the last known release of each member's state machine
  */

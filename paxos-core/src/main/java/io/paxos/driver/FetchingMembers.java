@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.model.NodeId;
+import io.paxos.protocol.MemberProgress;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Finds the members that probably fetch a snapshot, because they stay below the leader's floor. The leader asks them
+ * for their progress, so that its status shows a long transfer. A short transfer causes no message.
+ */
+final class FetchingMembers {
+    /** How many election timeouts a member must stay below the floor. */
+    private static final int TIMEOUTS_MIN = 4;
+
+    private final long timeoutMillis;
+    private final Map<NodeId, Long> belowFloorSinceMillis = new TreeMap<>();
+
+    FetchingMembers(long electionTimeoutMillis) {
+        this.timeoutMillis = electionTimeoutMillis;
+    }
+
+    /** Returns the members to ask now. Silent members are left out. */
+    List<NodeId> poll(List<MemberProgress> members, long floor, long nowMillis) {
+        List<NodeId> belowFloor = members.stream()
+                .filter(member -> member.knownChosen() < floor && member.silentMillis() <= 2 * timeoutMillis)
+                .map(MemberProgress::node)
+                .toList();
+        belowFloorSinceMillis.keySet().retainAll(belowFloor);
+        belowFloor.forEach(node -> belowFloorSinceMillis.putIfAbsent(node, nowMillis));
+        return belowFloorSinceMillis.entrySet().stream()
+                .filter(member -> nowMillis - member.getValue() >= TIMEOUTS_MIN * timeoutMillis)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}
