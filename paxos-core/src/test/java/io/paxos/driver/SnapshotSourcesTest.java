@@ -45,6 +45,10 @@ class SnapshotSourcesTest {
         fetch.onPiece(asked.get(asked.size() - 1), refusal, nowMillis);
     }
 
+    private void offer() {
+        fetch.onPiece(fetch.source(), new SnapshotPiece(lastRequest().nonce(), PARTIAL, 0, NOTHING), nowMillis);
+    }
+
     /** Lets one timeout pass, in which only these members answer their probes. */
     private void passTimeout(int... alive) {
         var answer = new SnapshotPiece(SnapshotFetch.PROBE.nonce(), SnapshotId.NONE, 0, NOTHING);
@@ -113,6 +117,54 @@ class SnapshotSourcesTest {
             refuse();
         }
         assertEquals(PARTIAL, lastRequest().wanted());
+    }
+
+    @Test
+    void lastMemberThatRefusedIsAskedInTheNextRound() {
+        startWithFiveMembers();
+        passTimeout(4, 5);
+        refuse();
+        refuse();
+        passTimeout(4);
+        refuse();
+        assertEquals(nodes(1, 4, 5, 4, 5), asked);
+    }
+
+    @Test
+    void probeForAnEarlierSourceMarksNoMemberAsSilent() {
+        startWithFiveMembers();
+        nowMillis = TIMEOUT_MILLIS / 2;
+        fetch.onTime(nowMillis);
+        refuse();
+        fetch.onTime(nowMillis + TIMEOUT_MILLIS);
+        assertEquals(nodes(1, 2, 3), asked);
+    }
+
+    @Test
+    void fetchInProgressIgnoresTheSilenceDuringASearchForTheLog() {
+        startWithFiveMembers();
+        fetch.skip(nodes(2));
+        refuse();
+        assertEquals(nodes(1, 2), asked);
+    }
+
+    @Test
+    void interruptedTransferAsksTheMembersThatWereSilentOrRefusedBefore() {
+        fetch.members(nodes(1, 2, 3));
+        fetch.onSnapshotNeeded(NodeId.NONE, 50, 10, 0);
+        passTimeout(2, 3);
+        refuse();
+        offer();
+        fetch.stored(PARTIAL, 0, nowMillis);
+        for (int interruptions = 0; interruptions < 2; interruptions++) {
+            refuse();
+            assertEquals(new NodeId(1), fetch.source());
+            refuse();
+            assertEquals(new NodeId(2), fetch.source());
+            refuse();
+            assertEquals(PARTIAL, lastRequest().wanted());
+            offer();
+        }
     }
 
     /** If all followers lag, only the leader has the required snapshot. */

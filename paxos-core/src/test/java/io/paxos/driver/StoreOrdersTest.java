@@ -22,6 +22,7 @@ class StoreOrdersTest {
     private static final SnapshotId COPY = new SnapshotId(30, 10_000, 77);
 
     private final List<String> sent = new ArrayList<>();
+    private final List<NodeId> probed = new ArrayList<>();
     private final List<Long> nonces = new ArrayList<>();
     private final AskedOfSnapshots ports = new AskedOfSnapshots();
     private final SnapshotFetch fetch =
@@ -29,6 +30,7 @@ class StoreOrdersTest {
 
     private void send(NodeId to, Message message) {
         if (message.equals(SnapshotFetch.PROBE)) {
+            probed.add(to);
             return;
         }
         sent.add(to + (message instanceof SnapshotOrder order ? " order " + order.slot() : " request"));
@@ -87,6 +89,16 @@ class StoreOrdersTest {
             fetch.onTime(now);
         }
         assertEquals(List.of("n1 order 25", "n1 order 25", "n1 order 25", "n1 order 25", "n2 request"), sent);
+    }
+
+    @Test
+    void confirmationPostponesTheProbesToTheLastTimeout() {
+        fetch.onSnapshotNeeded(N1, 25, 3, 0);
+        fetch.onPending(N1, nonces.get(0), 0);
+        fetch.onTime(3 * TIMEOUT_MILLIS);
+        assertEquals(List.of(), probed);
+        fetch.onTime(4 * TIMEOUT_MILLIS - 1);
+        assertEquals(List.of(N2), probed);
     }
 
     @Test
