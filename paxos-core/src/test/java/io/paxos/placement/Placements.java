@@ -16,19 +16,23 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Builds placements as hosts and operators would. */
-final class Placements {
+public final class Placements {
     private Placements() {}
 
-    static NodeId n(int number) {
+    public static NodeId n(int number) {
         return new NodeId(number);
     }
 
-    static List<NodeId> nodes(int... numbers) {
+    public static List<NodeId> nodes(int... numbers) {
         return Arrays.stream(numbers).mapToObj(NodeId::new).toList();
     }
 
-    /** @param zones the number of zones, or 0 */
-    static Placement planned(int hosts, int zones, int groups, int replicas) {
+    /**
+     * Returns the placement after its first plan.
+     *
+     * @param zones the number of zones, or 0
+     */
+    public static Placement planned(int hosts, int zones, int groups, int replicas) {
         List<PlannedHost> all = IntStream.rangeClosed(1, hosts)
                 .mapToObj(host ->
                         new PlannedHost(n(host), zones == 0 ? "" : "z" + host % zones, "", PlannedHost.Goal.SERVE))
@@ -37,46 +41,46 @@ final class Placements {
                 Placement.EMPTY, PlacementPlanner.firstPlan(new PlacementSettings(groups, replicas, 8), all, false));
     }
 
-    static Placement accepted(Placement placement, PlacementCommand command) {
+    public static Placement accepted(Placement placement, PlacementCommand command) {
         Placement next = placement.after(command);
         assertEquals(placement.revision() + 1, next.revision(), () -> "refused: " + command);
         return next;
     }
 
-    static Placement plan(Placement placement, Function<PlacementPlanner, Plan> command) {
+    public static Placement plan(Placement placement, Function<PlacementPlanner, Plan> command) {
         return accepted(placement, command.apply(new PlacementPlanner(placement)));
     }
 
-    static PlacementCommand reports(Report... reports) {
+    public static PlacementCommand reports(Report... reports) {
         return new PlacementCommand.Reports(List.of(reports));
     }
 
-    static Report.Assignment assignment(Placement placement, int group, int host) {
+    public static Report.Assignment assignment(Placement placement, int group, int host) {
         return new Report.Assignment(
                 group, n(host), placement.replicaOf(group, n(host)).assignment());
     }
 
-    static Report formatted(Placement placement, int group, int host, long incarnation) {
+    public static Report formatted(Placement placement, int group, int host, long incarnation) {
         return new Report.Formatted(
                 assignment(placement, group, host), new Incarnation(incarnation), new FoundingId(group, incarnation));
     }
 
     /** Lets each target host report the directory with its own number. */
-    static Placement founded(Placement planned) {
+    public static Placement founded(Placement planned) {
         List<Report> reports = new ArrayList<>();
         planned.groups().forEach((number, group) -> group.target()
                 .forEach(host -> reports.add(formatted(planned, number, host.number(), host.number()))));
         return accepted(planned, new PlacementCommand.Reports(reports));
     }
 
-    static Membership membership(long version, List<NodeId> voters, List<NodeId> learners) {
+    public static Membership membership(long version, List<NodeId> voters, List<NodeId> learners) {
         List<MemberId> members = voters.stream()
                 .map(node -> new MemberId(node, new Incarnation(node.number())))
                 .toList();
         return new Membership(version, members, learners, new QuorumSystem.Majority(), 8);
     }
 
-    static Report settled(Placement placement, int group, Membership membership) {
+    public static Report settled(Placement placement, int group, Membership membership) {
         return new Report.Settled(
                 group, placement.groups().get(group).log().founding().id(), membership);
     }

@@ -196,6 +196,38 @@ class ReplicaHoldsTest {
     }
 
     @Test
+    void onlyVotersKeepOrAbandonAHold() {
+        hold(2, "audit");
+        hold(5, "audit", "cdc");
+        settle(2, nodes(1, 3, 4), nodes(5));
+        assertEquals(Map.of(n(2), List.of("audit")), group().log().abandonedHolds());
+    }
+
+    @Test
+    void aNewTargetDuringAMoveKeepsTheAbandonedHolds() {
+        hold(2, "audit");
+        settle(2, nodes(1, 3, 4), nodes(5));
+        placement = plan(placement, planner -> planner.pinGroup(1, nodes(1, 3, 4)));
+        assertEquals(Map.of(n(2), List.of("audit")), group().log().abandonedHolds());
+    }
+
+    @Test
+    void theOnlyHolderTrimsItsLogWithoutAReport() {
+        hold(2, holds(1, 7, "audit"));
+        assertFalse(group().holds().needsReport(n(2), holds(342, 342, "audit")));
+    }
+
+    @Test
+    void theEntryForFurtherHoldsHasTheirLowestSlot() {
+        SortedMap<HoldName, Long> slots = new TreeMap<>();
+        for (long slot = 100; slot < 140; slot++) {
+            slots.put(new HoldName("h" + slot), slot);
+        }
+        SortedMap<String, Long> reported = ReplicaHolds.of(1, slots).slots();
+        assertEquals(100L + ReplicaHolds.NAMES_MAX, reported.get(reported.firstKey()));
+    }
+
+    @Test
     void holdsOfALostDirectoryCauseOneWarning() {
         AbandonedHoldWarnings warnings = new AbandonedHoldWarnings();
         hold(2, "audit");

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import static io.paxos.placement.Placements.accepted;
+import static io.paxos.placement.Placements.assignment;
+import static io.paxos.placement.Placements.formatted;
+import static io.paxos.placement.Placements.founded;
+import static io.paxos.placement.Placements.membership;
+import static io.paxos.placement.Placements.n;
+import static io.paxos.placement.Placements.nodes;
+import static io.paxos.placement.Placements.plan;
+import static io.paxos.placement.Placements.planned;
+import static io.paxos.placement.Placements.reports;
+import static io.paxos.placement.Placements.settled;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.paxos.driver.DriverStatus;
+import io.paxos.driver.MemberReleases;
+import io.paxos.driver.MembersView;
+import io.paxos.driver.MembershipEdits;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.placement.Placement;
+import io.paxos.placement.Report;
+import io.paxos.protocol.MemberProgress;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** In these tests, n1 leads group 1, and n4 should replace n3. */
+class MoveStepsTest {
+    private static final long TIMEOUT_MILLIS = 100;
+    private static final Membership BASE = membership(2, nodes(1, 2, 3), nodes(4));
+    private static final MembershipEdits PROMOTION = MembershipEdits.basedOn(2)
+            .promote(n(4))
+            .onlyWith(new MemberId(n(4), new Incarnation(4)))
+            .remove(n(3));
+
+    private final HostAbsences absences = new HostAbsences(TIMEOUT_MILLIS);
+    private Placement placement = moving();
+
+    private static Placement moving() {
+        Placement running = founded(plan(planned(4, 0, 1, 3), planner -> planner.pinGroup(1, nodes(1, 2, 3))));
+        Placement moving = plan(running, planner -> planner.pinGroup(1, nodes(1, 2, 4)));
+        return accepted(moving, reports(formatted(moving, 1, 4, 4), settled(moving, 1, BASE)));
+    }
+
+    private void hold(int host) {
+        var report = new Report.Holds(assignment(placement, 1, host), new Incarnation(host), HolderStatuses.HOLDS);
+        placement = accepted(placement, reports(report));
+    }
+
+    private MembershipEdits next(List<NodeId> answering, long nowMillis) {
+        absences.observe(placement.hosts().keySet(), answering::contains, nowMillis);
+        List<MemberProgress> progress =
+                answering.stream().map(node -> new MemberProgress(node, 9, 0)).toList();
+        var members = new MembersView(
+                MembershipHistory.founded(BASE),
+                Map.of(),
+                progress,
+                Map.of(),
+                List.of(),
+                new MemberReleases(Map.of(), false));
+        DriverStatus status = HolderStatuses.of(BASE.voters().get(0), false);
+        var leader = new LeaderView(status, members, answering::contains, TIMEOUT_MILLIS);
+        return MoveSteps.next(placement, placement.groups().get(1), leader, absences);
+    }
+
+    @Test
+    void unreachableHolderLeavesOnlyOnceItCountsAsDead() {
+        long deadMillis = HostAbsences.TIMEOUTS_MAX * TIMEOUT_MILLIS;
+        hold(3);
+        assertNull(next(nodes(1, 2, 4), 0));
+        assertNull(next(nodes(1, 2, 4), deadMillis - 1));
+        assertEquals(PROMOTION, next(nodes(1, 2, 4), deadMillis));
+    }
+
+    @Test
+    void holderStaysWhileTheOtherHolderIsSilent() {
+        hold(2);
+        hold(3);
+        assertNull(next(nodes(1, 3, 4), 0));
+        assertEquals(PROMOTION, next(nodes(1, 2, 3, 4), 1));
+    }
+}
