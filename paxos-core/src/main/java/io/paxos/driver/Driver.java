@@ -546,9 +546,7 @@ public final class Driver {
         boolean leads = leaderMonitor.isSelfLeading();
         memberStates.poll(members.others(), node -> leads && preference.ranksAboveSelf(node), nowMillis);
         if (leads && snapshots.floor() > 0) {
-            for (NodeId member : fetchingMembers.poll(replica.memberProgress(), snapshots.floor(), nowMillis)) {
-                outbox.send(member, new Message.ProgressRequest(feed.knownChosen()));
-            }
+            pollFetchingMembers(nowMillis);
         }
         NodeId successor = leads
                 ? preference.poll(memberStates::reportOf, members.history(), feed.knownChosen(), nowMillis)
@@ -556,6 +554,15 @@ public final class Driver {
         if (successor != null) {
             ports.onPreferredLeaderReady(successor);
             transferLeadership(successor);
+        }
+    }
+
+    private void pollFetchingMembers(long nowMillis) {
+        List<NodeId> learners = members.history().current().learners().stream()
+                .filter(ports::isReachable)
+                .toList();
+        for (NodeId member : fetchingMembers.poll(replica.memberProgress(), learners, snapshots.floor(), nowMillis)) {
+            outbox.send(member, new Message.ProgressRequest(feed.knownChosen()));
         }
     }
 

@@ -5,19 +5,25 @@ import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Chooses the member that a {@link SnapshotFetch} asks next. A <em>round</em> asks each live member once.
+ * Chooses the member that a {@link SnapshotFetch} asks next. A <em>round</em> asks each live member until
+ * it has refused, or has missed two timeouts.
  *
  * <p>A lagging node may know many members that no longer exist. While the source's answer is late, the node probes all
- * other members at once. So the dead members together cost one timeout.
+ * members at once. So the dead members together cost one timeout.
  */
 final class FetchSources {
     /** Number of probes before a timeout. Several are sent, so that one lost message hides no member. */
     private static final int PROBES_MAX = 3;
+
+    /** Timeouts of one member in a round. With only one, a lost request would discard a partial snapshot. */
+    private static final int TIMEOUTS_MAX = 2;
 
     private final long probeIntervalMillis;
     private final Consumer<NodeId> probe;
@@ -30,7 +36,10 @@ final class FetchSources {
     /** Members that lacked the wanted snapshot in this round. */
     private final Set<NodeId> refusing = new TreeSet<>();
 
-    /** Members that have not answered the current probes. */
+    /** The timeouts of each source in this round. A member may answer probes, but be too slow to serve. */
+    private final Map<NodeId, Integer> timeouts = new TreeMap<>();
+
+    /** Members that have not answered the current request or probes. */
     private final Set<NodeId> probed = new TreeSet<>();
 
     private boolean isProbing;
@@ -72,8 +81,9 @@ final class FetchSources {
     }
 
     /** Schedules the probes, so that they end when the source's time is over. */
-    void probeBefore(long deadlineMillis) {
+    void probeBefore(NodeId source, long deadlineMillis) {
         probed.clear();
+        probed.add(source);
         isProbing = false;
         probeDueMillis = deadlineMillis - PROBES_MAX * probeIntervalMillis;
     }
@@ -84,8 +94,7 @@ final class FetchSources {
         }
         if (!isProbing) {
             isProbing = true;
-            probed.addAll(members);
-            probed.remove(source);
+            members.stream().filter(member -> !member.equals(source)).forEach(probed::add);
         }
         probeDueMillis = nowMillis + probeIntervalMillis;
         probed.forEach(probe);
@@ -94,11 +103,13 @@ final class FetchSources {
     /** Records that the source's time is over. Begins the next round if no member is left to ask. */
     void onTimeout(NodeId source) {
         silent.addAll(probed);
-        if (!refusing.contains(source)) {
-            silent.add(source);
-        }
         if (silent.containsAll(members)) {
-            silent.clear(); // This node is probably cut off, so the silence reveals nothing about the others.
+            reset(); // This node is probably cut off, so the silence reveals nothing about the others.
+        } else if (!refusing.contains(source)) {
+            timeouts.merge(source, 1, Integer::sum);
+            if (isRoundOver()) {
+                refusing.clear(); // Only a round that ends with a refusal makes the fetch ask for another snapshot.
+            }
         }
         if (isRoundOver()) {
             beginRound();
@@ -110,11 +121,14 @@ final class FetchSources {
     }
 
     private boolean isCandidate(NodeId member) {
-        return !silent.contains(member) && !refusing.contains(member);
+        return !silent.contains(member)
+                && !refusing.contains(member)
+                && timeouts.getOrDefault(member, 0) < TIMEOUTS_MAX;
     }
 
     void beginRound() {
         refusing.clear();
+        timeouts.clear();
     }
 
     /** Forgets the answers of the members, because they become outdated during a transfer. */

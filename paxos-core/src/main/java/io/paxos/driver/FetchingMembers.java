@@ -5,7 +5,9 @@ import io.paxos.model.NodeId;
 import io.paxos.protocol.MemberProgress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Finds the members that probably fetch a snapshot, because they stay below the leader's floor. The leader asks them
@@ -22,12 +24,20 @@ final class FetchingMembers {
         this.timeoutMillis = electionTimeoutMillis;
     }
 
-    /** Returns the members to ask now. Silent members are left out. */
-    List<NodeId> poll(List<MemberProgress> members, long floor, long nowMillis) {
-        List<NodeId> belowFloor = members.stream()
-                .filter(member -> member.knownChosen() < floor && member.silentMillis() <= 2 * timeoutMillis)
-                .map(MemberProgress::node)
-                .toList();
+    /**
+     * Returns the members to ask now.
+     *
+     * @param learners the reachable learners. A new one reports no progress before it has installed its snapshot
+     */
+    List<NodeId> poll(List<MemberProgress> progress, List<NodeId> learners, long floor, long nowMillis) {
+        Set<NodeId> belowFloor = new TreeSet<>(learners);
+        for (MemberProgress member : progress) {
+            if (member.knownChosen() >= floor) {
+                belowFloor.remove(member.node());
+            } else if (member.silentMillis() <= 2 * timeoutMillis) {
+                belowFloor.add(member.node());
+            }
+        }
         belowFloorSinceMillis.keySet().retainAll(belowFloor);
         belowFloor.forEach(node -> belowFloorSinceMillis.putIfAbsent(node, nowMillis));
         return belowFloorSinceMillis.entrySet().stream()

@@ -267,7 +267,7 @@ final class SnapshotFetch {
         sourceAskedAtMillis = nowMillis;
         order = id.isNone() && takesOrders.test(target) ? new SnapshotOrder(nonce, floor) : null;
         orderDeadlineMillis = nowMillis + timeoutMillis;
-        sources.probeBefore(orderDeadlineMillis);
+        sources.probeBefore(source, orderDeadlineMillis);
         long offset = id.isNone() && wantsOldest ? floor : stored;
         send.accept(target, order != null ? order : new SnapshotRequest(nonce, id, offset, options.pieceBytes()));
     }
@@ -276,7 +276,7 @@ final class SnapshotFetch {
     void onPending(NodeId from, long orderNonce, long nowMillis) {
         if (state == State.ASKING && from.equals(source) && orderNonce == nonce) {
             orderDeadlineMillis = nowMillis + 4 * timeoutMillis;
-            sources.probeBefore(orderDeadlineMillis);
+            sources.probeBefore(source, orderDeadlineMillis);
         }
     }
 

@@ -19,9 +19,16 @@ class FetchingMembersTest {
 
     @Test
     void onlyALiveMemberThatStaysBelowTheFloorIsAsked() {
-        assertEquals(List.of(), fetching.poll(MEMBERS, 50, 0));
-        assertEquals(List.of(), fetching.poll(MEMBERS, 50, 399));
-        assertEquals(List.of(LAGGING), fetching.poll(MEMBERS, 50, 400));
-        assertEquals(List.of(), fetching.poll(List.of(new MemberProgress(LAGGING, 50, 0)), 50, 500));
+        assertEquals(List.of(), fetching.poll(MEMBERS, List.of(), 50, 0));
+        assertEquals(List.of(), fetching.poll(MEMBERS, List.of(), 50, 399));
+        assertEquals(List.of(LAGGING), fetching.poll(MEMBERS, List.of(), 50, 400));
+        assertEquals(List.of(), fetching.poll(List.of(new MemberProgress(LAGGING, 50, 0)), List.of(), 50, 500));
+    }
+
+    @Test
+    void aLearnerIsAskedUntilItReportsThatItHasReachedTheFloor() {
+        assertEquals(List.of(), fetching.poll(List.of(), List.of(LAGGING), 50, 0));
+        assertEquals(List.of(LAGGING), fetching.poll(List.of(), List.of(LAGGING), 50, 400));
+        assertEquals(List.of(), fetching.poll(List.of(new MemberProgress(LAGGING, 50, 0)), List.of(LAGGING), 50, 500));
     }
 }

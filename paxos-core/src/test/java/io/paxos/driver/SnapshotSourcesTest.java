@@ -72,7 +72,33 @@ class SnapshotSourcesTest {
         startWithFiveMembers();
         passTimeout(4, 5);
         assertEquals(nodes(1, 4), asked);
-        assertEquals(nodes(2, 3, 4, 5, 2, 3, 2, 3), probed);
+        assertEquals(nodes(1, 2, 3, 4, 5, 1, 2, 3, 1, 2, 3), probed);
+    }
+
+    @Test
+    void membersThatAnswerOnlyProbesDoNotKeepTheFetchFromAnother() {
+        fetch.resumeFrom(PARTIAL);
+        fetch.members(nodes(1, 2, 3));
+        fetch.onSnapshotNeeded(NodeId.NONE, 50, 10, 0);
+        refuse();
+        for (int timeouts = 0; timeouts < 4; timeouts++) {
+            passTimeout(1, 2, 3);
+        }
+        refuse();
+        assertEquals(SnapshotId.NONE, lastRequest().wanted());
+        refuse();
+        assertEquals(nodes(1, 2, 3, 2, 3, 1, 1, 2), asked);
+    }
+
+    @Test
+    void oneLostRequestDoesNotDiscardAPartialSnapshot() {
+        fetch.resumeFrom(PARTIAL);
+        fetch.members(nodes(1, 2));
+        fetch.onSnapshotNeeded(NodeId.NONE, 50, 10, 0);
+        passTimeout(1, 2);
+        refuse();
+        assertEquals(nodes(1, 2, 1), asked);
+        assertEquals(PARTIAL, lastRequest().wanted());
     }
 
     @Test

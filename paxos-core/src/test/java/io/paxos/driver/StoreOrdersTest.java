@@ -98,7 +98,7 @@ class StoreOrdersTest {
         fetch.onTime(3 * TIMEOUT_MILLIS);
         assertEquals(List.of(), probed);
         fetch.onTime(4 * TIMEOUT_MILLIS - 1);
-        assertEquals(List.of(N2), probed);
+        assertEquals(List.of(N1, N2), probed);
     }
 
     @Test
