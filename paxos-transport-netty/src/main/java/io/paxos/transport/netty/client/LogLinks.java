@@ -128,6 +128,11 @@ final class LogLinks {
         return IntStream.range(0, size()).filter(this::serves).allMatch(condition);
     }
 
+    /** Returns whether the condition holds for a node other than an incoming replica. */
+    boolean anyEstablished(IntPredicate condition) {
+        return IntStream.range(0, size()).filter(link -> !isIncoming(link)).anyMatch(condition);
+    }
+
     /** Returns whether an answer of the node is overdue. */
     boolean isSilent(int link, long nowMillis) {
         return states.get(link).requests.values().stream().anyMatch(request -> nowMillis >= request.dueMillis);

@@ -95,7 +95,7 @@ final class PendingFetch {
 
     /** A node without a leader may still be loading the position, so it counts only at the deadline. */
     private boolean isTrimmed(long nowMillis) {
-        if (firstByNode.isEmpty()) {
+        if (firstByNode.isEmpty() || !links.anyEstablished(this::hasReportedFirst)) {
             return false;
         }
         return nowMillis >= call.deadlineMillis()

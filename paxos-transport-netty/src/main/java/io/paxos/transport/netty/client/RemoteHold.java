@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <em>accepted</em> once one node has it, and is then the <em>target</em> for every node that connects later.
  *
  * <p>A node that has trimmed the target holds from its first position instead. That happens only after the change is
- * accepted, because a failed change must have no effect. Runs on the event loop.
+ * accepted, because a failed change must have no effect. An incoming replica also gets a hold only then, because an
+ * empty one would accept a position that all voters have trimmed. Runs on the event loop.
  */
 final class RemoteHold {
 
@@ -106,6 +107,7 @@ final class RemoteHold {
         return links.serves(link)
                 && links.hasCapacity(link, RequestKind.LOCATE_OR_HOLD)
                 && !asked.get(link)
+                && (change.isAccepted || change.from == null || !links.isIncoming(link))
                 && !change.hasStatus(link, LogStatus.ANSWERED)
                 && (change.isAccepted || !change.hasStatus(link, LogStatus.TRIMMED))
                 && nowMillis >= change.retryMillisByLink.getOrDefault(link, Long.MIN_VALUE);
@@ -195,7 +197,7 @@ final class RemoteHold {
         });
         if (change.from != null
                 && !firstByNode.isEmpty()
-                && links.allServing(link -> change.hasStatus(link, LogStatus.TRIMMED))
+                && links.allServing(link -> links.isIncoming(link) || change.hasStatus(link, LogStatus.TRIMMED))
                 && (isLate || !links.expectsConnection(nowMillis))) {
             return LogCompleter.trimmed(change.from, firstByNode, change.answersWithMembers.values());
         }

@@ -2,7 +2,11 @@
 package io.paxos.transport.netty.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.paxos.HoldResult;
+import io.paxos.LogTrimmedException;
 import io.paxos.ReadLevel;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
@@ -11,10 +15,13 @@ import io.paxos.session.client.NodeLimits;
 import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.client.wire.ClientMessage.LogStatus;
 import io.paxos.transport.netty.client.wire.ClientMessageKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -152,6 +159,37 @@ class LogClientTest {
         offer(new LogCall.Bound(false, deadlineMillis, new CompletableFuture<>()));
         offer(new LogCall.Read(Position.FIRST, 0, deadlineMillis, new CompletableFuture<>()));
         offer(new LogCall.HoldChange(new HoldName("audit"), Position.FIRST, deadlineMillis, new CompletableFuture<>()));
-        assertEquals(List.of("n2 LOCATE", "n2 FETCH", "n1 HOLD", "n2 HOLD"), sent);
+        assertEquals(List.of("n2 LOCATE", "n2 FETCH", "n2 HOLD"), sent);
+        answer(1, 3, LogStatus.ANSWERED);
+        assertEquals(List.of("n1 HOLD"), sent.subList(3, sent.size()));
+    }
+
+    private void answer(int link, long requestId, LogStatus status) {
+        client.onMessage(link, new ClientMessage.Page(requestId, status, new Position(9, 0), 0, "", List.of()));
+        flush();
+        completer.flush();
+    }
+
+    @Test
+    void aHoldThatTheVotersHaveTrimmedFailsDespiteAnIncomingReplica() {
+        openNextNode(true);
+        openNextNode(false);
+        CompletableFuture<HoldResult> result = new CompletableFuture<>();
+        offer(new LogCall.HoldChange(new HoldName("audit"), Position.FIRST, deadlineMillis, result));
+        answer(1, 1, LogStatus.TRIMMED);
+        assertInstanceOf(
+                LogTrimmedException.class,
+                assertThrows(ExecutionException.class, () -> result.get(30, TimeUnit.SECONDS))
+                        .getCause());
+        assertEquals(List.of("n2 HOLD"), sent);
+    }
+
+    @Test
+    void aReadThatAnIncomingReplicaHasTrimmedWaitsForAVoter() {
+        openNextNode(true);
+        offer(new LogCall.Read(Position.FIRST, 0, deadlineMillis, new CompletableFuture<>()));
+        answer(0, 1, LogStatus.TRIMMED);
+        openNextNode(false);
+        assertEquals(List.of("n1 FETCH", "n2 FETCH"), sent);
     }
 }
