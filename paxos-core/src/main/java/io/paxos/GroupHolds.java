@@ -12,8 +12,8 @@ import java.util.TreeMap;
  * left out. If a replica has more than 16 holds, one entry counts the others.
  *
  * @param reported the holds that each replica has reported
- * @param blocking the holds for which a move waits, because only a leaving voter can serve them. The wait ends when
- *     their readers catch up, after a release, or when that voter's host is dead
+ * @param blocking the holds for which a move waits, because no majority could serve them without a leaving voter. The
+ *     wait ends when their readers catch up, after a release, or when that voter's host is dead
  * @param abandoned the holds whose last voter has left or lost its directory. Their readers may lose entries. The
  *     group's next move clears this map
  */

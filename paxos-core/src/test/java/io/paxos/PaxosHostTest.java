@@ -107,6 +107,7 @@ class PaxosHostTest {
 
             reader.release("audit").join();
             hosts.awaitSettled(1);
+            eventually("the old replica has ended", () -> hosts.host(3).group(1).isEmpty());
             assertEquals(2, hosts.increment(1));
             assertTrue(first.layout().revision() < revision + 20, "an unchanged hold is reported once");
         }

@@ -74,7 +74,7 @@ final class MoveSteps {
                 if (voters.size() < group.target().size()) {
                     return request;
                 }
-                List<NodeId> removable = group.holds().removableVoters(host, leader::answers, absences::isDead);
+                List<NodeId> removable = group.holds().removableVoters(host, absences::isDead);
                 if (!removable.isEmpty()) {
                     return request.remove(leader.leastNeeded(removable));
                 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,8 +146,16 @@ public record GroupRecord(
             return this;
         }
         SortedMap<NodeId, List<String>> abandoned = new TreeMap<>(log.abandonedHolds());
-        abandoned.putAll(earlier.holds().lostIn(this));
+        earlier.holds().lostIn(this).forEach((host, names) -> abandoned.merge(host, names, GroupRecord::latestNames));
         return running(log.withAbandonedHolds(abandoned));
+    }
+
+    private static List<String> latestNames(List<String> older, List<String> newer) {
+        return Stream.concat(newer.stream(), older.stream())
+                .distinct()
+                .limit(ReplicaHolds.NAMES_MAX + 1)
+                .sorted()
+                .toList();
     }
 
     GroupRecord withTarget(List<NodeId> hosts, boolean pinned) {

@@ -20,22 +20,31 @@ public record HoldCoverage(GroupRecord group) {
     }
 
     /**
-     * Returns the surplus voters that the promoted host may replace. The last voter that can serve some hold stays,
-     * because its reader would lose entries. A dead host serves no reader, and may leave.
+     * Returns the surplus voters that the promoted host may replace. Each hold of such a voter must be covered by the
+     * promoted host, or by a majority without that voter. A dead host serves no reader, and may always leave.
+     *
+     * <p>One remaining copy is not enough. Suppose only A has the hold, and restarts. B and C trim the slots that A has
+     * missed. A must then install a snapshot, which replaces its log. With a majority, every quorum includes a holder.
      */
-    public List<NodeId> removableVoters(NodeId promoted, Predicate<NodeId> answers, Predicate<NodeId> isDead) {
+    public List<NodeId> removableVoters(NodeId promoted, Predicate<NodeId> isDead) {
         return surplusVoters().stream()
-                .filter(voter -> isDead.test(voter)
-                        || holdsOnlyOn(voter, promoted, answers).isEmpty())
+                .filter(voter ->
+                        isDead.test(voter) || holdsThatNeed(voter, promoted).isEmpty())
                 .toList();
     }
 
-    /** Returns the voter's holds that neither another answering voter nor the promoted host covers. */
-    private List<String> holdsOnlyOn(NodeId voter, NodeId promoted, Predicate<NodeId> answers) {
-        return uncovered(
-                holdsOf(voter),
-                Stream.concat(group.voters().stream(), Stream.of(promoted))
-                        .filter(other -> !other.equals(voter) && answers.test(other)));
+    private List<String> holdsThatNeed(NodeId voter, NodeId promoted) {
+        ReplicaHolds holds = holdsOf(voter);
+        return holds.notCoveredBy(holdsOf(promoted)).stream()
+                .filter(name -> !holds.isTrimmed(name) && !isCoveredByMajority(voter, name))
+                .toList();
+    }
+
+    private boolean isCoveredByMajority(NodeId leaving, String name) {
+        long copies = group.voters().stream()
+                .filter(other -> !other.equals(leaving) && holdsOf(leaving).isCoveredBy(holdsOf(other), name))
+                .count();
+        return 2 * copies > group.voters().size();
     }
 
     private List<String> uncovered(ReplicaHolds holds, Stream<NodeId> hosts) {
@@ -56,19 +65,20 @@ public record HoldCoverage(GroupRecord group) {
                 host -> List.copyOf(holdsOf(host).slots().keySet()));
     }
 
-    /** Returns the holds for which a move waits while all hosts answer. Empty if some surplus voter may leave. */
+    /** Returns the holds for which a move waits while all hosts live. Empty if some surplus voter may leave. */
     public SortedMap<NodeId, List<String>> blocking() {
-        boolean canContinue = group.target().stream()
-                .anyMatch(promoted ->
-                        !removableVoters(promoted, host -> true, host -> false).isEmpty());
+        boolean canContinue = incomingHosts()
+                .anyMatch(promoted -> !removableVoters(promoted, host -> false).isEmpty());
         return byHost(canContinue ? List.of() : surplusVoters(), this::blockingOn);
     }
 
-    /** Leaves out the holds that all incoming replicas cover, because their readers delay nothing. */
+    private Stream<NodeId> incomingHosts() {
+        return group.target().stream().filter(host -> !group.voters().contains(host));
+    }
+
     private List<String> blockingOn(NodeId voter) {
-        return group.target().stream()
-                .filter(host -> !group.voters().contains(host))
-                .flatMap(promoted -> holdsOnlyOn(voter, promoted, host -> true).stream())
+        return incomingHosts()
+                .flatMap(promoted -> holdsThatNeed(voter, promoted).stream())
                 .distinct()
                 .sorted()
                 .toList();
@@ -87,7 +97,7 @@ public record HoldCoverage(GroupRecord group) {
     }
 
     /**
-     * Returns whether the host must report its current holds. Slots advance constantly. A new slot needs a report only
+     * Returns whether the host must report its current holds. Slots advance constantly. An advance needs a report only
      * if it changes whether one replica can serve the readers of another.
      */
     public boolean needsReport(NodeId host, ReplicaHolds current) {
@@ -95,7 +105,7 @@ public record HoldCoverage(GroupRecord group) {
         if (current.equals(known)) {
             return false;
         }
-        return !current.slots().keySet().equals(known.slots().keySet())
+        return !current.isAdvanceOf(known)
                 || group.replicas().keySet().stream()
                         .filter(other -> !other.equals(host))
                         .map(this::holdsOf)

@@ -6,8 +6,9 @@ import io.paxos.model.range.AllowedRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -22,6 +23,7 @@ import java.util.regex.Pattern;
 public record ReplicaHolds(long firstSlot, SortedMap<String, Long> slots) {
     static final int NAMES_MAX = 16;
 
+    private static final String SUMMARY_MARK = " more #";
     private static final Pattern PRINTABLE = Pattern.compile("[ -~]{1,64}");
 
     public static final ReplicaHolds NONE = new ReplicaHolds(0, new TreeMap<>());
@@ -55,7 +57,7 @@ public record ReplicaHolds(long firstSlot, SortedMap<String, Long> slots) {
         }
         if (!others.isEmpty()) {
             // The JDK specifies the hash code of a list of strings, so all hosts compute the same one.
-            slots.put(String.format(Locale.ROOT, "%d more #%08x", others.size(), others.hashCode()), lowestOtherSlot);
+            slots.put(others.size() + SUMMARY_MARK + HexFormat.of().toHexDigits(others.hashCode()), lowestOtherSlot);
         }
         return new ReplicaHolds(firstSlot, slots);
     }
@@ -66,15 +68,29 @@ public record ReplicaHolds(long firstSlot, SortedMap<String, Long> slots) {
      * the reader has arrived.
      */
     List<String> notCoveredBy(ReplicaHolds other) {
-        List<String> names = new ArrayList<>();
-        slots.forEach((name, slot) -> {
-            Long otherSlot = other.slots.get(name);
-            boolean isCovered =
-                    otherSlot != null && (otherSlot > other.firstSlot || Math.max(slot, firstSlot) >= other.firstSlot);
-            if (!isCovered) {
-                names.add(name);
-            }
-        });
-        return names;
+        return slots.keySet().stream().filter(name -> !isCoveredBy(other, name)).toList();
+    }
+
+    boolean isCoveredBy(ReplicaHolds other, String name) {
+        Long otherSlot = other.slots.get(name);
+        return otherSlot != null
+                && (otherSlot > other.firstSlot || Math.max(slotOf(name), firstSlot) >= other.firstSlot);
+    }
+
+    /** Returns whether a snapshot has replaced the held slot. The summary may include intact holds, and never counts. */
+    boolean isTrimmed(String name) {
+        return slotOf(name) < firstSlot && !name.contains(SUMMARY_MARK);
+    }
+
+    /** Returns whether the same readers have only moved forward since the earlier holds. */
+    boolean isAdvanceOf(ReplicaHolds earlier) {
+        return slots.keySet().equals(earlier.slots.keySet())
+                && slots.keySet().stream()
+                        .allMatch(name ->
+                                slotOf(name) >= earlier.slotOf(name) && isTrimmed(name) == earlier.isTrimmed(name));
+    }
+
+    private long slotOf(String name) {
+        return Objects.requireNonNull(slots.get(name));
     }
 }

@@ -80,10 +80,11 @@ class MoveStepsTest {
     }
 
     @Test
-    void holderStaysWhileTheOtherHolderIsSilent() {
+    void holderLeavesOnceAMajorityOfTheOthersHasTheHold() {
         hold(2);
         hold(3);
-        assertNull(next(nodes(1, 3, 4), 0));
+        assertNull(next(nodes(1, 2, 3, 4), 0));
+        hold(1);
         assertEquals(PROMOTION, next(nodes(1, 2, 3, 4), 1));
     }
 }

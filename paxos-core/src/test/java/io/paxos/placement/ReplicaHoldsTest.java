@@ -62,7 +62,7 @@ class ReplicaHoldsTest {
     }
 
     private List<NodeId> removableFor(int promoted) {
-        return group().holds().removableVoters(n(promoted), node -> true, node -> false);
+        return group().holds().removableVoters(n(promoted), node -> false);
     }
 
     @Test
@@ -71,7 +71,7 @@ class ReplicaHoldsTest {
         assertEquals(nodes(3), removableFor(4));
         assertEquals(Map.of(), group().holds().blocking(), "n3 can leave first");
         hold(3, "audit", "cdc");
-        assertEquals(nodes(2), removableFor(4));
+        assertEquals(nodes(), removableFor(4));
         hold(2, "outbox");
         assertEquals(nodes(), removableFor(4));
         assertEquals(
@@ -129,16 +129,50 @@ class ReplicaHoldsTest {
     @Test
     void onlyADeadHostLeavesWithItsHold() {
         hold(2, "audit");
-        assertEquals(nodes(3), group().holds().removableVoters(n(4), node -> !node.equals(n(2)), node -> false));
-        assertEquals(nodes(2, 3), group().holds().removableVoters(n(4), node -> !node.equals(n(2)), n(2)::equals));
+        assertEquals(nodes(3), removableFor(4));
+        assertEquals(nodes(2, 3), group().holds().removableVoters(n(4), n(2)::equals));
     }
 
     @Test
-    void aSilentVotersHoldProtectsNoReader() {
-        hold(1, "audit");
-        hold(2, "audit");
+    void aMoveKeepsAHoldOnAMajority() {
+        List.of(1, 2, 3).forEach(host -> hold(host, "audit"));
         assertEquals(nodes(2, 3), removableFor(4));
-        assertEquals(nodes(3), group().holds().removableVoters(n(4), node -> !node.equals(n(1)), node -> false));
+        settle(2, nodes(1, 3, 4), nodes(5));
+        assertEquals(nodes(), removableFor(5));
+        assertEquals(Map.of(n(3), List.of("audit")), group().holds().blocking());
+        hold(4, "audit");
+        assertEquals(nodes(3), removableFor(5));
+    }
+
+    @Test
+    void aReaderThatMovesBackIsReported() {
+        hold(2, holds(1, 400, "audit"));
+        hold(4, holds(342, 400, "audit"));
+        assertTrue(group().holds().needsReport(n(2), holds(1, 7, "audit")));
+        assertTrue(group().holds().needsReport(n(4), holds(342, 342, "audit")));
+    }
+
+    @Test
+    void aHoldWhoseEntriesAreLostDelaysNoMoveAndIsAbandoned() {
+        hold(2, "audit");
+        assertTrue(group().holds().needsReport(n(2), holds(8, 7, "audit")));
+        hold(2, holds(7, 7, "audit"));
+        assertEquals(nodes(3), removableFor(4));
+        hold(2, new ReplicaHolds(8, numbered(0, 40).slots()));
+        assertEquals(nodes(3), removableFor(4), "the summary may include intact holds");
+        hold(2, holds(8, 7, "audit"));
+        assertEquals(nodes(2, 3), removableFor(4));
+        settle(2, nodes(1, 3, 4), nodes(5));
+        assertEquals(Map.of(n(2), List.of("audit")), group().log().abandonedHolds());
+    }
+
+    @Test
+    void aSecondLossOnOneHostIsAddedToTheFirst() {
+        hold(2, "audit");
+        placement = accepted(placement, reports(formatted(placement, 1, 2, 22)));
+        placement = accepted(placement, report(2, 22, holds(1, 7, "cdc")));
+        settle(2, nodes(1, 3, 4), nodes(5));
+        assertEquals(Map.of(n(2), List.of("audit", "cdc")), group().log().abandonedHolds());
     }
 
     @Test

@@ -69,9 +69,19 @@ final class HostMutants {
                                 "io.paxos.simulation.HostCrashTest#aHostConfirmsAStopOnlyAfterItsReplicaIsDurablyKept",
                                 "the replica stops before a simulated restore ends"),
                 Mutant.of("move-ignores-holds", "M10", "a move deletes the last replica that holds a reader's entries")
-                        .in("placement/HoldCoverage", "isDead.test(voter)", "answers.test(voter)")
+                        .in("placement/HoldCoverage", "isDead.test(voter)", "!isDead.test(voter)")
                         .caughtBy(
                                 "io.paxos.placement.ReplicaHoldsTest#theLastRunningVoterWithAHoldStays",
+                                "a simulated reader accepts a trimmed log on another node"),
+                Mutant.of("hold-left-on-a-minority", "M10", "a move leaves one holder, whose restart loses the entries")
+                        .in("placement/HoldCoverage", "2 * copies > group.voters().size()", "copies > 0")
+                        .caughtBy(
+                                "io.paxos.placement.ReplicaHoldsTest#aMoveKeepsAHoldOnAMajority",
+                                "a simulated reader accepts a trimmed log on another node"),
+                Mutant.of("rewound-hold-not-reported", "M10", "a move misses that a reader has moved back")
+                        .in("placement/ReplicaHolds", "slotOf(name) >= earlier.slotOf(name)", "slotOf(name) > 0")
+                        .caughtBy(
+                                "io.paxos.placement.ReplicaHoldsTest#aReaderThatMovesBackIsReported",
                                 "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of("hold-covered-by-name", "M10", "a new replica's hold counts although its log begins too late")
                         .in("placement/ReplicaHolds", "otherSlot > other.firstSlot", "otherSlot > 0")

@@ -19,7 +19,8 @@ final class HoldNotices {
     /** Names one voter whose holds delay a move. An unreachable one comes first, because its holds are at risk. */
     static Optional<String> ofWait(List<GroupLayout> groups, Set<NodeId> unreachable) {
         return firstWait(groups, unreachable::contains)
-                .map(wait -> wait + ", which is unreachable; start it, or the holds are soon abandoned")
+                .map(wait ->
+                        wait + ", which is unreachable; start it, or it soon leaves with its copy of their entries")
                 .or(() -> firstWait(groups, host -> true)
                         .map(wait ->
                                 wait + "; let their readers catch up, or release them and lose the unread entries"));

@@ -79,7 +79,7 @@ class LayoutProgressTest {
         GroupHolds holds = new GroupHolds(AUDIT_ON_N4, AUDIT_ON_N4, Map.of());
         assertEquals(
                 "PENDING group 7 waits for the holds [audit] on n4, which is unreachable; start it,"
-                        + " or the holds are soon abandoned",
+                        + " or it soon leaves with its copy of their entries",
                 layout(draining, nodes(1, 2, 4), nodes(1, 2, 3), holds, 4)
                         .ofLeaving(N4)
                         .text());
