@@ -3,6 +3,7 @@ package io.paxos.examples.consumer;
 
 import io.paxos.LogPage;
 import io.paxos.LogReader;
+import io.paxos.LogTrimmedException;
 import io.paxos.PaxosException;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -23,12 +24,18 @@ public final class LogCopier {
     private final LogReader reader;
     private final String name;
     private final CopyFile file;
+    private final boolean awaitsMembers;
 
-    /** Creates a copier whose hold has the given name. Each copy needs its own name. */
-    public LogCopier(LogReader reader, String name, CopyFile file) {
+    /**
+     * Creates a copier whose hold has the given name. Each copy needs its own name.
+     *
+     * @param awaitsMembers whether to retry a trimmed position while a member that may have it is unreachable
+     */
+    public LogCopier(LogReader reader, String name, CopyFile file, boolean awaitsMembers) {
         this.reader = reader;
         this.name = name;
         this.file = file;
+        this.awaitsMembers = awaitsMembers;
     }
 
     /**
@@ -80,7 +87,9 @@ public final class LogCopier {
                 failure instanceof CompletionException && failure.getCause() instanceof RuntimeException wrapped
                         ? wrapped
                         : failure;
-        if (!LogReader.canRetry(cause)) {
+        boolean mayExistElsewhere = cause instanceof LogTrimmedException trimmed
+                && !trimmed.uncheckedMembers().isEmpty();
+        if (!LogReader.canRetry(cause) && !(awaitsMembers && mayExistElsewhere)) {
             throw cause;
         }
         LOG.warn("{}: cannot read the log, retrying: {}", name, cause.getMessage());

@@ -62,7 +62,7 @@ final class LogCopyCommand implements Callable<Integer> {
         HoldName name = new HoldName(hold); // An invalid name must not create the file.
         try (CopyFile file = CopyFile.open(path, EntryText::of)) {
             Position from = file.next().orElseGet(() -> range.start(reader));
-            new LogCopier(reader, name.text(), file).copy(from, range.end(reader));
+            new LogCopier(reader, name.text(), file, range.follows()).copy(from, range.end(reader));
             return CommandLine.ExitCode.OK;
         }
     }
