@@ -166,10 +166,13 @@ public final class HostAgent {
             return;
         }
         reports.addLeader(group, leader);
+        boolean isQuiet = group.isAtTarget() && group.target().stream().noneMatch(placement::isBeingReplaced);
+        if (!isQuiet) {
+            absences.observeVoters(group.number(), group.voters(), leader::answers);
+        }
         if (isChanging(group.number(), node)) {
             return;
         }
-        boolean isQuiet = group.isAtTarget() && group.target().stream().noneMatch(placement::isBeingReplaced);
         MembershipEdits change = isQuiet ? null : MoveSteps.next(placement, group, leader, absences);
         if (change != null) {
             request(group.number(), node, change);

@@ -36,6 +36,12 @@ record LeaderView(DriverStatus status, MembersView members, Predicate<NodeId> is
         return node.equals(self()) || recentProgressOf(node) != null;
     }
 
+    /** Returns whether the node answers, and needs no snapshot. Promoting another would delay the ready learners. */
+    boolean followsLog(NodeId node) {
+        MemberProgress progress = recentProgressOf(node);
+        return progress != null && progress.knownChosen() >= status.floor();
+    }
+
     /** Returns whether the node answers, and lacks at most α chosen slots. */
     boolean keepsUp(NodeId node) {
         MemberProgress progress = recentProgressOf(node);

@@ -68,13 +68,14 @@ final class MoveSteps {
             GroupRecord group, Membership base, List<NodeId> voters, LeaderView leader, HostAbsences absences) {
         for (NodeId host : group.target()) {
             ReplicaRecord replica = group.replicas().get(host);
-            if (base.isLearner(host) && replica != null && replica.isReported() && leader.answers(host)) {
+            if (base.isLearner(host) && replica != null && replica.isReported() && leader.followsLog(host)) {
                 MembershipEdits request =
                         MembershipEdits.basedOn(base.version()).promote(host).onlyWith(directoryOf(group, host));
                 if (voters.size() < group.target().size()) {
                     return request;
                 }
-                List<NodeId> removable = group.holds().removableVoters(host, absences::isDead);
+                List<NodeId> removable =
+                        group.holds().removableVoters(host, voter -> absences.isDead(group.number(), voter));
                 if (!removable.isEmpty()) {
                     return request.remove(leader.leastNeeded(removable));
                 }

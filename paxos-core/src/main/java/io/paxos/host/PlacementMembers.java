@@ -106,7 +106,7 @@ public final class PlacementMembers {
             return unchanged.demote(leader.leastNeeded(leaving.isEmpty() ? voters : leaving));
         }
         List<PlannedHost> candidates = serving.stream()
-                .filter(host -> leader.history().current().isLearner(host.node()) && leader.answers(host.node()))
+                .filter(host -> leader.history().current().isLearner(host.node()) && leader.followsLog(host.node()))
                 .toList();
         if (candidates.isEmpty() || (voters.size() == wanted && leaving.isEmpty())) {
             return unchanged;

@@ -21,27 +21,28 @@ public record HoldCoverage(GroupRecord group) {
 
     /**
      * Returns the surplus voters that the promoted host may replace. Each hold of such a voter must be covered by the
-     * promoted host, or by a majority without that voter. A dead host serves no reader, and may always leave.
+     * promoted host, or by a majority without that voter. A dead voter serves no reader, and may always leave.
      *
      * <p>One remaining copy is not enough. Suppose only A has the hold, and restarts. B and C trim the slots that A has
      * missed. A must then install a snapshot, which replaces its log. With a majority, every quorum includes a holder.
      */
     public List<NodeId> removableVoters(NodeId promoted, Predicate<NodeId> isDead) {
         return surplusVoters().stream()
-                .filter(voter ->
-                        isDead.test(voter) || holdsThatNeed(voter, promoted).isEmpty())
+                .filter(voter -> isDead.test(voter)
+                        || holdsThatNeed(voter, promoted, isDead).isEmpty())
                 .toList();
     }
 
-    private List<String> holdsThatNeed(NodeId voter, NodeId promoted) {
+    private List<String> holdsThatNeed(NodeId voter, NodeId promoted, Predicate<NodeId> isDead) {
         ReplicaHolds holds = holdsOf(voter);
         return holds.notCoveredBy(holdsOf(promoted)).stream()
-                .filter(name -> !holds.isTrimmed(name) && !isCoveredByMajority(voter, name))
+                .filter(name -> !holds.isTrimmed(name) && !isCoveredByMajority(voter, name, isDead))
                 .toList();
     }
 
-    private boolean isCoveredByMajority(NodeId leaving, String name) {
+    private boolean isCoveredByMajority(NodeId leaving, String name, Predicate<NodeId> isDead) {
         long copies = group.voters().stream()
+                .filter(isDead.negate())
                 .filter(other -> !other.equals(leaving) && holdsOf(leaving).isCoveredBy(holdsOf(other), name))
                 .count();
         return 2 * copies > group.voters().size();
@@ -78,7 +79,7 @@ public record HoldCoverage(GroupRecord group) {
 
     private List<String> blockingOn(NodeId voter) {
         return incomingHosts()
-                .flatMap(promoted -> holdsThatNeed(voter, promoted).stream())
+                .flatMap(promoted -> holdsThatNeed(voter, promoted, host -> false).stream())
                 .distinct()
                 .sorted()
                 .toList();

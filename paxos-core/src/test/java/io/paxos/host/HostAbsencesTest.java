@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.NodeId;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,7 @@ class HostAbsencesTest {
 
     private boolean isDeadAt(long nowMillis, boolean isReachable) {
         absences.observe(Set.of(HOST), host -> isReachable, nowMillis);
-        return absences.isDead(HOST);
+        return absences.isDead(1, HOST);
     }
 
     @Test
@@ -27,5 +28,26 @@ class HostAbsencesTest {
         assertFalse(isDeadAt(LIMIT_MILLIS + 1, false));
         assertTrue(isDeadAt(2 * LIMIT_MILLIS + 1, false));
         assertFalse(isDeadAt(2 * LIMIT_MILLIS + 2, true));
+    }
+
+    private boolean isSilentReplicaDeadAt(long nowMillis) {
+        absences.observe(Set.of(HOST), host -> true, nowMillis);
+        absences.observeVoters(1, List.of(HOST), voter -> false);
+        return absences.isDead(1, HOST);
+    }
+
+    @Test
+    void aSilentReplicaOnAReachableHostIsDeadOnlyInItsGroup() {
+        assertFalse(isSilentReplicaDeadAt(0));
+        assertFalse(isSilentReplicaDeadAt(LIMIT_MILLIS - 1));
+        assertTrue(isSilentReplicaDeadAt(LIMIT_MILLIS));
+        assertFalse(absences.isDead(2, HOST));
+    }
+
+    @Test
+    void silenceDuringAnEarlierLeadershipDoesNotCount() {
+        assertFalse(isSilentReplicaDeadAt(0));
+        assertFalse(isDeadAt(1, true));
+        assertFalse(isSilentReplicaDeadAt(LIMIT_MILLIS));
     }
 }

@@ -42,6 +42,7 @@ class MoveStepsTest {
 
     private final HostAbsences absences = new HostAbsences(TIMEOUT_MILLIS);
     private Placement placement = moving();
+    private long knownChosen = 9;
 
     private static Placement moving() {
         Placement running = founded(plan(planned(4, 0, 1, 3), planner -> planner.pinGroup(1, nodes(1, 2, 3))));
@@ -56,8 +57,9 @@ class MoveStepsTest {
 
     private MembershipEdits next(List<NodeId> answering, long nowMillis) {
         absences.observe(placement.hosts().keySet(), answering::contains, nowMillis);
-        List<MemberProgress> progress =
-                answering.stream().map(node -> new MemberProgress(node, 9, 0)).toList();
+        List<MemberProgress> progress = answering.stream()
+                .map(node -> new MemberProgress(node, knownChosen, 0))
+                .toList();
         var members = new MembersView(
                 MembershipHistory.founded(BASE),
                 Map.of(),
@@ -85,6 +87,14 @@ class MoveStepsTest {
         hold(3);
         assertNull(next(nodes(1, 2, 3, 4), 0));
         hold(1);
+        assertEquals(PROMOTION, next(nodes(1, 2, 3, 4), 1));
+    }
+
+    @Test
+    void learnerIsPromotedOnlyOnceItHasReachedTheFloor() {
+        knownChosen = 3;
+        assertNull(next(nodes(1, 2, 3, 4), 0));
+        knownChosen = 4;
         assertEquals(PROMOTION, next(nodes(1, 2, 3, 4), 1));
     }
 }

@@ -136,6 +136,7 @@ class ReplicaHoldsTest {
     @Test
     void aMoveKeepsAHoldOnAMajority() {
         List.of(1, 2, 3).forEach(host -> hold(host, "audit"));
+        assertEquals(nodes(), group().holds().removableVoters(n(4), n(1)::equals), "a dead voter is no copy");
         assertEquals(nodes(2, 3), removableFor(4));
         settle(2, nodes(1, 3, 4), nodes(5));
         assertEquals(nodes(), removableFor(5));
