@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Decides which replicas the readers of a group's log depend on. A replica <em>covers</em> a hold if it can serve it. */
+/** Decides which replicas a group's readers depend on. A replica <em>covers</em> a hold if it can serve it. */
 public record HoldCoverage(GroupRecord group) {
     /** Returns the voters that are not part of the target. */
     private List<NodeId> surplusVoters() {

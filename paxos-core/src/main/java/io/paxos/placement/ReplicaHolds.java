@@ -77,7 +77,7 @@ public record ReplicaHolds(long firstSlot, SortedMap<String, Long> slots) {
                 && (otherSlot > other.firstSlot || Math.max(slotOf(name), firstSlot) >= other.firstSlot);
     }
 
-    /** Returns whether a snapshot has replaced the held slot. The summary may include intact holds, and never counts. */
+    /** Returns whether the held slot is trimmed. The summary may include intact holds, and never counts. */
     boolean isTrimmed(String name) {
         return slotOf(name) < firstSlot && !name.contains(SUMMARY_MARK);
     }

@@ -34,7 +34,7 @@ interface NodeLink {
 
     boolean supportsLog();
 
-    /** Returns whether the node is a new replica of a group. It may lag far behind, so only the log's reader uses it. */
+    /** Returns whether the node is a new replica of a group. It may lag, so only the log's reader uses it. */
     default boolean isIncoming() {
         return false;
     }
