@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /**
  * Chooses the member that a {@link SnapshotFetch} asks next. A <em>round</em> asks each live member until
- * it has refused, or has missed two timeouts.
+ * it has refused, or has timed out twice.
  *
  * <p>A lagging node may know many members that no longer exist. While the source's answer is late, the node probes all
  * members at once. So the dead members together cost one timeout.
@@ -40,7 +40,7 @@ final class FetchSources {
     private final Map<NodeId, Integer> timeouts = new TreeMap<>();
 
     /** Members that have not answered the current request or probes. */
-    private final Set<NodeId> probed = new TreeSet<>();
+    private final Set<NodeId> unanswered = new TreeSet<>();
 
     private boolean isProbing;
     private long probeDueMillis;
@@ -73,17 +73,17 @@ final class FetchSources {
 
     void onAlive(NodeId member) {
         silent.remove(member);
-        probed.remove(member);
+        unanswered.remove(member);
     }
 
     void onRefused(NodeId source) {
         refusing.add(source);
     }
 
-    /** Schedules the probes, so that they end when the source's time is over. */
-    void probeBefore(NodeId source, long deadlineMillis) {
-        probed.clear();
-        probed.add(source);
+    /** Schedules the probes, so that they end before the deadline. */
+    void scheduleProbes(NodeId source, long deadlineMillis) {
+        unanswered.clear();
+        unanswered.add(source);
         isProbing = false;
         probeDueMillis = deadlineMillis - PROBES_MAX * probeIntervalMillis;
     }
@@ -94,21 +94,22 @@ final class FetchSources {
         }
         if (!isProbing) {
             isProbing = true;
-            members.stream().filter(member -> !member.equals(source)).forEach(probed::add);
+            members.stream().filter(member -> !member.equals(source)).forEach(unanswered::add);
         }
         probeDueMillis = nowMillis + probeIntervalMillis;
-        probed.forEach(probe);
+        unanswered.forEach(probe);
     }
 
-    /** Records that the source's time is over. Begins the next round if no member is left to ask. */
+    /** Records that the wait for the source has timed out. Begins the next round if no member is left to ask. */
     void onTimeout(NodeId source) {
-        silent.addAll(probed);
+        silent.addAll(unanswered);
         if (silent.containsAll(members)) {
             reset(); // This node is probably cut off, so the silence reveals nothing about the others.
         } else if (!refusing.contains(source)) {
             timeouts.merge(source, 1, Integer::sum);
             if (isRoundOver()) {
-                refusing.clear(); // Only a round that ends with a refusal makes the fetch ask for another snapshot.
+                // Ask the refusing members again, because the fetch discards a partial snapshot only after a refusal.
+                refusing.clear();
             }
         }
         if (isRoundOver()) {

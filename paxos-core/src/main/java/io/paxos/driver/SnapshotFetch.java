@@ -48,7 +48,7 @@ final class SnapshotFetch {
     /** Asks for a snapshot that cannot exist. Every release answers it, and neither reads nor retains a file. */
     static final SnapshotRequest PROBE = new SnapshotRequest(1, new SnapshotId(1, 1, 0), 0, 1);
 
-    /** Number of rounds in which all members refuse the floor, before a lower one may replace it. */
+    /** After more rounds without a suitable snapshot, the fetch accepts a lower floor. */
     private static final int REFUSED_ROUNDS_MAX = 2;
 
     private final SnapshotOptions options;
@@ -267,7 +267,7 @@ final class SnapshotFetch {
         sourceAskedAtMillis = nowMillis;
         order = id.isNone() && takesOrders.test(target) ? new SnapshotOrder(nonce, floor) : null;
         orderDeadlineMillis = nowMillis + timeoutMillis;
-        sources.probeBefore(source, orderDeadlineMillis);
+        sources.scheduleProbes(source, orderDeadlineMillis);
         long offset = id.isNone() && wantsOldest ? floor : stored;
         send.accept(target, order != null ? order : new SnapshotRequest(nonce, id, offset, options.pieceBytes()));
     }
@@ -276,7 +276,7 @@ final class SnapshotFetch {
     void onPending(NodeId from, long orderNonce, long nowMillis) {
         if (state == State.ASKING && from.equals(source) && orderNonce == nonce) {
             orderDeadlineMillis = nowMillis + 4 * timeoutMillis;
-            sources.probeBefore(source, orderDeadlineMillis);
+            sources.scheduleProbes(source, orderDeadlineMillis);
         }
     }
 

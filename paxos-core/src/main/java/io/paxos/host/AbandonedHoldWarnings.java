@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Words one warning for each voter whose holds a group has abandoned. Not thread-safe. */
+/** Creates one warning for each voter whose holds a group has abandoned. Not thread-safe. */
 public final class AbandonedHoldWarnings {
     private Placement previous = Placement.EMPTY;
 

@@ -36,7 +36,7 @@ record LeaderView(DriverStatus status, MembersView members, Predicate<NodeId> is
         return node.equals(self()) || recentProgressOf(node) != null;
     }
 
-    /** Returns whether the node answers, and needs no snapshot. Promoting another would delay the ready learners. */
+    /** Returns whether the node answers, and needs no snapshot. Only such a learner is ready for promotion. */
     boolean followsLog(NodeId node) {
         MemberProgress progress = recentProgressOf(node);
         return progress != null && progress.knownChosen() >= status.floor();

@@ -48,9 +48,9 @@ public record HoldCoverage(GroupRecord group) {
         return 2 * copies > group.voters().size();
     }
 
-    private List<String> uncovered(ReplicaHolds holds, Stream<NodeId> hosts) {
+    private List<String> notCoveredByAnyVoter(ReplicaHolds holds) {
         List<String> names = new ArrayList<>(holds.slots().keySet());
-        hosts.forEach(host -> names.retainAll(holds.notCoveredBy(holdsOf(host))));
+        group.voters().forEach(host -> names.retainAll(holds.notCoveredBy(holdsOf(host))));
         return names;
     }
 
@@ -87,7 +87,7 @@ public record HoldCoverage(GroupRecord group) {
 
     /** Returns the holds of the voters that no voter covers in a later state of the group. */
     SortedMap<NodeId, List<String>> lostIn(GroupRecord later) {
-        return byHost(group.voters(), voter -> later.holds().uncovered(holdsOf(voter), later.voters().stream()));
+        return byHost(group.voters(), voter -> later.holds().notCoveredByAnyVoter(holdsOf(voter)));
     }
 
     private static SortedMap<NodeId, List<String>> byHost(List<NodeId> hosts, Function<NodeId, List<String>> namesOf) {

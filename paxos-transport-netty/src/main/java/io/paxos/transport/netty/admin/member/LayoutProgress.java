@@ -66,7 +66,7 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
         List<GroupLayout> running = own.stream()
                 .filter(group -> group.state() != GroupLayout.State.STOPPED)
                 .toList();
-        // The reply about a host that has left names its holds.
+        // Omit the hosts that have left, because ofLeaving reports their holds.
         String warning =
                 HoldNotices.ofAbandoned(running, holder -> report.host(holder).isPresent());
         return waitFor(running)
