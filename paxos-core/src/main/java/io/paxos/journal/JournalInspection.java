@@ -308,6 +308,7 @@ public record JournalInspection(
      * @deprecated use {@link #of(Path, LongSupplier, Listener)}
      */
     @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // the annotation is not on the class path
     public static JournalInspection of(io.paxos.journal.Storage storage, LongSupplier nanoClock, Listener listener)
             throws IOException {
         return of((Storage) storage, nanoClock, listener);

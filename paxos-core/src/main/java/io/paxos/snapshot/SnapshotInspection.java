@@ -72,6 +72,7 @@ public record SnapshotInspection(String file, long slot, long bytes, State state
      * @deprecated use {@link #of(Path)}
      */
     @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // the annotation is not on the class path
     public static List<SnapshotInspection> of(io.paxos.journal.Storage storage) throws IOException {
         return of((Storage) storage);
     }
