@@ -544,7 +544,8 @@ public final class Driver {
 
     private void pollMemberStates(long nowMillis) {
         boolean leads = leaderMonitor.isSelfLeading();
-        memberStates.poll(members.others(), node -> leads && preference.ranksAboveSelf(node), nowMillis);
+        boolean isFull = !disk.report().mayVote();
+        memberStates.poll(members.others(), node -> isFull || (leads && preference.ranksAboveSelf(node)), nowMillis);
         if (leads && snapshots.floor() > 0) {
             pollFetchingMembers(nowMillis);
         }
@@ -761,8 +762,12 @@ public final class Driver {
     }
 
     private ClusterView clusterView() {
-        MembersView view =
-                outbox.founding() == null ? null : members.view(replica.memberProgress(), memberStates.releases());
+        MembersView view = outbox.founding() == null
+                ? null
+                : members.view(
+                        replica.memberProgress(),
+                        memberStates.releases(),
+                        memberStates.recentSenders(clock.iterationMillis()));
         Membership membership = view == null ? null : view.history().current();
         List<NodeId> replaced =
                 membership == null || leaderMonitor.isKnown() ? List.of() : filter.replacedVoters(membership);

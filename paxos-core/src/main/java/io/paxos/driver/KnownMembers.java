@@ -293,7 +293,7 @@ final class KnownMembers {
     }
 
     @Nullable
-    MembersView view(List<MemberProgress> progress, MemberReleases releases) {
+    MembersView view(List<MemberProgress> progress, MemberReleases releases, List<NodeId> stateSenders) {
         return history == null || table == null
                 ? null
                 : new MembersView(
@@ -302,7 +302,8 @@ final class KnownMembers {
                         reports.mergeWith(progress),
                         reports.snapshotPercent(),
                         wipedVoters,
-                        releases);
+                        releases,
+                        stateSenders);
     }
 
     /** Returns the addresses in the log, and the newest known ones where the log has none. */

@@ -6,6 +6,7 @@ import io.paxos.message.Message.MemberState;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Timing;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Exchanges {@link MemberState} messages. They show each member's release, and whether a preferred leader is able to
  * take over. A node asks a member until it knows the release of its current process. A request carries the sender's
- * state too, so a restarted node informs all others. Used only by the driver's thread.
+ * state too, so a restarted node informs all others. A node with a full disk keeps asking, because it answers no
+ * heartbeat and would otherwise seem dead. Used only by the driver's thread.
  */
 final class MemberStates {
 
@@ -28,6 +30,9 @@ final class MemberStates {
     interface OwnState {
         MemberState get(boolean wantsReply);
     }
+
+    /** For how many poll intervals a report counts as recent. */
+    private static final int RECENT_POLLS = 3;
 
     private final DriverPorts ports;
     private final BiConsumer<NodeId, Message> outbox;
@@ -118,6 +123,17 @@ final class MemberStates {
     @Nullable
     Report reportOf(NodeId node) {
         return reports.get(node);
+    }
+
+    /** Returns the members whose last report is recent. */
+    List<NodeId> recentSenders(long nowMillis) {
+        List<NodeId> senders = new ArrayList<>();
+        for (Report report : reports.values()) {
+            if (nowMillis - report.atMillis <= RECENT_POLLS * intervalMillis) {
+                senders.add(report.sender.node());
+            }
+        }
+        return senders;
     }
 
     MemberReleases releases() {

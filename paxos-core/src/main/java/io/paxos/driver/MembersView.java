@@ -18,6 +18,7 @@ import java.util.Map;
  *     during a change
  * @param wipedVoters the voters whose node is known to run on another data directory, and has therefore lost its vote
  * @param releases the last known release of each member's state machine
+ * @param stateSenders the members that have sent their state recently. One with a full disk does so repeatedly
  */
 public record MembersView(
         MembershipHistory history,
@@ -25,4 +26,5 @@ public record MembersView(
         List<MemberProgress> progress,
         Map<NodeId, Integer> snapshotPercent,
         List<NodeId> wipedVoters,
-        MemberReleases releases) {}
+        MemberReleases releases,
+        List<NodeId> stateSenders) {}

@@ -2,6 +2,7 @@
 package io.paxos.host;
 
 import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +39,13 @@ final class HostAbsences {
         silentSinceMillis = new TreeMap<>();
     }
 
-    /** Records the answers in a moving group that this host leads. */
-    void observeVoters(int group, List<NodeId> voters, Predicate<NodeId> answers) {
-        silentSinceMillis.put(group, absentOf(voters, answers, silentInPreviousStep.getOrDefault(group, Map.of())));
+    /** Records which voters run in a moving group that this host leads. */
+    void observeVoters(GroupRecord group, LeaderView leader) {
+        observeVoters(group.number(), group.voters(), leader::isRunning);
+    }
+
+    void observeVoters(int group, List<NodeId> voters, Predicate<NodeId> isRunning) {
+        silentSinceMillis.put(group, absentOf(voters, isRunning, silentInPreviousStep.getOrDefault(group, Map.of())));
     }
 
     private Map<NodeId, Long> absentOf(

@@ -168,7 +168,7 @@ public final class HostAgent {
         reports.addLeader(group, leader);
         boolean isQuiet = group.isAtTarget() && group.target().stream().noneMatch(placement::isBeingReplaced);
         if (!isQuiet) {
-            absences.observeVoters(group.number(), group.voters(), leader::answers);
+            absences.observeVoters(group, leader);
         }
         if (isChanging(group.number(), node)) {
             return;

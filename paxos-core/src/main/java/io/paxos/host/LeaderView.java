@@ -36,6 +36,11 @@ record LeaderView(DriverStatus status, MembersView members, Predicate<NodeId> is
         return node.equals(self()) || recentProgressOf(node) != null;
     }
 
+    /** Returns whether the node's replica runs. With a full disk it does not answer, but still serves readers. */
+    boolean isRunning(NodeId node) {
+        return answers(node) || members.stateSenders().contains(node);
+    }
+
     /** Returns whether the node answers, and needs no snapshot. Only such a learner is ready for promotion. */
     boolean followsLog(NodeId node) {
         MemberProgress progress = recentProgressOf(node);

@@ -74,8 +74,8 @@ final class MoveSteps {
                 if (voters.size() < group.target().size()) {
                     return request;
                 }
-                List<NodeId> removable =
-                        group.holds().removableVoters(host, voter -> absences.isDead(group.number(), voter));
+                List<NodeId> removable = group.holds()
+                        .removableVoters(host, voter -> absences.isDead(group.number(), voter), leader::answers);
                 if (!removable.isEmpty()) {
                     return request.remove(leader.leastNeeded(removable));
                 }

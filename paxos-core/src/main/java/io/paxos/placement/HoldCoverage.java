@@ -25,24 +25,26 @@ public record HoldCoverage(GroupRecord group) {
      *
      * <p>One remaining copy is not enough. Suppose only A has the hold, and restarts. B and C trim the slots that A has
      * missed. A must then install a snapshot, which replaces its log. With a majority, every quorum includes a holder.
+     *
+     * @param answers selects the voters that count as a copy. A silent one may have failed long before the move
      */
-    public List<NodeId> removableVoters(NodeId promoted, Predicate<NodeId> isDead) {
+    public List<NodeId> removableVoters(NodeId promoted, Predicate<NodeId> isDead, Predicate<NodeId> answers) {
         return surplusVoters().stream()
                 .filter(voter -> isDead.test(voter)
-                        || holdsThatNeed(voter, promoted, isDead).isEmpty())
+                        || holdsThatNeed(voter, promoted, answers).isEmpty())
                 .toList();
     }
 
-    private List<String> holdsThatNeed(NodeId voter, NodeId promoted, Predicate<NodeId> isDead) {
+    private List<String> holdsThatNeed(NodeId voter, NodeId promoted, Predicate<NodeId> answers) {
         ReplicaHolds holds = holdsOf(voter);
         return holds.notCoveredBy(holdsOf(promoted)).stream()
-                .filter(name -> !holds.isTrimmed(name) && !isCoveredByMajority(voter, name, isDead))
+                .filter(name -> !holds.isTrimmed(name) && !isCoveredByMajority(voter, name, answers))
                 .toList();
     }
 
-    private boolean isCoveredByMajority(NodeId leaving, String name, Predicate<NodeId> isDead) {
+    private boolean isCoveredByMajority(NodeId leaving, String name, Predicate<NodeId> answers) {
         long copies = group.voters().stream()
-                .filter(isDead.negate())
+                .filter(answers)
                 .filter(other -> !other.equals(leaving) && holdsOf(leaving).isCoveredBy(holdsOf(other), name))
                 .count();
         return 2 * copies > group.voters().size();
@@ -66,10 +68,11 @@ public record HoldCoverage(GroupRecord group) {
                 host -> List.copyOf(holdsOf(host).slots().keySet()));
     }
 
-    /** Returns the holds for which a move waits while all hosts live. Empty if some surplus voter may leave. */
+    /** Returns the holds for which a move waits while all voters answer. Empty if some surplus voter may leave. */
     public SortedMap<NodeId, List<String>> blocking() {
         boolean canContinue = incomingHosts()
-                .anyMatch(promoted -> !removableVoters(promoted, host -> false).isEmpty());
+                .anyMatch(promoted ->
+                        !removableVoters(promoted, host -> false, host -> true).isEmpty());
         return byHost(canContinue ? List.of() : surplusVoters(), this::blockingOn);
     }
 
@@ -79,7 +82,7 @@ public record HoldCoverage(GroupRecord group) {
 
     private List<String> blockingOn(NodeId voter) {
         return incomingHosts()
-                .flatMap(promoted -> holdsThatNeed(voter, promoted, host -> false).stream())
+                .flatMap(promoted -> holdsThatNeed(voter, promoted, host -> true).stream())
                 .distinct()
                 .sorted()
                 .toList();

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Hazards S13 and S17: a node with a slow or full disk gives up leadership until the disk recovers. */
+/** A node with a slow or full disk gives up leadership until the disk recovers. */
 class SickDiskTest {
 
     private static final long TIMEOUT_MILLIS = TurnedCluster.TIMING.electionTimeoutMaxMillis();
@@ -169,6 +169,24 @@ class SickDiskTest {
         cluster.runUntil("it has everything", () -> full.applied().containsAll(follower.applied()));
         assertTrue(full.driver.isReady());
         assertEquals(List.of(), full.stops);
+    }
+
+    @Test
+    void memberWithAFullDiskShowsTheNextLeaderThatItRuns() {
+        TurnedNode full = settled();
+        full.driver.onJournalSpace(false, "full");
+        cluster.run(10 * TIMEOUT_MILLIS);
+        TurnedNode leader = cluster.nodes.stream()
+                .filter(node -> role(node) == Role.LEADING)
+                .findFirst()
+                .orElseThrow();
+        assertEquals(
+                List.of(full.driver.status().self().node()),
+                leader.driver.status().cluster().members().stateSenders());
+
+        full.driver.onJournalSpace(true, "");
+        cluster.run(10 * TIMEOUT_MILLIS);
+        assertEquals(List.of(), leader.driver.status().cluster().members().stateSenders());
     }
 
     /** A follower that drops accepts must not sustain the leader with heartbeat acknowledgements. */

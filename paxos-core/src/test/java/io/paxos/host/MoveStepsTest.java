@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 /** In these tests, n1 leads group 1, and n4 should replace n3. */
 class MoveStepsTest {
     private static final long TIMEOUT_MILLIS = 100;
+    private static final long DEAD_MILLIS = HostAbsences.TIMEOUTS_MAX * TIMEOUT_MILLIS;
     private static final Membership BASE = membership(2, nodes(1, 2, 3), nodes(4));
     private static final MembershipEdits PROMOTION = MembershipEdits.basedOn(2)
             .promote(n(4))
@@ -43,6 +44,8 @@ class MoveStepsTest {
     private final HostAbsences absences = new HostAbsences(TIMEOUT_MILLIS);
     private Placement placement = moving();
     private long knownChosen = 9;
+    private List<NodeId> fullDisks = List.of();
+    private List<NodeId> unreachable = List.of();
 
     private static Placement moving() {
         Placement running = founded(plan(planned(4, 0, 1, 3), planner -> planner.pinGroup(1, nodes(1, 2, 3))));
@@ -56,7 +59,7 @@ class MoveStepsTest {
     }
 
     private MembershipEdits next(List<NodeId> answering, long nowMillis) {
-        absences.observe(placement.hosts().keySet(), answering::contains, nowMillis);
+        absences.observe(placement.hosts().keySet(), host -> !unreachable.contains(host), nowMillis);
         List<MemberProgress> progress = answering.stream()
                 .map(node -> new MemberProgress(node, knownChosen, 0))
                 .toList();
@@ -66,19 +69,21 @@ class MoveStepsTest {
                 progress,
                 Map.of(),
                 List.of(),
-                new MemberReleases(Map.of(), false));
+                new MemberReleases(Map.of(), false),
+                fullDisks);
         DriverStatus status = HolderStatuses.of(BASE.voters().get(0), false);
         var leader = new LeaderView(status, members, answering::contains, TIMEOUT_MILLIS);
+        absences.observeVoters(placement.groups().get(1), leader);
         return MoveSteps.next(placement, placement.groups().get(1), leader, absences);
     }
 
     @Test
     void unreachableHolderLeavesOnlyOnceItCountsAsDead() {
-        long deadMillis = HostAbsences.TIMEOUTS_MAX * TIMEOUT_MILLIS;
+        unreachable = nodes(3);
         hold(3);
         assertNull(next(nodes(1, 2, 4), 0));
-        assertNull(next(nodes(1, 2, 4), deadMillis - 1));
-        assertEquals(PROMOTION, next(nodes(1, 2, 4), deadMillis));
+        assertNull(next(nodes(1, 2, 4), DEAD_MILLIS - 1));
+        assertEquals(PROMOTION, next(nodes(1, 2, 4), DEAD_MILLIS));
     }
 
     @Test
@@ -95,6 +100,24 @@ class MoveStepsTest {
         knownChosen = 3;
         assertNull(next(nodes(1, 2, 3, 4), 0));
         knownChosen = 4;
+        assertEquals(PROMOTION, next(nodes(1, 2, 3, 4), 1));
+    }
+
+    @Test
+    void holderWithAFullDiskStaysUntilItsReplicaStops() {
+        hold(3);
+        fullDisks = nodes(3);
+        assertNull(next(nodes(1, 2, 4), 0));
+        assertNull(next(nodes(1, 2, 4), DEAD_MILLIS));
+        fullDisks = nodes();
+        assertNull(next(nodes(1, 2, 4), 2 * DEAD_MILLIS));
+        assertEquals(PROMOTION, next(nodes(1, 2, 4), 3 * DEAD_MILLIS));
+    }
+
+    @Test
+    void silentVoterIsNoCopyFromTheStartOfAMove() {
+        List.of(1, 2, 3).forEach(this::hold);
+        assertNull(next(nodes(1, 3, 4), 0));
         assertEquals(PROMOTION, next(nodes(1, 2, 3, 4), 1));
     }
 }

@@ -62,7 +62,7 @@ class ReplicaHoldsTest {
     }
 
     private List<NodeId> removableFor(int promoted) {
-        return group().holds().removableVoters(n(promoted), node -> false);
+        return group().holds().removableVoters(n(promoted), node -> false, node -> true);
     }
 
     @Test
@@ -130,13 +130,16 @@ class ReplicaHoldsTest {
     void onlyADeadHostLeavesWithItsHold() {
         hold(2, "audit");
         assertEquals(nodes(3), removableFor(4));
-        assertEquals(nodes(2, 3), group().holds().removableVoters(n(4), n(2)::equals));
+        assertEquals(nodes(2, 3), group().holds().removableVoters(n(4), n(2)::equals, nodes(1, 3)::contains));
     }
 
     @Test
     void aMoveKeepsAHoldOnAMajority() {
         List.of(1, 2, 3).forEach(host -> hold(host, "audit"));
-        assertEquals(nodes(), group().holds().removableVoters(n(4), n(1)::equals), "a dead voter is no copy");
+        assertEquals(
+                nodes(),
+                group().holds().removableVoters(n(4), n(1)::equals, nodes(2, 3)::contains),
+                "a dead voter is no copy");
         assertEquals(nodes(2, 3), removableFor(4));
         settle(2, nodes(1, 3, 4), nodes(5));
         assertEquals(nodes(), removableFor(5));

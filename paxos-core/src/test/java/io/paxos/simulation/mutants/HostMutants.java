@@ -78,6 +78,19 @@ final class HostMutants {
                         .caughtBy(
                                 "io.paxos.placement.ReplicaHoldsTest#aMoveKeepsAHoldOnAMajority",
                                 "a simulated reader accepts a trimmed log on another node"),
+                Mutant.of(
+                                "full-holder-counts-as-dead",
+                                "M10",
+                                "a move deletes the held log of a voter with a full disk")
+                        .in("host/HostAbsences", "leader::isRunning", "leader::answers")
+                        .caughtBy(
+                                "io.paxos.host.MoveStepsTest#holderWithAFullDiskStaysUntilItsReplicaStops",
+                                "a simulated reader accepts a trimmed log on another node"),
+                Mutant.of("silent-voter-counts-as-a-copy", "M10", "a move relies on the hold of a failed replica")
+                        .in("host/MoveSteps", "leader::answers", "voter -> !absences.isDead(group.number(), voter)")
+                        .caughtBy(
+                                "io.paxos.host.MoveStepsTest#silentVoterIsNoCopyFromTheStartOfAMove",
+                                "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of("rewound-hold-not-reported", "M10", "a move misses that a reader has moved back")
                         .in("placement/ReplicaHolds", "slotOf(name) >= earlier.slotOf(name)", "slotOf(name) > 0")
                         .caughtBy(

@@ -38,6 +38,23 @@ final class HoldNotices {
         return Optional.empty();
     }
 
+    /**
+     * Returns a hint to append to a reply, or the empty string if no leaving voter has a hold. Only a group's leader
+     * knows whether the other holders answer.
+     */
+    static String ofPossibleWait(List<GroupLayout> groups) {
+        for (GroupLayout group : groups) {
+            for (NodeId voter : group.voters()) {
+                List<String> names = group.holds().reported().get(voter);
+                if (names != null && !group.target().contains(voter)) {
+                    return "; if this lasts, check the health of the voters of group " + group.number()
+                            + ", because the holds " + names + " on " + voter + " need a running majority";
+                }
+            }
+        }
+        return "";
+    }
+
     /** Returns a warning to append to a reply, or the empty string if the groups have abandoned no relevant hold. */
     static String ofAbandoned(List<GroupLayout> groups, Predicate<NodeId> isRelevant) {
         List<String> losses = new ArrayList<>();

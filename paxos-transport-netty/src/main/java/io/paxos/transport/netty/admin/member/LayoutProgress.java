@@ -154,7 +154,9 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
                 .sorted()
                 .toList();
         MemberReply moving = MemberReply.pending(nameAll(open) + (open.size() == 1 ? " is" : " are") + " moving"
-                + (silent.isEmpty() ? "" : ", but " + silent + " cannot be reached; start them, or run host drain"));
+                + (silent.isEmpty()
+                        ? HoldNotices.ofPossibleWait(open)
+                        : ", but " + silent + " cannot be reached; start them, or run host drain"));
         return obstacleOf(open)
                 .or(() -> silent.isEmpty()
                         ? HoldNotices.ofWait(open, report.unreachable()).map(MemberReply::pending)

@@ -97,6 +97,22 @@ class LayoutProgressTest {
     }
 
     @Test
+    void aMoveNamesTheHoldsThatAFailedVoterCouldMakeItWaitFor() {
+        GroupHolds holds = new GroupHolds(AUDIT_ON_N4, Map.of(), Map.of());
+        assertEquals(
+                "PENDING group 7 is moving; if this lasts, check the health of the voters of group 7,"
+                        + " because the holds [audit] on n4 need a running majority",
+                layout(HostLayout.State.DRAINING, nodes(1, 2, 4), nodes(1, 2, 3), holds)
+                        .ofLeaving(N4)
+                        .text());
+        assertEquals(
+                "PENDING group 7 is moving",
+                layout(HostLayout.State.SERVING, nodes(1, 2, 4), nodes(1, 3, 4), holds)
+                        .ofPinned(7, nodes(1, 3, 4))
+                        .text());
+    }
+
+    @Test
     void aDrainWithoutAMajorityCallsForTheOperator() {
         assertEquals(
                 "BLOCKED no majority in group 7; start the missing voters, or run group restore",
