@@ -16,14 +16,16 @@ import java.util.concurrent.TimeUnit;
  * {@code failover} and {@code idle}.
  *
  * <p>One machine cannot run many busy hosts. So in {@code scaling} and {@code growth}, each host applies one command at
- * a time, in 10 ms, without using a processor.
+ * a time, in 10 ms, without using a processor. If the hosts still use all cores, the result describes the machine.
+ * Raise {@code -Dapply.millis} in that case.
  */
 public final class GroupsBenchmark {
     private static final int GROUPS = 24;
-    private static final int APPLY_MILLIS = 10;
+    private static final int APPLY_MILLIS = Integer.getInteger("apply.millis", 10);
     private static final int ROUNDS = 3;
     private static final int KILLS = 5;
     private static final Duration ROUND = Duration.ofSeconds(3);
+    private static final Duration SCALING_WARM_UP = Duration.ofSeconds(30);
     private static final List<String> SMALL_JVM = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
     private GroupsBenchmark() {}
@@ -73,12 +75,14 @@ public final class GroupsBenchmark {
                 hosts.awaitSpread(1);
                 try (PaxosClient client = hosts.connect()) {
                     CountingLoad load = new CountingLoad(client, settings.groups(), 4, 0);
+                    var unusedWarmUp = load.answersPerSecond(SCALING_WARM_UP);
                     List<Double> rates = ratesOf(load);
+                    double cores = hosts.measureBusyCores(ROUND);
                     load.stopAndVerify();
                     firstPerHost = firstPerHost == 0 ? medianOf(rates) / count : firstPerHost;
                     print(
-                            "%d hosts: %s commands per second, %.2f of linear",
-                            count, summaryOf(rates), medianOf(rates) / count / firstPerHost);
+                            "%d hosts: %s commands per second, %.2f of linear, on %.1f cores",
+                            count, summaryOf(rates), medianOf(rates) / count / firstPerHost, cores);
                 }
             }
         }

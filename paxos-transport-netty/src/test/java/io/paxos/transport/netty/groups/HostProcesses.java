@@ -129,6 +129,18 @@ final class HostProcesses implements AutoCloseable {
         return running.get(host).process.info().totalCpuDuration().orElseThrow();
     }
 
+    /** Waits for the period, and returns the mean number of cores that all hosts have used in it. */
+    double measureBusyCores(Duration period) throws InterruptedException {
+        Duration before = totalProcessorTime();
+        long startNanos = System.nanoTime();
+        TimeUnit.NANOSECONDS.sleep(period.toNanos());
+        return (double) totalProcessorTime().minus(before).toNanos() / (System.nanoTime() - startNanos);
+    }
+
+    private Duration totalProcessorTime() {
+        return hosts().stream().map(this::processorTime).reduce(Duration.ZERO, Duration::plus);
+    }
+
     void kill(int host) {
         running.remove(host).process.destroyForcibly().onExit().join();
     }
