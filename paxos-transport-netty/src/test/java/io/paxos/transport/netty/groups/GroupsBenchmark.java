@@ -16,12 +16,11 @@ import java.util.concurrent.TimeUnit;
  * {@code failover} and {@code idle}.
  *
  * <p>One machine cannot run many busy hosts. So in {@code scaling} and {@code growth}, each host applies one command at
- * a time, in 10 ms, without using a processor. If the hosts still use all cores, the result describes the machine.
- * Raise {@code -Dapply.millis} in that case.
+ * a time, in 10 ms, without using a processor. If the hosts still use all cores, the machine limits the result.
  */
 public final class GroupsBenchmark {
     private static final int GROUPS = 24;
-    private static final int APPLY_MILLIS = Integer.getInteger("apply.millis", 10);
+    private static final int APPLY_MILLIS = 10;
     private static final int ROUNDS = 3;
     private static final int KILLS = 5;
     private static final Duration ROUND = Duration.ofSeconds(3);
@@ -77,7 +76,7 @@ public final class GroupsBenchmark {
                     CountingLoad load = new CountingLoad(client, settings.groups(), 4, 0);
                     var unusedWarmUp = load.answersPerSecond(SCALING_WARM_UP);
                     List<Double> rates = ratesOf(load);
-                    double cores = hosts.measureBusyCores(ROUND);
+                    double cores = hosts.measureBusyCores(hosts.hosts(), ROUND);
                     load.stopAndVerify();
                     firstPerHost = firstPerHost == 0 ? medianOf(rates) / count : firstPerHost;
                     print(
@@ -146,9 +145,7 @@ public final class GroupsBenchmark {
             TimeUnit.SECONDS.sleep(40); // for the JIT compiler
             List<Double> percents = new ArrayList<>();
             for (int round = 0; round < ROUNDS; round++) {
-                Duration before = hosts.processorTime(1);
-                TimeUnit.SECONDS.sleep(5);
-                percents.add(hosts.processorTime(1).minus(before).toMillis() / 50.0);
+                percents.add(100 * hosts.measureBusyCores(List.of(1), Duration.ofSeconds(5)));
             }
             String[] usage = hosts.ask(1, "usage").split(" ", -1);
             print("1,000 idle replicas: %s %% of a core, %s threads, %s MiB", summaryOf(percents), usage[0], usage[1]);

@@ -125,20 +125,18 @@ final class HostProcesses implements AutoCloseable {
         return List.copyOf(running.keySet());
     }
 
-    Duration processorTime(int host) {
-        return running.get(host).process.info().totalCpuDuration().orElseThrow();
-    }
-
-    /** Waits for the period, and returns the mean number of cores that all hosts have used in it. */
-    double measureBusyCores(Duration period) throws InterruptedException {
-        Duration before = totalProcessorTime();
+    /** Waits for the period, and returns the mean number of cores that the given hosts have used together. */
+    double measureBusyCores(List<Integer> hosts, Duration period) throws InterruptedException {
+        Duration before = processorTimeOf(hosts);
         long startNanos = System.nanoTime();
         TimeUnit.NANOSECONDS.sleep(period.toNanos());
-        return (double) totalProcessorTime().minus(before).toNanos() / (System.nanoTime() - startNanos);
+        return (double) processorTimeOf(hosts).minus(before).toNanos() / (System.nanoTime() - startNanos);
     }
 
-    private Duration totalProcessorTime() {
-        return hosts().stream().map(this::processorTime).reduce(Duration.ZERO, Duration::plus);
+    private Duration processorTimeOf(List<Integer> hosts) {
+        return hosts.stream()
+                .map(host -> running.get(host).process.info().totalCpuDuration().orElseThrow())
+                .reduce(Duration.ZERO, Duration::plus);
     }
 
     void kill(int host) {
