@@ -2,7 +2,10 @@
 package io.paxos;
 
 import io.paxos.journal.JournalOptions;
+import io.paxos.runtime.FileHostStorage;
 import io.paxos.runtime.HostResources;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,12 @@ record Hosting(int group, @Nullable HostResources resources) {
 
     static JournalOptions journalOptionsOf(@Nullable Hosting hosting) {
         return hosting == null ? JournalOptions.DEFAULT : JOURNAL;
+    }
+
+    /** The node of group 0 measures the free space for all replicas, which may have a volume of their own. */
+    static Path measuredDirectoryOf(@Nullable Hosting hosting, Path directory) {
+        Path replicas = directory.resolveSibling(FileHostStorage.NAME);
+        return hosting != null && Files.isDirectory(replicas) ? replicas : directory;
     }
 
     /** Returns whether the host has already formatted the directory, and decided about its vote. */

@@ -468,7 +468,9 @@ public final class NodeBuilder {
      * Keeps at least this many bytes of log for readers, although snapshots cover them. The node trims only at
      * snapshots, so it keeps up to two more intervals of {@link #snapshotEveryBytes}. Default: 0. With a
      * {@link DiskStateMachine} it is 1 GiB, within {@link #logRetainedBytesMax}, so that a member that was briefly down
-     * needs no copy of the state.
+     * needs no copy of the state. That default is at most an eighth of the volume, and a host's replicas divide it.
+     *
+     * <p>The size includes the journal's headers. If the volume is nearly full, the node keeps less and logs a warning.
      */
     public NodeBuilder logRetainedBytes(long bytes) {
         this.logRetainedBytes = bytes;
@@ -486,7 +488,8 @@ public final class NodeBuilder {
 
     /**
      * Limits the log that {@link #logRetainedAge} and {@link LogReader#hold} retain. The node drops a hold beyond it,
-     * and logs a warning. Default: 4 GiB, or {@link #logRetainedBytes} if that is more.
+     * and logs a warning. Default: 4 GiB or a quarter of the volume, whichever is less, for all replicas of a host
+     * together. It is at least {@link #logRetainedBytes}.
      */
     public NodeBuilder logRetainedBytesMax(long bytes) {
         this.logRetainedBytesMax = bytes;

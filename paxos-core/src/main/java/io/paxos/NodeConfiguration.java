@@ -167,7 +167,9 @@ public final class NodeConfiguration {
                         : requireInRange("logRetainedAge", age, Duration.ofDays(36_500))
                                 .toMillis(),
                 bytesMax != null ? bytesMax : Math.max(bytes, LogRetention.DEFAULT.bytesMax()),
-                builder.stateMachine == StateMachine.NONE);
+                builder.stateMachine == StateMachine.NONE,
+                builder.logRetainedBytes == null,
+                bytesMax == null);
     }
 
     /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */

@@ -96,7 +96,7 @@ final class NodeStarter {
                 new ListenerAdapter(configuration.listener(), configuration.transport()),
                 hosting != null && hosting.resources() != null
                         ? hosting.resources()::diskFreeBytes
-                        : DirectoryProbes.freeBytes(configuration.directory()),
+                        : DirectoryProbes.freeBytes(Hosting.measuredDirectoryOf(hosting, configuration.directory())),
                 configuration.node() + (hosting == null ? "" : "/g" + hosting.group()),
                 hosting == null ? null : hosting.resources()));
     }

@@ -39,7 +39,7 @@ class LogRetentionTest {
 
     @Test
     void theRetainedSizeSurvivesSnapshotsAndARestart() {
-        try (var cluster = start(1, builder -> builder.logRetainedBytes(25_000))) {
+        try (var cluster = start(1, builder -> builder.logRetainedBytes(29_000))) {
             writeWithSnapshots(cluster, 1, 60);
             assertEquals(numbers(31, 60), readable(cluster.leader()));
 
@@ -54,7 +54,7 @@ class LogRetentionTest {
     @Test
     void theAgeRetainsTheLogUpToTheBound() {
         try (var cluster =
-                start(1, builder -> builder.logRetainedAge(Duration.ofDays(1)).logRetainedBytesMax(45_000))) {
+                start(1, builder -> builder.logRetainedAge(Duration.ofDays(1)).logRetainedBytesMax(51_000))) {
             writeWithSnapshots(cluster, 1, 40);
             assertEquals(numbers(1, 40), readable(cluster.leader()));
             writeWithSnapshots(cluster, 41, 60);
@@ -64,7 +64,7 @@ class LogRetentionTest {
 
     @Test
     void aHoldSurvivesRestartsAndEndsAtTheBound() {
-        try (var cluster = start(1, builder -> builder.logRetainedBytesMax(45_000))) {
+        try (var cluster = start(1, builder -> builder.logRetainedBytesMax(51_000))) {
             writeWithSnapshots(cluster, 1, 20);
             LogReader reader = cluster.leader().reader();
             Position held = reader.first().join();
@@ -75,12 +75,44 @@ class LogRetentionTest {
             PaxosNode node = cluster.leader();
             assertEquals(numbers(11, 50), readable(node));
             assertEquals(node.status().applied() + 1 - held.slot(), (long) metric(node, "paxos.log.hold.lag"));
-            assertEquals(43_000, metric(node, "paxos.log.hold.bytes"), 2_000);
+            assertEquals(44_500, metric(node, "paxos.log.hold.bytes"), 2_000);
 
             writeWithSnapshots(cluster, 51, 70);
             assertEquals(numbers(61, 70), readable(node));
             assertEquals(1, metric(node, "paxos.log.holds.dropped"));
         }
+    }
+
+    /** Small commands take far more space in the journal than their own bytes, above all between pauses. */
+    @Test
+    void aHoldCountsTheHeadersAndMarksOfTheJournal() throws IOException {
+        try (var cluster = start(1, builder -> {})) {
+            PaxosNode node = cluster.leader();
+            node.reader().hold("audit", Position.FIRST).join();
+            for (int i = 0; i < 100; i++) {
+                node.submitAndWait(new byte[8], TIMEOUT);
+            }
+            node.snapshot().join();
+            cluster.await("the sample", () -> metric(node, "paxos.log.hold.bytes") > 0);
+
+            assertEquals(1, metric(node, "paxos.log.hold.bytes") / recordBytesIn(cluster.directory(1)), 0.25);
+        }
+    }
+
+    /** A segment has a header of 4,096 bytes, then its records, and then zeros. */
+    private static long recordBytesIn(Path directory) throws IOException {
+        long sum = 0;
+        try (var segments = Files.newDirectoryStream(directory, "segment-*.log")) {
+            for (Path segment : segments) {
+                byte[] bytes = Files.readAllBytes(segment);
+                int end = bytes.length;
+                while (end > 4_096 && bytes[end - 1] == 0) {
+                    end--;
+                }
+                sum += end - 4_096;
+            }
+        }
+        return sum;
     }
 
     @Test
@@ -168,7 +200,7 @@ class LogRetentionTest {
     @Test
     void theHistoryOfAPlainLogSurvivesTheReplacementOfAllMembers() {
         try (var cluster = TestCluster.builder(() -> StateMachine.NONE)
-                .configure(builder -> builder.logRetainedBytes(35_000))
+                .configure(builder -> builder.logRetainedBytes(40_000))
                 .start()) {
             writeWithSnapshots(cluster, 1, 60);
             List<PaxosNode> founders =

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -24,9 +25,17 @@ public final class LogIndex {
     /**
      * The size and time of the log at a slot. The log can be trimmed there.
      *
-     * @param bytes the total size of the values up to the slot, from an arbitrary origin
+     * @param bytes the size of the journal up to the slot, from an arbitrary origin
      */
     public record Sample(long slot, long bytes, long agreedTimeMillis) {}
+
+    private static final int RECORD_HEADER_BYTES = 104;
+
+    /** The journal's bytes for a slot besides its value: the header of its record, and a known-chosen mark. */
+    public static final int SLOT_OVERHEAD_BYTES = 2 * RECORD_HEADER_BYTES;
+
+    /** In a pause, the journal writes an idle mark after this time, and another one after its known-chosen mark. */
+    private static final long IDLE_MARK_MILLIS = 50;
 
     private final long start;
 
@@ -59,6 +68,16 @@ public final class LogIndex {
     /** Returns the index of a log that begins after the slot. */
     public static LogIndex startingAfter(long slot, long agreedTimeMillis) {
         return of(slot, List.of(), List.of(new Sample(slot, 0, agreedTimeMillis)));
+    }
+
+    /**
+     * Estimates the bytes that a slot takes in the journal. The result is equal on all members.
+     *
+     * @param pauseMillis the agreed time since the previous slot
+     */
+    public static long journalBytesOf(Value value, long pauseMillis) {
+        long idleMarks = Math.min(2, Math.max(0, pauseMillis) / IDLE_MARK_MILLIS);
+        return value.length() + SLOT_OVERHEAD_BYTES + idleMarks * RECORD_HEADER_BYTES;
     }
 
     /** Returns the last slot that the index does not describe. Only later slots are readable. */

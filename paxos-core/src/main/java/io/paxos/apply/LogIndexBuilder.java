@@ -21,6 +21,7 @@ final class LogIndexBuilder {
     private int noteCount;
     private List<LogIndex.Sample> samples;
     private long bytes;
+    private long lastSlotMillis;
 
     /** The result of {@link #build}, or null after a change. */
     private @Nullable LogIndex built;
@@ -36,6 +37,7 @@ final class LogIndexBuilder {
         this.noteCount = notes.length;
         this.samples = index.samples();
         this.bytes = index.newestSample().bytes();
+        this.lastSlotMillis = index.newestSample().agreedTimeMillis();
     }
 
     /** Records a command of the kind {@code COMMAND} that the state machine does not get. */
@@ -50,7 +52,8 @@ final class LogIndexBuilder {
 
     /** @param hasLateTimestamp whether the slot has entries whose agreed time exceeds the batch's timestamp */
     void endSlot(Proposal applied, long agreedTimeMillis, boolean hasLateTimestamp) {
-        bytes += applied.value().length();
+        bytes += LogIndex.journalBytesOf(applied.value(), agreedTimeMillis - lastSlotMillis);
+        lastSlotMillis = agreedTimeMillis;
         if (skippedCount > 0 || hasLateTimestamp) {
             addNote(applied.slot(), agreedTimeMillis);
         }

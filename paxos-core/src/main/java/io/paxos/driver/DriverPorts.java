@@ -55,6 +55,9 @@ public interface DriverPorts {
     /** Reports that the log was trimmed beyond a hold at {@code heldSlot}, which no longer exists. */
     default void onHoldDropped(HoldName name, long heldSlot, long firstSlot) {}
 
+    /** Reports that the retained log was trimmed early, because the volume is nearly full. */
+    default void onLogGaveWay(long freeBytes, long firstSlot) {}
+
     /** Reports that the held slot has become unreadable, although the hold is within the bound. The hold stays. */
     default void onHoldPassed(HoldName name, long heldSlot, long firstSlot) {}
 

@@ -12,8 +12,16 @@ import io.paxos.model.range.AllowedRange;
  * @param bytesMax the size beyond which neither age nor holds retain the log
  * @param isLogTheState whether the cluster has no state machine. A new member then fetches the oldest snapshot, and
  *     all log after it
+ * @param hasDefaultSize whether {@link VolumeLimits} may lower {@code bytes}
+ * @param hasDefaultBound the same for {@code bytesMax}
  */
-public record LogRetention(long bytes, long ageMillis, long bytesMax, boolean isLogTheState) {
+public record LogRetention(
+        long bytes,
+        long ageMillis,
+        long bytesMax,
+        boolean isLogTheState,
+        boolean hasDefaultSize,
+        boolean hasDefaultBound) {
     /** Retains the log only for holds, up to 4 GiB. */
     public static final LogRetention DEFAULT = new LogRetention(0, 0, 4L << 30, false);
 
@@ -24,6 +32,11 @@ public record LogRetention(long bytes, long ageMillis, long bytesMax, boolean is
         if (isLogTheState && bytes == 0 && ageMillis == 0) {
             throw new IllegalArgumentException("StateMachine.NONE needs logRetainedBytes or logRetainedAge");
         }
+    }
+
+    /** Creates a retention whose sizes do not depend on the volume. */
+    public LogRetention(long bytes, long ageMillis, long bytesMax, boolean isLogTheState) {
+        this(bytes, ageMillis, bytesMax, isLogTheState, false, false);
     }
 
     /** Returns whether the node retains log even without a hold. */

@@ -6,6 +6,7 @@ import io.paxos.apply.ReadFailure;
 import io.paxos.model.DurableState;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -27,7 +28,11 @@ public final class RetainedLog {
     private final ApplyFeed feed;
     private final LongSupplier damagedSlot;
     private final LogHolds holds;
+    private VolumeLimits limits;
     private LogIndex index = LogIndex.startingAfter(0, 0);
+
+    /** The index at the latest snapshot, or at the start. Its samples are the slots that can become the floor. */
+    private LogIndex sampled = index;
 
     /** The last slot that was trimmed from the journal and exists only in snapshots. */
     private long floor;
@@ -53,11 +58,18 @@ public final class RetainedLog {
         this.feed = feed;
         this.damagedSlot = damagedSlot;
         this.holds = new LogHolds(workers::storeHolds);
+        this.limits = new VolumeLimits(retention, new LogVolume(0, OptionalLong::empty, new LogVolume.Usage()));
+    }
+
+    /** Lets the retention follow the volume. Call before the first iteration. */
+    public void useVolume(LogVolume volume) {
+        limits = new VolumeLimits(retention, volume);
     }
 
     /** Continues with the state from the directory. Call before the first iteration. */
     public void restore(LogIndex restoredIndex, SortedMap<HoldName, Long> restoredHolds) {
         index = restoredIndex;
+        sampled = restoredIndex;
         holds.restore(restoredHolds);
     }
 
@@ -150,14 +162,25 @@ public final class RetainedLog {
      * Raises the floor after a snapshot, as far as the retention allows. Drops the holds that the floor passes.
      *
      * @param allowed the highest floor that the snapshots allow
-     * @param sampled the index at the snapshot
+     * @param atSnapshot the index at the snapshot
      * @return whether the floor has risen
      */
-    boolean trim(long allowed, LogIndex sampled) {
-        long newFloor = isWanted() ? Math.min(allowed, wantedFloor(allowed, sampled)) : allowed;
+    boolean trim(long allowed, LogIndex atSnapshot) {
+        sampled = atSnapshot;
+        if (isWanted()) {
+            countDamage(allowed);
+        }
         if (sampled.newestSample().slot() > index.newestSample().slot()) {
             setIndex(sampled); // otherwise the sample would arrive only with the next applied slot
         }
+        boolean rises = trim(allowed);
+        holds.flush();
+        return rises;
+    }
+
+    /** Like {@link #trim(long, LogIndex)}, between snapshots. */
+    boolean trim(long allowed) {
+        long newFloor = isWanted() ? wantedFloor(allowed) : allowed;
         boolean rises = newFloor > floor;
         if (newFloor >= firstSlot()) {
             holds.all().forEach((name, slot) -> {
@@ -169,27 +192,57 @@ public final class RetainedLog {
             });
         }
         floor = Math.max(floor, newFloor);
-        holds.flush();
         return rises;
     }
 
-    private long wantedFloor(long allowed, LogIndex sampled) {
-        long heldSlot = holds.all().values().stream().reduce(Long.MAX_VALUE, Math::min);
-        long wanted = retention.floorOf(sampled, Math.max(heldSlot, firstSlot()));
+    private long wantedFloor(long allowed) {
+        long heldSlot = Math.max(firstSlot(), holds.all().values().stream().reduce(Long.MAX_VALUE, Math::min));
+        long wanted = Math.min(allowed, floorAfterDamage(limits.floorOf(sampled, heldSlot), allowed));
+        long forced = Math.min(allowed, limits.forcedFloorOf(sampled, heldSlot));
+        if (forced > Math.max(wanted, firstSlot() - 1)) {
+            ports.onLogGaveWay(limits.freeBytes(), forced + 1);
+            return forced;
+        }
+        return wanted;
+    }
+
+    private void countDamage(long allowed) {
         long damaged = damagedSlot.getAsLong();
         if (damaged != lastDamagedSlot) { // a repair makes progress
             lastDamagedSlot = damaged;
             snapshotsWithDamage = 0;
         }
         snapshotsWithDamage = damaged > 0 && damaged <= allowed ? snapshotsWithDamage + 1 : 0;
+    }
+
+    private long floorAfterDamage(long wanted, long allowed) {
         if (snapshotsWithDamage <= SNAPSHOTS_WITH_DAMAGE_MAX) {
             return wanted;
         }
         return sampled.samples().stream()
                 .mapToLong(LogIndex.Sample::slot)
-                .filter(slot -> slot >= Math.max(damaged, wanted))
+                .filter(slot -> slot >= Math.max(lastDamagedSlot, wanted))
                 .findFirst()
                 .orElse(allowed);
+    }
+
+    /**
+     * Checks the volume if that is due. Returns whether to call {@link #trim(long)}.
+     *
+     * @param coveredSlot the highest floor that the snapshots allow
+     * @param snapshotBytes the space that the next snapshot needs
+     */
+    boolean pollVolume(long nowMillis, long coveredSlot, long snapshotBytes) {
+        if (!limits.isPollDue(nowMillis)) {
+            return false;
+        }
+        long trimmedBytes = sampled.sampleUpTo(floor).bytes();
+        limits.setRetainedBytes(Math.max(0, sampled.sampleUpTo(coveredSlot).bytes() - trimmedBytes));
+        return limits.poll(nowMillis, sampled.newestSample().bytes() - trimmedBytes, snapshotBytes);
+    }
+
+    VolumeLimits.Shortage shortage() {
+        return limits.shortage();
     }
 
     /** Records that a snapshot replaces the whole log up to the slot. Holds stay, and retain the log after it. */

@@ -80,6 +80,9 @@ public final class SnapshotCoordinator {
     /** The slot of the store's durable base. */
     private long flushedSlot;
 
+    /** The highest floor that the snapshots or the store allow. With a store, it is 0 until the first flush. */
+    private long coveredSlot;
+
     SnapshotCoordinator(
             DurableState recovered,
             RestorePoint restored,
@@ -154,6 +157,11 @@ public final class SnapshotCoordinator {
         }
     }
 
+    /** Records the slot of the older snapshot from an earlier start. Call before the first iteration. */
+    public void restoreCoveredSlot(long slot) {
+        coveredSlot = copies == null ? Math.min(slot, restored.slot()) : 0;
+    }
+
     // ---- iterations -----------------------------------------------------------------------------------------
 
     void setTime(long millis) {
@@ -185,6 +193,10 @@ public final class SnapshotCoordinator {
             }
         }
         fetch.onTime(nowMillis);
+        if (log.pollVolume(
+                nowMillis, coveredSlot, copies == null && !schedule.isTaking() ? schedule.newestBytes() : 0)) {
+            giveWay();
+        }
         if (copies != null) {
             maintainStore(copies);
         } else if (schedule.begin()) {
@@ -314,8 +326,9 @@ public final class SnapshotCoordinator {
             }
             retainServed();
         }
+        coveredSlot = Math.min(slot, flushedSlot);
         if (slot > flushedSlot) {
-            trim(schedule.floorWithinCopy(flushedSlot, nowMillis), index);
+            trim(index);
             flushedSlot = slot;
         }
     }
@@ -328,11 +341,35 @@ public final class SnapshotCoordinator {
      */
     public void onTaken(SnapshotId id, long allowedFloor, LogIndex index) {
         schedule.taken(id.slot(), id.bytes());
-        trim(schedule.floorWithin(allowedFloor, nowMillis), index);
+        coveredSlot = allowedFloor;
+        trim(index);
     }
 
-    private void trim(long allowedFloor, LogIndex index) {
-        if (log.trim(allowedFloor, index)) {
+    private void trim(LogIndex index) {
+        if (log.trim(allowedFloor(), index)) {
+            core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
+        }
+    }
+
+    private long allowedFloor() {
+        return copies == null
+                ? schedule.floorWithin(coveredSlot, nowMillis)
+                : schedule.floorWithinCopy(coveredSlot, nowMillis);
+    }
+
+    /** Frees optional data without a new snapshot, because an idle or paused node takes none. */
+    private void giveWay() {
+        if (log.shortage() != VolumeLimits.Shortage.NONE) {
+            // The base of a restored store is known to be durable only after a flush.
+            schedule.hasten(coveredSlot == 0 && flushedSlot > log.floor());
+        }
+        if (log.shortage() == VolumeLimits.Shortage.SEVERE) {
+            schedule.releaseServed();
+            if (copies != null) {
+                copies.expireSoon(nowMillis);
+            }
+        }
+        if (log.trim(allowedFloor())) {
             core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.LogIndex;
 import io.paxos.model.SnapshotId;
 import java.util.SplittableRandom;
 
@@ -65,12 +66,19 @@ final class SnapshotSchedule {
     void applied(long moreSlots, long moreBytes) {
         slots += moreSlots;
         bytes += moreBytes;
-        bytesSinceServed += moreBytes;
+        bytesSinceServed += moreBytes + moreSlots * LogIndex.SLOT_OVERHEAD_BYTES;
     }
 
     /** Counts bytes that only the next flush of a store frees. */
     void stored(long moreBytes) {
         bytes += moreBytes;
+    }
+
+    /** Makes a snapshot due if it is needed, or if the interval is full with the records' headers counted. */
+    void hasten(boolean isNeeded) {
+        if (!taking && (isNeeded || bytes + slots * LogIndex.SLOT_OVERHEAD_BYTES >= bytesDue)) {
+            bytesDue = 0;
+        }
     }
 
     /** Begins a snapshot if one is due. Returns whether it did. */
@@ -149,6 +157,11 @@ final class SnapshotSchedule {
         if (!held.isNone() && first > held.slot() && (first <= newest || newest <= held.slot())) {
             servedMillis = nowMillis;
         }
+    }
+
+    /** Stops retaining a snapshot and its log for other members, until their next request. */
+    void releaseServed() {
+        served = SnapshotId.NONE;
     }
 
     /** Returns the snapshot that is retained for another member, or {@link SnapshotId#NONE}. */

@@ -25,6 +25,8 @@ final class StoreCopies {
     /** After a failed copy, orders are refused for this multiple of its duration, or of the timeout. */
     private static final int FAILURE_PAUSE_FACTOR = 4;
 
+    private static final long SHORT_KEPT_MILLIS = 30_000;
+
     /** @param answer null while the order waits */
     private record Order(SnapshotOrder message, @Nullable SnapshotId answer) {}
 
@@ -124,6 +126,11 @@ final class StoreCopies {
     /** Postpones the expiry of the copies. */
     void onUsed(long nowMillis) {
         expiryMillis = nowMillis + keptMillis;
+    }
+
+    /** Shortens the time for which an unused copy stays, because the volume is nearly full. */
+    void expireSoon(long nowMillis) {
+        expiryMillis = Math.min(expiryMillis, nowMillis + SHORT_KEPT_MILLIS);
     }
 
     /** Returns whether the copies have expired. If so, starts the next period. */

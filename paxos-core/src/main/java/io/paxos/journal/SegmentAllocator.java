@@ -97,6 +97,9 @@ final class SegmentAllocator implements Closeable {
         long currentBytes = current == null ? 0 : current.size();
         boolean idle = currentBytes == bytesAtLastPrepare; // an idle writer calls rarely, so it may retry at once
         bytesAtLastPrepare = currentBytes;
+        if (idle) {
+            spares.deleteSurplusIfShort();
+        }
         if (reservationRetry.shouldWait(currentBytes) && !idle) {
             return;
         }
@@ -287,6 +290,7 @@ final class SegmentAllocator implements Closeable {
     /** Keeps trimmed segments for reuse, or deletes them. The next {@link #prepare} may then end a shortage. */
     void recycle(List<String> segments) throws IOException {
         spares.recycle(segments);
+        spares.deleteSurplusIfShort();
         reservationRetry.reset();
     }
 

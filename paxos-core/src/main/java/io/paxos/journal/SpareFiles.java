@@ -27,6 +27,9 @@ final class SpareFiles implements Closeable {
     /** Maximum number of files that are kept for reuse. */
     private static final int SPARES_MAX = 16;
 
+    /** With less free space, only one file is kept. So spare files give way before the retained log does. */
+    private static final long SURPLUS_FREE_BYTES_MIN = 2L << 30;
+
     private static final int STEP_BYTES = 1 << 20;
     private static final String PREFIX = "spare-";
     private static final String SUFFIX = ".log";
@@ -163,6 +166,18 @@ final class SpareFiles implements Closeable {
         if (completeNames.size() > countBefore) {
             // Make the renames durable. Otherwise a crash could give a reused file its old segment name back.
             storage.force();
+        }
+    }
+
+    /** Deletes all complete files except the next one, if the volume is nearly full. */
+    void deleteSurplusIfShort() {
+        try {
+            long usableBytes = completeNames.size() > 1 ? storage.usableBytes() : 0;
+            while (completeNames.size() > 1 && usableBytes > 0 && usableBytes < SURPLUS_FREE_BYTES_MIN) {
+                storage.delete(completeNames.removeLast());
+            }
+        } catch (IOException failed) {
+            LOG.warn("journal directory {}: cannot delete a spare file: {}", storage, IoFailures.describe(failed));
         }
     }
 

@@ -54,6 +54,8 @@ public final class NodeCore {
                 output,
                 seeds.driver());
         driver.snapshots().resumeFrom(workers.partialSnapshot());
+        driver.snapshots()
+                .restoreCoveredSlot(workers.snapshots().files().store().floor());
         driver.log()
                 .restore(
                         workers.applier().state().logIndex(),

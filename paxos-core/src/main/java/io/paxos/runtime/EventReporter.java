@@ -23,6 +23,7 @@ final class EventReporter {
     private static final Logger LOG = LoggerFactory.getLogger(EventReporter.class);
     private static final long REPEAT_MILLIS = 5_000;
     private static final long REFUSED_REPEAT_MILLIS = 30_000;
+    private static final long GAVE_WAY_REPEAT_MILLIS = 60_000;
 
     private final String node;
     private final CallbackExecutor callbacks;
@@ -39,6 +40,7 @@ final class EventReporter {
     private long stalledSlot;
     private long stallLoggedMillis;
     private long fetchLoggedMillis;
+    private long gaveWayDueMillis = Long.MIN_VALUE;
 
     EventReporter(
             String node,
@@ -237,10 +239,22 @@ final class EventReporter {
         }
     }
 
+    void onLogGaveWay(long freeBytes, long firstSlot) {
+        if (nowMillis >= gaveWayDueMillis) {
+            gaveWayDueMillis = nowMillis + GAVE_WAY_REPEAT_MILLIS;
+            LOG.warn(
+                    "{}: the volume has only {} free bytes, so the retained log gives way and now begins at slot {}."
+                            + " Enlarge the volume, or retain less",
+                    node,
+                    freeBytes,
+                    firstSlot);
+        }
+    }
+
     void onHoldDropped(HoldName name, long heldSlot, long firstSlot) {
         LOG.warn(
                 "{}: dropped the hold {} at slot {}; the log now begins at slot {}. Its reader lags by more than"
-                        + " logRetainedBytesMax, or the log was damaged",
+                        + " logRetainedBytesMax, the volume is nearly full, or the log was damaged",
                 node,
                 name,
                 heldSlot,

@@ -2,6 +2,7 @@
 package io.paxos.runtime;
 
 import io.paxos.callback.CallbackDispatcher;
+import io.paxos.driver.LogVolume;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -14,6 +15,7 @@ public final class HostResources {
     private final BacklogBudget backlog;
     private final Semaphore snapshotWriters;
     private final Supplier<OptionalLong> diskFreeBytes;
+    private final LogVolume.Usage volumeUsage = new LogVolume.Usage();
 
     /** Starts no thread yet. If a shared thread fails later, {@code onFailure} must stop the host. */
     public HostResources(
@@ -47,6 +49,10 @@ public final class HostResources {
 
     CallbackDispatcher callbacks() {
         return callbacks;
+    }
+
+    LogVolume.Usage volumeUsage() {
+        return volumeUsage;
     }
 
     BacklogBudget backlog() {

@@ -7,6 +7,7 @@ import io.paxos.apply.ReadTask;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.LogAnswer;
+import io.paxos.driver.LogVolume;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
@@ -117,14 +118,18 @@ public final class NodeRuntime {
         this.reporter = new EventReporter(node, callbacks, transfers, membershipReporter, leaderReporter);
         this.clients = new ClientSessions(
                 node, applyWorker, inbox, stop, settings.submittedBytesMax(), instruments.commands());
-        CoreLoop loop = newCoreLoop(workers, tickMillis);
+        this.freeSpace = new FreeSpaceGauge(components.diskFreeBytes());
+        var volume = new LogVolume(
+                components.directory().totalBytes(),
+                this::diskFreeBytes,
+                host == null ? new LogVolume.Usage() : host.volumeUsage());
+        CoreLoop loop = newCoreLoop(workers, volume, tickMillis);
         this.publisher = loop.publisher();
         this.leaderTasks = new LeaderTasks(node, stop, callbacks::run, instruments::uptimeNanos);
         publisher.observe(leaderTasks);
         this.coreLock = loop.lock();
         this.threads = new NodeThreads(node, stop, host == null ? null : host.threads());
         this.changes = new OpenChanges(inbox, callbacks, stop);
-        this.freeSpace = new FreeSpaceGauge(components.diskFreeBytes());
         var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, changes, clients, publisher);
         this.shutdown = new NodeShutdown(
                 node,
@@ -136,6 +141,7 @@ public final class NodeRuntime {
                 threads,
                 workers.queueClosers(),
                 workers.tasks().applier().diskState());
+        shutdown.runAtEnd(volume::close);
         this.journalTasks = workers.tasks().journal();
         workers.addTo(threads, stop, host == null ? new Semaphore(1) : host.snapshotWriters());
         threads.add(ThreadRole.CORE, loop);
@@ -172,7 +178,7 @@ public final class NodeRuntime {
         shutdown.runAtEnd(() -> budget.remove(inbox.backlogShare()));
     }
 
-    private CoreLoop newCoreLoop(WorkerThreads workers, long tickMillis) {
+    private CoreLoop newCoreLoop(WorkerThreads workers, LogVolume volume, long tickMillis) {
         Executor fileThread = task -> workers.reader().enqueue(task::run);
         var peers = new TransportPeers(settings.plan(), components.transport(), components.journal(), fileThread);
         var ports =
@@ -185,6 +191,7 @@ public final class NodeRuntime {
                 limiter,
                 ports,
                 NodeSeeds.draw(new SecureRandom()));
+        core.driver().log().useVolume(volume);
         var loop = new CoreLoop(core, inbox, workers, ports, stop, callbacks, submissions, instruments, tickMillis);
         if (idle != null) {
             loop.sleepWhenIdle(idle, () -> waitingCommands() > 0 || !reads.isEmpty() || !changes.isEmpty());

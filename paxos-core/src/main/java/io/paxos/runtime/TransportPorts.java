@@ -125,6 +125,11 @@ final class TransportPorts implements DriverPorts {
     }
 
     @Override
+    public void onLogGaveWay(long freeBytes, long firstSlot) {
+        reporter.onLogGaveWay(freeBytes, firstSlot);
+    }
+
+    @Override
     public void onHoldDropped(HoldName name, long heldSlot, long firstSlot) {
         reporter.onHoldDropped(name, heldSlot, firstSlot);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.apply.LogIndex;
 import io.paxos.model.Batch;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
@@ -24,7 +25,8 @@ final class AppliedLog {
         if (applied.slot() == prefixes.size()) {
             Prefix before = prefixOf(applied.slot() - 1);
             long agreedTimeMillis = Math.max(before.agreedTimeMillis, Batch.agreedTimeMillisOf(applied.value()));
-            prefixes.add(new Prefix(before.bytes + applied.value().length(), agreedTimeMillis));
+            long bytes = LogIndex.journalBytesOf(applied.value(), agreedTimeMillis - before.agreedTimeMillis);
+            prefixes.add(new Prefix(before.bytes + bytes, agreedTimeMillis));
         }
     }
 
@@ -36,7 +38,7 @@ final class AppliedLog {
         return prefixes.get((int) Math.min(slot, prefixes.size() - 1));
     }
 
-    /** Returns the total size of the values up to the slot. */
+    /** Returns the size of the journal up to the slot. */
     long bytesUpTo(long slot) {
         return prefixOf(slot).bytes;
     }

@@ -120,6 +120,16 @@ public class FileStorage implements Storage {
         return store == null ? 0 : store.getUsableSpace();
     }
 
+    @Override
+    public long totalBytes() {
+        try {
+            FileStore store = fileStore();
+            return store == null ? 0 : store.getTotalSpace();
+        } catch (IOException unknown) {
+            return 0;
+        }
+    }
+
     /**
      * Returns the directory's file system, or null if the mount table cannot be read. Caches the result, because the
      * lookup needs a file descriptor.

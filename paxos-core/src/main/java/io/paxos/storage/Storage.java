@@ -103,6 +103,11 @@ public interface Storage {
         return 0;
     }
 
+    /** Returns the size of the file system in bytes, or 0 if it is unknown. */
+    default long totalBytes() {
+        return 0;
+    }
+
     /** Returns the location, for messages. */
     @Override
     String toString();

@@ -83,7 +83,9 @@ class SnapshotScheduleTest {
         assertEquals(40, schedule.floorWithin(40, 6_001), "the hold has expired");
         assertEquals(SnapshotId.NONE, schedule.held(6_001));
         schedule.onPieceSent(of(30), 7_000);
-        schedule.applied(1, 5_001);
+        schedule.applied(10, 2_920); // each slot has 208 more bytes in the journal
+        assertEquals(30, schedule.floorWithin(40, 7_000));
+        schedule.applied(0, 1);
         assertEquals(40, schedule.floorWithin(40, 7_000), "too much is kept for it");
         assertEquals(SnapshotId.NONE, schedule.held(7_000));
     }
@@ -129,6 +131,27 @@ class SnapshotScheduleTest {
         assertEquals(of(60), schedule.held(6_001));
         schedule.onPieceSent(of(45), 6_002);
         assertEquals(of(45), schedule.held(6_002));
+    }
+
+    @Test
+    void aNearlyFullVolumeEndsTheRetentionForAPeer() {
+        SnapshotSchedule schedule = every(0, 10, 1);
+        schedule.onPieceSent(of(30), 1_000);
+        schedule.releaseServed();
+        assertEquals(40, schedule.floorWithin(40, 1_000));
+        assertEquals(40, schedule.floorWithinCopy(40, 1_000));
+    }
+
+    @Test
+    void aNearlyFullVolumeCountsTheHeadersTowardsTheInterval() {
+        SnapshotSchedule schedule = every(10_000, 0, 1);
+        schedule.applied(20, 1_000);
+        schedule.hasten(false);
+        assertFalse(schedule.begin());
+        schedule.applied(40, 1_000);
+        assertFalse(schedule.begin());
+        schedule.hasten(false);
+        assertTrue(schedule.begin());
     }
 
     private static SnapshotId of(long slot) {

@@ -90,4 +90,14 @@ class StoreCopiesTest {
         assertTrue(copies.pollExpiry(15_000));
         assertFalse(copies.pollExpiry(15_001));
     }
+
+    @Test
+    void aNearlyFullVolumeShortensTheTimeForWhichCopiesStay() {
+        var kept = new StoreCopies((to, message) -> {}, 1_000, 600_000);
+        kept.onUsed(0);
+        kept.expireSoon(1_000);
+        kept.expireSoon(2_000);
+        assertFalse(kept.pollExpiry(30_999));
+        assertTrue(kept.pollExpiry(31_000));
+    }
 }

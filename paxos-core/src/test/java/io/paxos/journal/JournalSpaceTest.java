@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
@@ -406,5 +407,28 @@ final class JournalSpaceTest {
                 assertThrows(JournalException.class, () -> journal.append(List.of(accepted(2, ONE, value(2, 8_000)))));
         assertEquals(JournalException.Kind.FAILED, failed.kind());
         assertThrows(JournalException.class, () -> journal.append(List.of(promised(ONE, 1))));
+    }
+
+    @Test
+    void aNearlyFullVolumeKeepsOneSpareFile() throws IOException {
+        var usableBytes = new AtomicLong(2L << 30);
+        Storage volume = new ForwardingStorage(storage) {
+            @Override
+            public long usableBytes() {
+                return usableBytes.get();
+            }
+        };
+        founded().close();
+        try (SegmentedJournal journal = open(volume)) {
+            fill(journal, 1, 100);
+            journal.append(List.of(new DurableRecord.KnownChosen(100), new DurableRecord.Trimmed(100)));
+            journal.prepare();
+            journal.prepare();
+            assertEquals(10, storage.list().stream().filter(SpareFiles::isSpare).count());
+
+            usableBytes.decrementAndGet();
+            journal.prepare();
+            assertEquals(1, storage.list().stream().filter(SpareFiles::isSpare).count());
+        }
     }
 }

@@ -4,7 +4,6 @@ package io.paxos.examples.kv;
 import io.paxos.EndpointStatus;
 import io.paxos.HostBuilder;
 import io.paxos.HostedGroup;
-import io.paxos.NodeBuilder;
 import io.paxos.NodeEnd;
 import io.paxos.NodeHealth;
 import io.paxos.NodeStatus;
@@ -23,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the host of a server with groups. */
 final class HostBackend implements KvBackend {
-
-    /** The log that all stores on disk together keep by default, in bytes. It equals the default of a single node. */
-    private static final long DISK_LOG_RETAINED_BYTES = 1L << 30;
 
     private final KvServer.Settings settings;
     private final GroupOptions.Settings groups;
@@ -85,7 +81,7 @@ final class HostBackend implements KvBackend {
                 .formatIfEmpty(settings.deployment().mayFormat())
                 .join(settings.join() || settings.rejoin())
                 .transport(transport)
-                .eachReplica(this::configure);
+                .eachReplica(settings::applyTo);
         groups.zones().forEach(builder::zone);
         PaxosHost<KvStateMachine> host = builder.start();
         KvReplicas started = new KvReplicas(host, settings, security, reads);
@@ -97,13 +93,6 @@ final class HostBackend implements KvBackend {
         watcher.start();
         var unused = host.metrics(); // starts the measurements for the figures in INFO
         return new StartedHost(host);
-    }
-
-    private void configure(NodeBuilder replica) {
-        if (stores.isOnDisk()) {
-            replica.logRetainedBytes(settings.log().limitRetained(DISK_LOG_RETAINED_BYTES / groups.replicasPerHost()));
-        }
-        settings.applyTo(replica);
     }
 
     private static void reportFailure(PaxosHost<?> host, Consumer<String> onFailure) {

@@ -25,8 +25,8 @@ final class LogOptions {
     @Option(
             names = "--log-retained-bytes",
             paramLabel = "BYTES",
-            description = "Minimum bytes of log kept for readers and lagging members (default: 0, or 1 GiB with"
-                    + " --store disk).")
+            description = "Minimum bytes of log kept for readers and lagging members (default: 0; with --store"
+                    + " disk, 1 GiB or an eighth of the volume for all groups). It gives way on a nearly full volume.")
     private @Nullable Long retainedBytes;
 
     @Option(
@@ -40,8 +40,8 @@ final class LogOptions {
     @Option(
             names = "--log-retained-bytes-max",
             paramLabel = "BYTES",
-            description = "Maximum bytes of log kept for --log-retained-age and for holds (default: 4 GiB, or"
-                    + " --log-retained-bytes if that is more).")
+            description = "Maximum bytes of log kept for --log-retained-age and for holds (default: 4 GiB or a"
+                    + " quarter of the volume for all groups, but at least --log-retained-bytes).")
     private @Nullable Long retainedBytesMax;
 
     /** Checks the ranges, and that readers have a port. */
@@ -66,11 +66,6 @@ final class LogOptions {
     }
 
     /** Sets the retention of a node, and returns its builder. */
-    /** Lowers a default for {@code --log-retained-bytes} to {@code --log-retained-bytes-max}. */
-    long limitRetained(long bytes) {
-        return retainedBytesMax == null ? bytes : Math.min(bytes, retainedBytesMax);
-    }
-
     NodeBuilder applyTo(NodeBuilder builder) {
         if (retainedBytes != null) {
             builder.logRetainedBytes(retainedBytes);

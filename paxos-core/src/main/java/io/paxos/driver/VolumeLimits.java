@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.apply.LogIndex;
+
+/**
+ * Adapts a {@link LogRetention} to the volume. Its defaults follow the volume's size, and hold for all logs together.
+ * If the free space falls below a reserve, the retained log gives way by the missing bytes, once a second.
+ */
+final class VolumeLimits {
+    /** How far the free space has fallen below the reserve. */
+    enum Shortage {
+        NONE,
+
+        /** The log that is retained by size or age gives way, unless it is the state. */
+        MILD,
+
+        /** Half of the reserve is used. Holds, copies and the log for fetching members give way too. */
+        SEVERE
+    }
+
+    private static final long POLL_MILLIS = 1_000;
+    private static final long RESERVE_BYTES_MAX = 1L << 30;
+
+    // Each of these is at most this fraction of the volume.
+    private static final int RESERVE_DIVISOR = 4;
+    private static final int DEFAULT_SIZE_DIVISOR = 8;
+    private static final int DEFAULT_BOUND_DIVISOR = 4;
+
+    /** A smaller log never gives way, because trimming it would free almost nothing. */
+    private static final long KEPT_BYTES_MIN = 1 << 20;
+
+    private final LogRetention configured;
+    private final LogVolume volume;
+    private LogRetention retention;
+    private Shortage shortage = Shortage.NONE;
+    private long freeBytes;
+
+    /** The size to which the log must shrink during a shortage. */
+    private long targetBytes;
+
+    private long pollDueMillis = Long.MIN_VALUE;
+
+    VolumeLimits(LogRetention configured, LogVolume volume) {
+        this.configured = configured;
+        this.volume = volume;
+        this.retention = adapted();
+    }
+
+    private LogRetention adapted() {
+        long bytes = configured.bytes();
+        if (configured.hasDefaultSize() && bytes > 0) {
+            bytes = Math.max(1, volume.equalShareOf(volume.limit(bytes, DEFAULT_SIZE_DIVISOR)));
+        }
+        long bytesMax = configured.hasDefaultBound()
+                ? volume.availableOf(volume.limit(LogRetention.DEFAULT.bytesMax(), DEFAULT_BOUND_DIVISOR))
+                : configured.bytesMax();
+        return new LogRetention(bytes, configured.ageMillis(), Math.max(bytes, bytesMax), configured.isLogTheState());
+    }
+
+    boolean isPollDue(long nowMillis) {
+        return nowMillis >= pollDueMillis;
+    }
+
+    /**
+     * Checks the volume. Returns whether the log may have to shrink before the next snapshot.
+     *
+     * @param logBytes the size of the log up to the newest snapshot
+     * @param snapshotBytes the space that the next snapshot needs besides the reserve
+     */
+    boolean poll(long nowMillis, long logBytes, long snapshotBytes) {
+        pollDueMillis = nowMillis + POLL_MILLIS;
+        LogRetention earlier = retention;
+        retention = adapted();
+        freeBytes = volume.freeBytes();
+        long reserveBytes = volume.limit(RESERVE_BYTES_MAX, RESERVE_DIVISOR);
+        long missingBytes = reserveBytes + snapshotBytes - freeBytes;
+        shortage =
+                missingBytes <= 0 ? Shortage.NONE : missingBytes <= reserveBytes / 2 ? Shortage.MILD : Shortage.SEVERE;
+        targetBytes = Math.max(KEPT_BYTES_MIN, logBytes - Math.max(0, missingBytes));
+        return shortage != Shortage.NONE
+                || retention.bytes() < earlier.bytes()
+                || retention.bytesMax() < Math.min(earlier.bytesMax(), logBytes);
+    }
+
+    /** See {@link LogRetention#floorOf}. */
+    long floorOf(LogIndex index, long heldSlot) {
+        return retention.floorOf(index, heldSlot);
+    }
+
+    /** Returns the slot up to which the shortage requires trimming, or 0. */
+    long forcedFloorOf(LogIndex index, long heldSlot) {
+        if (shortage == Shortage.NONE) {
+            return 0;
+        }
+        long floor = 0;
+        for (LogIndex.Sample sample : index.samples()) {
+            if (shortage == Shortage.MILD && sample.slot() >= heldSlot) {
+                break;
+            }
+            floor = sample.slot();
+            if (index.newestSample().bytes() - sample.bytes() <= targetBytes) {
+                break;
+            }
+        }
+        return retention.isLogTheState() ? Math.min(floor, retention.floorOf(index, Long.MAX_VALUE)) : floor;
+    }
+
+    void setRetainedBytes(long bytes) {
+        volume.setRetainedBytes(bytes);
+    }
+
+    Shortage shortage() {
+        return shortage;
+    }
+
+    /** Returns the free bytes at the last poll. */
+    long freeBytes() {
+        return freeBytes;
+    }
+}
