@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param ownProcessId the process that opened the session of this boot; see {@link NodeProcesses#processOf}
  * @param agreedTimeMillis agreed time at the slot
  * @param nothingExpiresBeforeMillis the earliest agreed time at which a session can expire
- * @param digests the state digests computed since the last report, in slot order
+ * @param digests the state digests computed since the last report. After a replay, those that the store has kept follow
  * @param members the member table at the slot; null until the cluster's first membership change is requested
  * @param hasOwnSession whether the state contains this node's session, of any boot
  * @param logIndex describes the log up to the slot

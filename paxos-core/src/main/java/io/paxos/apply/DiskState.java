@@ -133,7 +133,9 @@ public final class DiskState {
                             : " belongs to another cluster; move it away"));
         }
         metadata = loaded;
-        results = new ResultBatches(loaded, () -> founding);
+        StoredHashes hashes = applier.newStoredHashes();
+        hashes.load(loaded);
+        results = new ResultBatches(loaded, () -> founding, hashes);
         baseSlot = head.baseSlot();
         applier.continueAt(loaded.readBase(), results);
     }

@@ -126,7 +126,7 @@ public final class LogApplier {
             bytes += proposal.value().length();
         }
         if (stored != null) {
-            stored.commit();
+            stored.commit(chain);
         }
         broken = false;
         AppliedReport report = new AppliedReport(
@@ -173,12 +173,21 @@ public final class LogApplier {
         }
         if (stored != null && slot <= stored.storeSlot()) {
             applyBatch(proposal, stored.readResultsOf(proposal), true);
+            continueHashesOfStore();
             return;
         }
         Batch batch = Batch.decode(proposal.value());
         applyBatch(proposal, batch, false);
         if (stored != null) {
-            stored.endSlot(proposal, batch);
+            stored.endSlot(proposal, batch, chain);
+        }
+    }
+
+    /** At the store's slot, reports its latest hashes again, because their comparison may not have ended. */
+    private void continueHashesOfStore() {
+        if (stored != null && applied == stored.storeSlot()) {
+            chain.continueResults(stored.hashes().loadedInterval());
+            digests.addAll(stored.hashes().comparisons());
         }
     }
 
@@ -213,7 +222,11 @@ public final class LogApplier {
         applied = slot;
         boolean intervalEnds = slot % digestEverySlots == 0;
         if (intervalEnds || nodeReturned) {
-            digests.add(chain.digest(slot, release, holdsResults ? OptionalLong.empty() : application.digest()));
+            StateDigest digest = chain.digest(slot, release, holdsResults ? OptionalLong.empty() : application.digest());
+            digests.add(digest);
+            if (stored != null && !holdsResults) {
+                stored.hashes().add(digest);
+            }
         }
         if (intervalEnds) {
             chain.beginInterval();
@@ -434,6 +447,10 @@ public final class LogApplier {
         return installResult(id, older);
     }
 
+    StoredHashes newStoredHashes() {
+        return new StoredHashes(ownSession, release);
+    }
+
     /** Replaces the tables with the base of a store. The slots up to the store's are then replayed from its results. */
     void continueAt(StoreBase base, ResultBatches results) throws IOException {
         broken = true;
@@ -466,6 +483,8 @@ public final class LogApplier {
         applied = slot;
         chain = new StateHashChain(snapshotChain, slot % digestEverySlots == 0);
         logIndex = new LogIndexBuilder(LogIndex.startingAfter(slot, agreedTimeMillis));
+        digests.clear(); // they describe the replaced state
+        continueHashesOfStore();
         broken = false;
     }
 

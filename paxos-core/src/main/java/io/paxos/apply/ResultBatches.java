@@ -30,6 +30,7 @@ final class ResultBatches {
 
     private final StoreMetadata metadata;
     private final Supplier<FoundingId> founding;
+    private final StoredHashes hashes;
 
     /** The slots of the last batch that was read, which are not replayed yet. */
     private ByteBuffer unread = ByteBuffer.allocate(0);
@@ -45,10 +46,15 @@ final class ResultBatches {
     private long uncountedBytes;
 
     /** Begins the replay at the store's base. */
-    ResultBatches(StoreMetadata metadata, Supplier<FoundingId> founding) {
+    ResultBatches(StoreMetadata metadata, Supplier<FoundingId> founding, StoredHashes hashes) {
+        this.hashes = hashes;
         this.metadata = metadata;
         this.founding = founding;
         this.nextToRead = metadata.head().batchAfterBase();
+    }
+
+    StoredHashes hashes() {
+        return hashes;
     }
 
     /** Returns the last slot that the store has committed. */
@@ -86,7 +92,7 @@ final class ResultBatches {
     Batch readResultsOf(Proposal chosen) {
         StoredSlot stored = read(chosen.slot());
         if (stored.valueChecksum() != chosen.value().checksum()) {
-            throw new StoreFailedException("the store applied another value in slot " + chosen.slot()
+            throw StoreFailedException.ofDivergence("the store applied another value in slot " + chosen.slot()
                     + " than the log holds; keep both for diagnosis");
         }
         return Batch.decode(stored.results());
@@ -104,24 +110,24 @@ final class ResultBatches {
         }
     }
 
-    void endSlot(Proposal chosen, Batch batch) {
+    void endSlot(Proposal chosen, Batch batch, StateHashChain chain) {
         StoredSlot stored = StoredSlot.of(chosen, batch, payloads);
         payloads.clear();
         slots.add(stored);
         batchBytes += stored.encodedLength();
         if (batchBytes >= BATCH_BYTES_DUE) {
-            commit();
+            commit(chain);
         }
     }
 
     /** Commits the slots since the last commit, if there are any. */
-    void commit() {
+    void commit(StateHashChain chain) {
         if (slots.isEmpty()) {
             return;
         }
         long lastSlot = slots.get(slots.size() - 1).slot();
         try {
-            metadata.commitBatch(founding.get(), slots);
+            metadata.commitBatch(founding.get(), slots, hashes.takeChanges(lastSlot, chain.results()));
         } catch (IOException failed) {
             throw new StoreFailedException("commit", lastSlot, failed);
         }

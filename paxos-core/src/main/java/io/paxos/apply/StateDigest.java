@@ -14,13 +14,21 @@ import java.util.OptionalLong;
  * @param log hash of the values since the last regular comparison, and of the decisions to apply or skip their
  *     commands; empty if a snapshot replaced some of these slots
  * @param results hash of the state machine's results in the same slots; empty in the same case, or if some came
- *     from a store
+ *     from a store that lacks their hash
  * @param digest the state machine's own {@link Application#digest()}, if it has one
+ * @param isInherited whether some results came from another member, with its store. Their hash can prove this member
+ *     wrong. It is not sent, because that member's mistake would count twice towards a majority
  */
-public record StateDigest(long slot, int release, OptionalLong log, OptionalLong results, OptionalLong digest) {
+public record StateDigest(
+        long slot, int release, OptionalLong log, OptionalLong results, OptionalLong digest, boolean isInherited) {
 
     /** Slots between two regular comparisons. */
     public static final long EVERY_SLOTS = 256;
+
+    /** Creates hashes that this member has computed alone. */
+    public StateDigest(long slot, int release, OptionalLong log, OptionalLong results, OptionalLong digest) {
+        this(slot, release, log, results, digest, false);
+    }
 
     /**
      * Returns placeholder hashes for a slot that is a comparison slot in another member's log, but not in the local

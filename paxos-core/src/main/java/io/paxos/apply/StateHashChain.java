@@ -16,12 +16,23 @@ import java.util.zip.CRC32C;
  */
 final class StateHashChain {
 
+    /**
+     * The hash of the results in the current interval so far.
+     *
+     * @param value empty if some of these results are unknown
+     * @param isInherited see {@link StateDigest#isInherited}
+     */
+    record ResultsHash(OptionalLong value, boolean isInherited) {
+        static final ResultsHash UNKNOWN = new ResultsHash(OptionalLong.empty(), false);
+    }
+
     private final CRC32C resultsChecksum = new CRC32C();
     private long chainHash;
     private long intervalLogHash;
     private long intervalResultsHash;
     private boolean intervalComplete;
-    private boolean resultsComplete = true;
+    private boolean resultsComplete;
+    private boolean resultsInherited;
 
     /**
      * @param chainHash the chain so far
@@ -30,6 +41,7 @@ final class StateHashChain {
     StateHashChain(long chainHash, boolean atIntervalStart) {
         this.chainHash = chainHash;
         this.intervalComplete = atIntervalStart;
+        this.resultsComplete = intervalComplete;
     }
 
     void addVerdict(SessionTable.Verdict verdict) {
@@ -44,6 +56,20 @@ final class StateHashChain {
     /** Leaves out the hash of this interval's results. */
     void omitResults() {
         resultsComplete = false;
+    }
+
+    ResultsHash results() {
+        return new ResultsHash(
+                resultsComplete ? OptionalLong.of(intervalResultsHash) : OptionalLong.empty(), resultsInherited);
+    }
+
+    /** Continues with the hash that an earlier process had after the same slot, if that is known. */
+    void continueResults(ResultsHash earlier) {
+        if (!resultsComplete && earlier.value().isPresent()) {
+            intervalResultsHash = earlier.value().getAsLong();
+            resultsComplete = true;
+            resultsInherited = earlier.isInherited();
+        }
     }
 
     /** Ends a slot whose value has this checksum. */
@@ -70,8 +96,9 @@ final class StateHashChain {
                 slot,
                 release,
                 intervalComplete ? OptionalLong.of(intervalLogHash) : OptionalLong.empty(),
-                intervalComplete && resultsComplete ? OptionalLong.of(intervalResultsHash) : OptionalLong.empty(),
-                state);
+                results().value(),
+                state,
+                resultsInherited);
     }
 
     void beginInterval() {
@@ -79,6 +106,7 @@ final class StateHashChain {
         intervalResultsHash = 0;
         intervalComplete = true;
         resultsComplete = true;
+        resultsInherited = false;
     }
 
     /** Adds a number to a hash, with the SplitMix64 function (Steele, Lea and Flood, 2014). */

@@ -8,8 +8,11 @@ import java.io.IOException;
 public final class StoreFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    StoreFailedException(String message) {
+    private final boolean isDivergence;
+
+    private StoreFailedException(String message) {
         super(message);
+        this.isDivergence = true;
     }
 
     /** @param operation what has failed, such as "commit" */
@@ -18,5 +21,15 @@ public final class StoreFailedException extends RuntimeException {
                 operation + " failed at slot " + slot + ": " + IoFailures.describe(cause)
                         + "; repair the disk and restart",
                 cause);
+        this.isDivergence = false;
+    }
+
+    static StoreFailedException ofDivergence(String message) {
+        return new StoreFailedException(message);
+    }
+
+    /** Returns whether the store contradicts the log, so that a restart cannot help. */
+    public boolean isDivergence() {
+        return isDivergence;
     }
 }

@@ -93,7 +93,7 @@ final class StoreImport {
         if (meta.isArchive()) {
             StoreBase base = metadata.readBase();
             applier.beginOldCluster(base.tables(), base.agreedTimeMillis());
-            applier.replayOldSlots(new ResultBatches(metadata, meta::founding), base.slot());
+            applier.replayOldSlots(new ResultBatches(metadata, meta::founding, applier.newStoredHashes()), base.slot());
         } else {
             applier.beginOldCluster(reader.sessions(), meta.agreedTimeMillis());
             if (storeSlot > 0) {

@@ -18,6 +18,7 @@ import java.util.zip.CRC32C;
  *   key 0        the {@link StoreHead}                             written by every commit
  *   key -1, -2…  the {@link StoreBase}, in pieces                  written before a flush
  *   key 1, 2…    the {@link ResultBatches}, one for each commit    deleted when the base covers them
+ *   key -1025…   the {@link StoredHashes}                          written with each result batch
  * </pre>
  *
  * <p>The base and the later result batches determine the node's tables at the store's slot, without the state machine.
@@ -66,13 +67,16 @@ final class StoreMetadata {
         commit(new TreeMap<>(), head);
     }
 
-    /** Commits the open transaction, with the result batch of its slots. */
-    void commitBatch(FoundingId founding, List<StoredSlot> slots) throws IOException {
+    /**
+     * Commits the open transaction, with the result batch of its slots.
+     *
+     * @param changes further values of this commit; the method adds its own
+     */
+    void commitBatch(FoundingId founding, List<StoredSlot> slots, Map<Long, byte[]> changes) throws IOException {
         long lastSlot = slots.get(slots.size() - 1).slot();
         ByteBuffer batch =
                 newValue(slots.stream().mapToInt(StoredSlot::encodedLength).sum());
         slots.forEach(stored -> stored.encode(batch));
-        TreeMap<Long, byte[]> changes = new TreeMap<>();
         put(changes, head.nextBatch(), batch);
         commit(
                 changes,
@@ -145,13 +149,13 @@ final class StoreMetadata {
     }
 
     /** Returns a buffer with space for the checksum, so that large content is not copied again. */
-    private static ByteBuffer newValue(int contentBytes) {
+    static ByteBuffer newValue(int contentBytes) {
         return ByteBuffer.allocate(contentBytes + Integer.BYTES);
     }
 
     /** @param value from {@link #newValue}, and filled with its content */
     @SuppressWarnings("ByteBufferBackingArray") // newValue has allocated it
-    private static void put(Map<Long, byte[]> changes, long key, ByteBuffer value) {
+    static void put(Map<Long, byte[]> changes, long key, ByteBuffer value) {
         value.putInt(checksumOf(key, value.duplicate().flip()));
         changes.put(key, value.array());
     }
@@ -185,6 +189,11 @@ final class StoreMetadata {
 
     ByteBuffer readBatch(long number) throws IOException {
         return read(store, number);
+    }
+
+    /** Returns no bytes if the key is missing. */
+    ByteBuffer readOptional(long key) throws IOException {
+        return store.metadata(key) == null ? ByteBuffer.allocate(0) : read(store, key);
     }
 
     private static ByteBuffer read(StoreDirectory store, long key) throws IOException {

@@ -3,6 +3,7 @@ package io.paxos.backup;
 
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.SnapshotId;
+import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotSource;
@@ -113,6 +114,7 @@ public final class BackupWriter {
         SurvivingLog.ownerOf(storage); // throws if this is no node's directory
         while (true) {
             try (BackupContent content = readUntilCurrent(spoolDirectory)) {
+                DivergenceMarker.requireAbsent(storage);
                 String shortfall = checkCompleteness(content);
                 SnapshotId id;
                 try {

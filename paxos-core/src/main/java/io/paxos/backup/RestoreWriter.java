@@ -13,6 +13,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
+import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.snapshot.SnapshotCopy;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotMeta;
@@ -98,6 +99,7 @@ public final class RestoreWriter {
             throw new IOException(source + " is in use by a running node; stop it first");
         }
         Founding oldFounding = foundingOf(source);
+        DivergenceMarker.requireAbsent(source);
         RestoreDirectory.requireEmpty(target);
         List<Long> snapshots = SnapshotSource.slotsIn(source);
         FileStatus newest = snapshots.isEmpty() ? null : source.status(SnapshotSource.fileOf(snapshots.get(0)));

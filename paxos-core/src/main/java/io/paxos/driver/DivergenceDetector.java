@@ -10,6 +10,7 @@ import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A member neither resends hashes nor answers requests for slots that it has trimmed from its log. This lets an
  * operator repair a diverged node by trimming the logs of the healthy ones. At its restart, the diverged node replays
  * its log and computes the wrong hashes again. No member answers them, so the node keeps running until it has fetched a
- * healthy snapshot.
+ * healthy snapshot. A member with a store always answers, because the repair of a store needs no trimming.
  *
  * <p>Members that support only version 1 of the wire format get no hashes. Used only by the driver's thread.
  */
@@ -53,6 +54,7 @@ final class DivergenceDetector {
     private final HashComparison comparison;
     private final TreeMap<Long, OwnHashes> own = new TreeMap<>();
     private final Map<MemberId, TreeMap<Long, StateDigest>> received = new TreeMap<>();
+    private final AwaitedHashes awaited = new AwaitedHashes();
     private @Nullable MemberTable members;
     private long repeatAtMillis = Long.MIN_VALUE;
     private long floor;
@@ -86,6 +88,7 @@ final class DivergenceDetector {
     /** Discards earlier comparisons, because a snapshot of this slot has replaced the state. */
     void onRestored(long slot) {
         own.clear();
+        awaited.clear();
         completeAbove = slot;
         received.keySet().forEach(member -> comparison.forget(member.node()));
     }
@@ -103,35 +106,45 @@ final class DivergenceDetector {
     void onApplied(StateDigest digest) {
         own.put(digest.slot(), new OwnHashes(digest));
         if (own.size() > REMEMBERED_MAX) {
-            completeAbove = Math.max(completeAbove, own.pollFirstEntry().getKey());
+            forget(own.pollFirstEntry().getValue().digest);
         }
         sendToVoters(digest, false);
         compare(digest);
     }
 
+    private void forget(StateDigest oldest) {
+        completeAbove = Math.max(completeAbove, oldest.slot());
+        Membership membership = membershipOf(oldest.slot());
+        if (membership != null && comparison.isStateOnDisk()) {
+            awaited.onForgotten(oldest, self, membership);
+        }
+    }
+
     /** Handles another member's hashes. Any member can get a reply, but only the hashes of voters are compared. */
     void onHashes(MemberId from, StateHashes message) {
-        OwnHashes here = own.get(message.slot());
+        OwnHashes recent = own.get(message.slot());
+        StateDigest here = recent == null ? awaited.find(from, message.slot()) : recent.digest;
         if (here != null && message.wantsReply() && message.slot() > floor) {
-            send.accept(from.node(), toMessage(here.digest, false));
+            send.accept(from.node(), toMessage(here, false));
         }
         Membership membership = membershipOf(message.slot());
         if (membership == null || !membership.isVoter(from)) {
             return;
         }
+        awaited.onReceived(from, message.slot());
         TreeMap<Long, StateDigest> senderHashes = received.computeIfAbsent(from, member -> new TreeMap<>());
         senderHashes.put(message.slot(), fromMessage(message));
         if (senderHashes.size() > REMEMBERED_MAX) {
             senderHashes.pollFirstEntry();
         }
-        if (here != null) {
-            compare(here.digest);
+        if (recent != null) {
+            compare(recent.digest);
         }
     }
 
     /** Records that this member has trimmed its log up to and including the slot. */
     void onFloor(long slot) {
-        floor = slot;
+        floor = comparison.isStateOnDisk() ? 0 : slot;
     }
 
     /**
@@ -209,8 +222,8 @@ final class DivergenceDetector {
     }
 
     static StateHashes toMessage(StateDigest hashes, boolean wantsReply) {
-        return new StateHashes(
-                hashes.slot(), hashes.release(), hashes.log(), hashes.results(), hashes.digest(), wantsReply);
+        OptionalLong results = hashes.isInherited() ? OptionalLong.empty() : hashes.results();
+        return new StateHashes(hashes.slot(), hashes.release(), hashes.log(), results, hashes.digest(), wantsReply);
     }
 
     private static StateDigest fromMessage(StateHashes message) {

@@ -166,7 +166,7 @@ public final class Driver {
                 self,
                 options.retryMillis(),
                 outbox::send,
-                new HashComparison(self, ports::onDiverged, reason -> divergedReason = reason));
+                new HashComparison(self, workers.snapshots().isStateOnDisk(), ports::onDiverged, this::stopAsDiverged));
         divergenceDetector.onRestored(restored.slot());
         LongSupplier lowestLostSlot = () -> replica.status().unknownSlot();
         this.log = new RetainedLog(recovered, options.retention(), ports, workers, mark, feed, lowestLostSlot);
@@ -508,7 +508,7 @@ public final class Driver {
             chosenDispatcher.readLostSlot();
             mark.endIteration(disk.mayVote());
         }
-        if (!core.isStopped()) {
+        if (!core.isStopped() && divergedReason == null) {
             startReads();
         }
         if (!core.isStopped()) {
@@ -647,6 +647,13 @@ public final class Driver {
             return;
         }
         ports.onNotice(notice);
+    }
+
+    private void stopAsDiverged(String reason) {
+        if (divergedReason == null) {
+            workers.markAsDiverged();
+            divergedReason = reason;
+        }
     }
 
     private void onBacklog(NodeId peer) {

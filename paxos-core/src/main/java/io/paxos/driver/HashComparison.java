@@ -32,10 +32,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A report about digests or results ends when later slots agree. Later slots do not repair a log. A report about the
  * log therefore lasts until one of the two members restarts, even if this member belongs to the majority.
+ *
+ * <p>A store outlives a restart, so the comparison that a restart causes does not end a report about its results.
  */
 final class HashComparison {
 
     private final MemberId self;
+    private final boolean isStateOnDisk;
     private final Consumer<Divergence> report;
     private final Consumer<String> stop;
     private final List<Finding> findings =
@@ -61,8 +64,9 @@ final class HashComparison {
         }
     }
 
-    HashComparison(MemberId self, Consumer<Divergence> report, Consumer<String> stop) {
+    HashComparison(MemberId self, boolean isStateOnDisk, Consumer<Divergence> report, Consumer<String> stop) {
         this.self = self;
+        this.isStateOnDisk = isStateOnDisk;
         this.report = report;
         this.stop = stop;
     }
@@ -93,7 +97,7 @@ final class HashComparison {
                     divergences++;
                 }
                 if (voters >= majority && (subject != Subject.RESULTS || own.release() > 0)) {
-                    stop.accept(difference.reasonToStop(voters));
+                    stop.accept(difference.reasonToStop(voters, isStateOnDisk));
                     return false;
                 }
             } else if (subject != Subject.LOG && own.slot() >= finding.slot) {
@@ -133,12 +137,27 @@ final class HashComparison {
                 && finding.openDifference != null
                 && senders.contains(finding.openDifference.member());
         if (majorityAgrees || differenceEnded) {
+            if (outlastsAgreement(finding, slot)) {
+                return;
+            }
             finding.slot = slot;
             finding.openDifference = null;
         } else if (difference != null) {
             finding.slot = slot;
             recordDifference(finding, difference);
         }
+    }
+
+    /** Whether the slot is a restart's comparison, and a report about the results of an earlier interval must stay. */
+    private boolean outlastsAgreement(Finding finding, long slot) {
+        return isStateOnDisk
+                && finding.subject == Subject.RESULTS
+                && slot % StateDigest.EVERY_SLOTS != 0
+                && slot > finding.slot;
+    }
+
+    boolean isStateOnDisk() {
+        return isStateOnDisk;
     }
 
     private void recordDifference(Finding finding, Divergence difference) {

@@ -33,6 +33,9 @@ public interface WorkerPorts {
      */
     void markAsCopy();
 
+    /** Marks the store and the snapshots as wrong, so that no later start uses them. May also wait for the disk. */
+    void markAsDiverged();
+
     /**
      * Passes the cluster's id and initial membership to the applying thread. Precedes the
      * first {@link #apply}.

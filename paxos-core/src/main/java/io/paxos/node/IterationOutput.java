@@ -89,6 +89,11 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
     }
 
     @Override
+    public void markAsDiverged() {
+        workers.snapshots().markAsDiverged();
+    }
+
+    @Override
     public void onFounded(Founding founding) {
         workers.applier().setFounding(founding);
     }

@@ -11,6 +11,7 @@ import io.paxos.journal.Journal;
 import io.paxos.model.DurableState;
 import io.paxos.model.Slots;
 import io.paxos.model.SnapshotId;
+import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.Storage;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public record NodeWorkers(
      * @param logApplier has applied nothing yet
      * @param clockMillis the monotonic clock that also times the driver's iterations
      * @param startupObserver sees the selected snapshot before it is restored
-     * @throws IOException if a verified snapshot cannot be read, or the state machine rejects it
+     * @throws IOException if a verified snapshot cannot be read, the state machine rejects it, or the store has diverged
      */
     public static NodeWorkers assemble(
             Journal journal,
@@ -61,6 +62,8 @@ public record NodeWorkers(
             Consumer<StartupState> startupObserver)
             throws IOException {
         DurableState recovered = journal.recovered();
+        DivergenceMarker.discardMarkedState(
+                directory, logApplier.application() instanceof DiskApplication onDisk ? onDisk.tree() : null);
         SnapshotStore store = SnapshotStore.open(directory);
         if (retention.isLogTheState()) {
             store.pin(slot -> slot >= recovered.floor());

@@ -13,6 +13,7 @@ import io.paxos.driver.LogRetention;
 import io.paxos.model.Founding;
 import io.paxos.model.HoldName;
 import io.paxos.model.SnapshotId;
+import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.WriteThrottle;
 import io.paxos.storage.IoFailures;
@@ -127,6 +128,11 @@ public final class SnapshotTasks {
 
     SnapshotFiles files() {
         return files;
+    }
+
+    /** Marks the store and the snapshots as wrong. Any thread may call this. */
+    void markAsDiverged() {
+        DivergenceMarker.create(directory);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.paxos.apply.DiskState;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.ReadBatchResult;
+import io.paxos.apply.StoreFailedException;
 import io.paxos.model.Founding;
 import io.paxos.model.Proposal;
 import java.io.IOException;
@@ -138,7 +139,7 @@ public final class TaskApplier {
             List<Proposal> chunk = to - from == slots.size() ? slots : slots.subList(from, to);
             from = to;
             host.beforeSlots(chunk);
-            AppliedReport report = logApplier.apply(chunk);
+            AppliedReport report = applyOrMark(chunk);
             host.afterSlots(report);
             if (store != null) {
                 store.onSlotsApplied();
@@ -149,6 +150,17 @@ public final class TaskApplier {
             } else {
                 inbox.putWithoutWakeup(driver -> driver.onApplied(report));
             }
+        }
+    }
+
+    private AppliedReport applyOrMark(List<Proposal> slots) {
+        try {
+            return logApplier.apply(slots);
+        } catch (StoreFailedException failed) {
+            if (failed.isDivergence()) {
+                snapshots.markAsDiverged();
+            }
+            throw failed;
         }
     }
 

@@ -3,6 +3,7 @@ package io.paxos.runtime;
 
 import io.paxos.apply.ApplyFailedException;
 import io.paxos.apply.ReadFailure;
+import io.paxos.apply.StoreFailedException;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.protocol.InvariantViolation;
 import io.paxos.session.client.CommandOutcome;
@@ -76,7 +77,9 @@ final class StopSignal {
     void fail(String activity, Throwable cause) {
         Stop failure;
         try {
-            Kind kind = cause instanceof InvariantViolation ? Kind.UNSAFE : Kind.FAILED;
+            boolean isUnsafe = cause instanceof InvariantViolation
+                    || (cause instanceof StoreFailedException store && store.isDivergence());
+            Kind kind = isUnsafe ? Kind.UNSAFE : Kind.FAILED;
             failure = cause instanceof ApplyFailedException thrown
                     ? new Stop(Kind.APPLY_FAILED, String.valueOf(thrown.getMessage()), thrown.getCause())
                     : new Stop(kind, activity + ": " + cause, cause);

@@ -15,6 +15,9 @@ final class EnvironmentConditions {
     /** Whether nodes sometimes crash while they install a snapshot into a store. */
     boolean crashesInInstalls;
 
+    /** Whether a state machine computes a wrong result on purpose, so that members may differ. */
+    boolean hasWrongResults;
+
     /** The bandwidth of each link; 0 means unlimited. */
     long bytesPerMilli;
 

@@ -88,7 +88,9 @@ final class SimulatedPorts implements DriverPorts {
 
     @Override
     public void onDiverged(Divergence divergence) {
-        process.fail(divergence.toString(), false); // always a bug: no fault excuses replicas that differ
+        if (!cluster.conditions().hasWrongResults) {
+            process.fail(divergence.toString(), false); // no other fault excuses replicas that differ
+        }
     }
 
     @Override

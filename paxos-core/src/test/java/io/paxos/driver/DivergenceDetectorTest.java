@@ -33,11 +33,16 @@ class DivergenceDetectorTest {
     private final List<String> sent = new ArrayList<>();
     private final List<Divergence> reports = new ArrayList<>();
     private final List<String> stops = new ArrayList<>();
-    private final DivergenceDetector divergenceDetector =
-            new DivergenceDetector(A, REPEAT_MILLIS, this::send, new HashComparison(A, reports::add, stops::add));
+    private DivergenceDetector divergenceDetector;
     private long nowMillis;
 
     DivergenceDetectorTest() {
+        start(false);
+    }
+
+    private void start(boolean isStateOnDisk) {
+        divergenceDetector = new DivergenceDetector(
+                A, REPEAT_MILLIS, this::send, new HashComparison(A, isStateOnDisk, reports::add, stops::add));
         divergenceDetector.setMembers(
                 MemberTable.founded(new Membership(1, List.of(A, B, C), List.of(), new QuorumSystem.Majority(), 64)));
     }
@@ -96,6 +101,54 @@ class DivergenceDetectorTest {
         waitForAllRepeats(256);
         assertEquals(List.of("ask n2 256", "ask n3 256", "answer n2 256", "answer n3 256"), sent);
         assertNoDifference();
+    }
+
+    @Test
+    void aMemberWithAStoreNamesTheRemedyForAStore() {
+        start(true);
+        compare(results(256, 1, 0xa), results(256, 1, 0xb));
+        assertStopped("Move store/current away and start the node");
+    }
+
+    @Test
+    void theComparisonOfARestartDoesNotEndTheReportAboutAStore() {
+        start(true);
+        compare(results(300, 0, 7), results(300, 0, 7));
+        compare(results(256, 0, 0xa), results(256, 0, 0xb));
+        compare(results(310, 0, 7), results(310, 0, 7));
+        assertEquals(new Divergence(Divergence.Subject.RESULTS, 256, 0xa, C, 0xb), divergenceDetector.divergence());
+        assertEquals(1, divergenceDetector.divergences());
+
+        compare(results(512, 0, 7), results(512, 0, 7));
+        assertNull(divergenceDetector.divergence());
+    }
+
+    @Test
+    void inheritedResultsAreJudgedButNotSent() {
+        var inherited = new StateDigest(256, 1, NONE, OptionalLong.of(0xa), NONE, true);
+        assertEquals(NONE, DivergenceDetector.toMessage(inherited, true).results());
+        compare(inherited, results(256, 1, 0xb));
+        assertStopped("result hash a at slot 256 here, b on 2 members");
+    }
+
+    @Test
+    void aVoterThatReturnsLateGetsTheHashesOfTheFirstSlotsThatItMissed() {
+        start(true);
+        for (long slot = 256; slot <= 256 * 1_000; slot += 256) {
+            divergenceDetector.onApplied(results(slot, 1, 7));
+            receive(B, results(slot, 1, 7));
+            if (slot == 256) {
+                receive(C, results(slot, 1, 7));
+            }
+        }
+        divergenceDetector.onFloor(256 * 900);
+        divergenceDetector.onPeerStarted(C);
+        sent.clear();
+
+        receive(B, results(512, 1, 7));
+        receive(C, results(512, 1, 8));
+        receive(C, results(256 * (AwaitedHashes.SLOTS_MAX + 1), 1, 8));
+        assertEquals(List.of("answer n3 512"), sent);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * A cluster with clients whose faults a test scripts. It checks all properties, like any other run.
@@ -25,8 +26,15 @@ final class Scene {
     final SimulatedClients<?, ?> clients;
 
     Scene(long seed, SimulationOptions options, Workload<?, ?, ?> workload, Property... more) {
-        List<Property> properties = new ArrayList<>(Properties.all());
-        properties.addAll(List.of(more));
+        this(
+                seed,
+                options,
+                workload,
+                Stream.concat(Properties.all().stream(), Stream.of(more)).toList());
+    }
+
+    /** Checks only the given properties. */
+    Scene(long seed, SimulationOptions options, Workload<?, ?, ?> workload, List<Property> properties) {
         scheduler = new VirtualTimeScheduler(seed);
         config =
                 new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), RunOverrides.NONE);

@@ -44,10 +44,7 @@ class StoreReplayTest {
         rig.start(0, 9);
         OptionalLong none = OptionalLong.empty();
         assertEquals(
-                List.of(
-                        new StateDigest(8, 0, original.get(0).log(), none, none),
-                        new StateDigest(12, 0, original.get(1).log(), none, OptionalLong.of(11)),
-                        original.get(2)),
+                List.of(new StateDigest(8, 0, original.get(0).log(), none, none), original.get(1), original.get(2)),
                 rig.applyUpTo(16));
     }
 
@@ -85,7 +82,7 @@ class StoreReplayTest {
     @Test
     void commitsDeleteTheResultBatchesThatTheBaseCovers() throws IOException {
         StoreRig rig = StoreRig.withSlots(1, 40, 43);
-        assertEquals(Set.of(-1L, 0L, 41L, 42L, 43L), rig.sum.metadata.keySet());
+        assertEquals(Set.of(-1L, 0L, 41L, 42L, 43L), rig.sum.tableKeys());
     }
 
     @Test
@@ -97,7 +94,7 @@ class StoreReplayTest {
 
         rig.state.shrinkForCopy();
 
-        assertEquals(Set.of(-1L, 0L, 41L), rig.sum.metadata.keySet());
+        assertEquals(Set.of(-1L, 0L, 41L), rig.sum.tableKeys());
         rig.start(0, 41);
         rig.assertContinuesTo(43);
     }
@@ -118,14 +115,14 @@ class StoreReplayTest {
         rig.sum.resultBytes = 600 << 10;
         rig.applyUpTo(5);
         rig.flush();
-        assertEquals(-3, rig.sum.metadata.firstKey());
+        assertEquals(-3, rig.sum.tableKeys().first());
         rig.start(0, 5);
         assertEquals(4, rig.resultOf(5));
         Command acknowledgement = new Command(Command.Kind.COMMAND, StoreRig.CLIENT, 1, 6, 6, new byte[0]);
         Value value = new Batch(0, 6, 0, List.of(acknowledgement)).encode();
         rig.applier.apply(List.of(new Proposal(6, new Ballot(1, StoreRig.SELF), value)));
         rig.flush();
-        assertEquals(-1, rig.sum.metadata.firstKey());
+        assertEquals(-1, rig.sum.tableKeys().first());
     }
 
     @Test
@@ -200,6 +197,7 @@ class StoreReplayTest {
     @Test
     void metadataOfVersionOneIsWrittenAsInItsFile() throws IOException {
         StoreRig rig = StoreRig.withSlots(1, 2, 3);
+        rig.sum.metadata.headMap(StoreRig.HASHES_KEY, true).clear(); // optional, and newer than this file
         SnapshotId copy = rig.pack(new StoreFlush(
                 rig.capture().request(), new StoreBase(2, 2, new byte[0], 3), null, rig.applier.logIndex()));
         byte[] golden = GoldenFile.read("store", "archive-v1.hex");

@@ -42,6 +42,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -57,12 +58,21 @@ final class StoreRig {
     static final Founding FOUNDING = founding(1);
     static final long DIGEST_EVERY_SLOTS = 4;
 
+    /** The highest key of the stored hashes. */
+    static final long HASHES_KEY = -1_025;
+
     final SimulatedDisk disk;
     final List<String> treeCalls = new ArrayList<>();
     Sum sum;
     LogApplier applier;
     SnapshotFiles files;
     DiskState state;
+
+    /** The node and the state machine of the next start. */
+    MemberId self = SELF;
+
+    int release;
+    boolean hasDigest = true;
 
     /** The store directory whose opening fails. */
     String unopenable = "";
@@ -111,7 +121,7 @@ final class StoreRig {
 
     RestorePoint startWithoutKill(Founding founding, long floor, long knownChosen) throws IOException {
         sum = new Sum();
-        applier = new LogApplier(sum, SessionId.ofNode(SELF), 1, DIGEST_EVERY_SLOTS);
+        applier = new LogApplier(sum, SessionId.ofNode(self), 1, DIGEST_EVERY_SLOTS);
         files = new SnapshotFiles(SnapshotStore.open(withFreeSpace(disk)));
         state = new DiskState(sum, applier, files);
         DurableState recovered = new DurableState(
@@ -269,7 +279,17 @@ final class StoreRig {
 
         @Override
         public OptionalLong digest() {
-            return OptionalLong.of(value);
+            return hasDigest ? OptionalLong.of(value) : OptionalLong.empty();
+        }
+
+        @Override
+        public int release() {
+            return release;
+        }
+
+        /** Returns the keys of the base, the head and the result batches. */
+        NavigableSet<Long> tableKeys() {
+            return metadata.tailMap(HASHES_KEY, false).navigableKeySet();
         }
 
         @Override

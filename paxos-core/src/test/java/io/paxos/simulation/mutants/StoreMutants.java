@@ -13,6 +13,9 @@ final class StoreMutants {
 
     private static final String TRANSFER = "io.paxos.simulation.UnpackedTransferTest#";
 
+    private static final String DIVERGED = "io.paxos.simulation.DivergedStateScenesTest#";
+    private static final String SCRIPTED = "only a scripted run has a wrong result";
+
     private StoreMutants() {}
 
     static List<Mutant> all() {
@@ -37,6 +40,18 @@ final class StoreMutants {
                 Mutant.of("stored-results-compared", "R10", "results of another release count as this one's")
                         .in(APPLIER, "chain.omitResults();", "")
                         .inRunsWithStores(),
+                Mutant.of("diverged-store-not-marked", "C2", "a node that stopped as diverged starts on its store again")
+                        .in("driver/Driver", "workers.markAsDiverged();", "")
+                        .caughtBy(DIVERGED + "divergedStoreIsRefusedUntilItIsReplaced", SCRIPTED),
+                Mutant.of("diverged-snapshot-kept", "C2", "a node that stopped as diverged restores its own snapshot")
+                        .in("snapshot/DivergenceMarker", "directory.rename(name, newName);", "")
+                        .caughtBy(DIVERGED + "divergedNodeInMemoryDoesNotRestoreItsSnapshots", SCRIPTED),
+                Mutant.of("restart-forgets-results", "C2", "a restart hides a wrong result of the current interval")
+                        .in(APPLIER, "chain.continueResults(stored.hashes().loadedInterval());", "")
+                        .caughtBy(DIVERGED + "wrongResultJustBeforeACrashIsFoundAfterTheRestart", SCRIPTED),
+                Mutant.of("restart-forgets-comparisons", "C2", "a restart hides a comparison that had not ended")
+                        .in(APPLIER, "digests.addAll(stored.hashes().comparisons());", "")
+                        .caughtBy(DIVERGED + "comparisonThatACrashInterruptsEndsAfterTheRestart", SCRIPTED),
                 Mutant.of("store-slot-counts-as-installed", "R7", "after a power loss of all, a node fetches the state")
                         .in(STATE, "baseSlot < floor && floor <= storeSlot()", "baseSlot < storeSlot()")
                         .in(STATE, "advanceBase(floor);", "advanceBase(storeSlot());")
