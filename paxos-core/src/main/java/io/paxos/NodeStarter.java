@@ -14,6 +14,7 @@ import io.paxos.model.NodeId;
 import io.paxos.node.NodeWorkers;
 import io.paxos.runtime.NodeComponents;
 import io.paxos.runtime.NodeRuntime;
+import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -76,6 +77,8 @@ final class NodeStarter {
     private static NodeRuntime assembleOrFail(NodeConfiguration configuration, Journal journal) {
         try {
             return newRuntime(configuration, journal);
+        } catch (DivergenceMarker.MarkedStoreException refused) {
+            throw new NodeStartException("directory " + refused.getMessage());
         } catch (IOException failed) {
             throw new NodeStartException(
                     "the state cannot be restored from directory " + configuration.directory() + ": "

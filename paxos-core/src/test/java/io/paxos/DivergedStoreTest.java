@@ -74,7 +74,8 @@ class DivergedStoreTest {
 
             Path directory = cluster.directory(3);
             assertRefused(NodeStartException.class, "current away", () -> cluster.start(3));
-            assertRefused(IOException.class, "use another node", () -> Backup.copy(directory, scratch.resolve("backup")));
+            assertRefused(
+                    IOException.class, "use another node", () -> Backup.copy(directory, scratch.resolve("backup")));
             assertRefused(
                     IOException.class,
                     "use another node",

@@ -222,7 +222,8 @@ public final class LogApplier {
         applied = slot;
         boolean intervalEnds = slot % digestEverySlots == 0;
         if (intervalEnds || nodeReturned) {
-            StateDigest digest = chain.digest(slot, release, holdsResults ? OptionalLong.empty() : application.digest());
+            StateDigest digest =
+                    chain.digest(slot, release, holdsResults ? OptionalLong.empty() : application.digest());
             digests.add(digest);
             if (stored != null && !holdsResults) {
                 stored.hashes().add(digest);

@@ -22,6 +22,15 @@ public final class DivergenceMarker {
     private static final String FILE = "stopped-as-diverged";
     private static final String SNAPSHOT_SUFFIX = ".diverged";
 
+    /** Refuses a start on a marked store. Another start cannot help. */
+    public static final class MarkedStoreException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private MarkedStoreException(String message) {
+            super(message);
+        }
+    }
+
     private DivergenceMarker() {}
 
     /** Creates the marker durably. Only logs a failure, because the node must stop in any case. */
@@ -42,15 +51,16 @@ public final class DivergenceMarker {
      * Ensures that a node starts without a marked state. Renames its snapshots, and then deletes the marker.
      *
      * @param stores the place of the node's store; null if the state is in memory
-     * @throws IOException if the marked store still exists. It is too large to stay next to its replacement
+     * @throws MarkedStoreException if the marked store still exists. It is too large to stay next to its replacement
      */
     public static void discardMarkedState(Storage directory, @Nullable DirectoryTree stores) throws IOException {
         if (directory.status(FILE) == null) {
             return;
         }
         if (stores != null && stores.exists(StoreArchive.newestIn(stores))) {
-            throw new IOException(describe(directory) + "; move " + stores.describe(StoreArchive.newestIn(stores))
-                    + " away, and the node fetches the state. See docs/operations.md");
+            throw new MarkedStoreException(
+                    describe(directory) + "; move " + stores.describe(StoreArchive.newestIn(stores))
+                            + " away, and the node fetches the state. See docs/operations.md");
         }
         for (long slot : SnapshotSource.slotsIn(directory)) {
             String name = SnapshotSource.fileOf(slot);
@@ -66,7 +76,8 @@ public final class DivergenceMarker {
     /** Refuses a marked directory as the source of a backup or a restore. */
     public static void requireAbsent(Storage directory) throws IOException {
         if (directory.status(FILE) != null) {
-            throw new IOException(describe(directory) + "; use another node. If no other copy exists, delete that file");
+            throw new IOException(
+                    describe(directory) + "; use another node. If no other copy exists, delete that file");
         }
     }
 

@@ -65,7 +65,8 @@ class DivergedStateScenesTest {
 
             @Override
             public Snapshot snapshot() {
-                byte[] state = ByteBuffer.allocate(16).putLong(sum).putLong(mistakes).array();
+                byte[] state =
+                        ByteBuffer.allocate(16).putLong(sum).putLong(mistakes).array();
                 return out -> out.write(state);
             }
 
@@ -110,7 +111,9 @@ class DivergedStateScenesTest {
             long deadline = scene.scheduler.nowMicros() + 1_000 * WAIT_MILLIS;
             while (!condition.getAsBoolean()) {
                 assertTrue(scene.scheduler.runNext(deadline), event + " has not happened");
-                assertFalse(scene.recorder.hasViolation(), () -> "" + scene.recorder.judges().violation());
+                assertFalse(
+                        scene.recorder.hasViolation(),
+                        () -> "" + scene.recorder.judges().violation());
             }
         }
 
@@ -155,7 +158,9 @@ class DivergedStateScenesTest {
     /** Returns seeds in which all nodes run the same release. */
     private static long[] seeds() {
         return LongStream.iterate(1, seed -> seed + 1)
-                .filter(seed -> SimulatedRelease.draw(new VirtualTimeScheduler(seed), new NodeId(1), 1).number() == 0)
+                .filter(seed -> SimulatedRelease.draw(new VirtualTimeScheduler(seed), new NodeId(1), 1)
+                                .number()
+                        == 0)
                 .limit(SEEDS)
                 .toArray();
     }

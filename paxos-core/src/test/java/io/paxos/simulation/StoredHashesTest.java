@@ -55,7 +55,10 @@ class StoredHashesTest {
         rig.start(0, 10);
         List<StateDigest> before = uninterrupted();
         assertEquals(
-                List.of(before.get(0), before.get(1), new StateDigest(12, 2, before.get(2).log(), NONE, NONE)),
+                List.of(
+                        before.get(0),
+                        before.get(1),
+                        new StateDigest(12, 2, before.get(2).log(), NONE, NONE)),
                 rig.applyUpTo(12));
     }
 
@@ -73,7 +76,9 @@ class StoredHashesTest {
 
         List<StateDigest> digests = rig.applyUpTo(16);
         assertEquals(new StateDigest(12, 1, NONE, uninterrupted().get(2).results(), NONE, true), digests.get(0));
-        assertEquals(List.of(true, false), digests.stream().map(StateDigest::isInherited).toList());
+        assertEquals(
+                List.of(true, false),
+                digests.stream().map(StateDigest::isInherited).toList());
     }
 
     @Test
@@ -102,13 +107,17 @@ class StoredHashesTest {
         StoreRig rig = withoutDigest(400, 400);
         rig.start(0, 400);
         List<StateDigest> digests = rig.applyUpTo(401);
-        assertEquals(List.of(64L, 148L), List.of((long) digests.size(), digests.get(0).slot()));
+        assertEquals(
+                List.of(64L, 148L),
+                List.of((long) digests.size(), digests.get(0).slot()));
     }
 
     @Test
     void formatOfVersionOneDoesNotChange() throws IOException {
         assertEquals(
-                List.of("000000000000000400000001033a7bdc356e341dd6df17f98d0a8eb38c02807021", "0100000000000000060000000000000001000000000000000b0000000102eb13c27eee79a44cb6ba8e5e"),
+                List.of(
+                        "000000000000000400000001033a7bdc356e341dd6df17f98d0a8eb38c02807021",
+                        "0100000000000000060000000000000001000000000000000b0000000102eb13c27eee79a44cb6ba8e5e"),
                 withoutDigest(1, 6).sum.metadata.headMap(StoreRig.HASHES_KEY, true).values().stream()
                         .map(HexFormat.of()::formatHex)
                         .toList());

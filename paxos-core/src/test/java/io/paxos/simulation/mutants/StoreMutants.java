@@ -40,7 +40,10 @@ final class StoreMutants {
                 Mutant.of("stored-results-compared", "R10", "results of another release count as this one's")
                         .in(APPLIER, "chain.omitResults();", "")
                         .inRunsWithStores(),
-                Mutant.of("diverged-store-not-marked", "C2", "a node that stopped as diverged starts on its store again")
+                Mutant.of(
+                                "diverged-store-not-marked",
+                                "C2",
+                                "a node that stopped as diverged starts on its store again")
                         .in("driver/Driver", "workers.markAsDiverged();", "")
                         .caughtBy(DIVERGED + "divergedStoreIsRefusedUntilItIsReplaced", SCRIPTED),
                 Mutant.of("diverged-snapshot-kept", "C2", "a node that stopped as diverged restores its own snapshot")
