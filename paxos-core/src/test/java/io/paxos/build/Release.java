@@ -6,7 +6,9 @@ public enum Release {
     /** Has no membership changes. */
     FIRST("9140e4e"),
     /** Adds membership changes and backups. */
-    SECOND("ff973116");
+    SECOND("ff973116"),
+    /** Adds stores on disk, log readers and groups. */
+    THIRD("ed6c8c23");
 
     private final String commit;
 

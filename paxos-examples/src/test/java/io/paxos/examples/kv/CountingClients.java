@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Clients that increment counters while a test injects faults. They record each outcome, to check that no acknowledged
@@ -121,6 +122,7 @@ final class CountingClients implements AutoCloseable {
     void awaitProgress() {
         long until = acknowledgedCount.get() + PROGRESS;
         fullSpeedUntil = until + PROGRESS; // keeps commands in flight when the next fault begins
+        threads.forEach(LockSupport::unpark); // ends the pause of a client that has slowed down
         KvCluster.await("progress", () -> acknowledgedCount.get() >= until);
     }
 

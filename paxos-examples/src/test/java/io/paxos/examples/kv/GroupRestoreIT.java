@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Backups of groups, and the last release, with real processes. */
+/** Backups of groups, and a release without groups, with real processes. */
 @Tag("thorough")
 class GroupRestoreIT {
     @TempDir
@@ -67,7 +67,7 @@ class GroupRestoreIT {
 
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void theLastReleaseRefusesTheDirectoryAndTheHelloOfAHost() throws IOException {
+    void theSecondReleaseRefusesTheDirectoryAndTheHelloOfAHost() throws IOException {
         List<String> released = ReleasedServer.program(Release.SECOND);
         try (KvCluster cluster = KvCluster.start(home, List.of("--groups=4"))) {
             GroupOperator operator = new GroupOperator(cluster, home);

@@ -121,6 +121,12 @@ final class KvCluster implements AutoCloseable {
         return this;
     }
 
+    /** Gives the first nodes the member ports that existing data directories name. Call this before starting any. */
+    KvCluster withMemberPorts(Ports.Range ports) {
+        IntStream.range(0, ports.count()).forEach(node -> peerPorts[node] = ports.first() + node);
+        return this;
+    }
+
     /** Adds the learner to the configuration of every node that starts after this call. */
     KvCluster withLearner() {
         hasLearner = true;
@@ -160,6 +166,11 @@ final class KvCluster implements AutoCloseable {
         } catch (IOException | Main.OperatorException e) {
             throw new AssertionError("n" + (node + 1) + " did not start", e);
         }
+    }
+
+    /** Returns a node that runs in this JVM. */
+    KvServer server(int node) {
+        return embedded[node];
     }
 
     /** Starts the initial voters that are not running, and waits until all are ready. */

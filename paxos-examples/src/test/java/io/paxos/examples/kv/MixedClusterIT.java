@@ -28,15 +28,15 @@ class MixedClusterIT {
     void aRollingUpgradeAndItsRollbackLoseNothing(Release release) throws IOException {
         List<String> released = ReleasedServer.program(release);
         try (KvCluster cluster = new KvCluster(home)) {
-            IntConsumer startCurrent = node -> cluster.embed(node, List.of());
-            IntConsumer startReleased = node -> cluster.start(node, released, List.of());
+            IntConsumer startCurrent = node -> cluster.embed(node, options(release, node));
+            IntConsumer startReleased = node -> cluster.start(node, released, options(release, node));
             IntStream.range(0, KvCluster.NODES).forEach(startReleased);
             IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
             try (CountingClients clients = CountingClients.start(cluster, "MixedClusterIT")) {
                 clients.awaitProgress();
                 for (IntConsumer start : List.of(startCurrent, startReleased)) {
                     for (int node = 0; node < KvCluster.NODES; node++) {
-                        replace(cluster, clients, node, start);
+                        replace(cluster, clients, node, start, hasStore(release, node));
                         if (start == startCurrent && node == 1) {
                             tryToChangeMembers(cluster, clients, release);
                         }
@@ -47,8 +47,18 @@ class MixedClusterIT {
         }
     }
 
+    /** Where the release has stores, n2 keeps its keys in one. Each version then opens the store of the other. */
+    private static boolean hasStore(Release release, int node) {
+        return node == 1 && release.compareTo(Release.THIRD) >= 0;
+    }
+
+    private static List<String> options(Release release, int node) {
+        return hasStore(release, node) ? List.of("--store=disk") : List.of();
+    }
+
     /** While the second node is down, the only quorum consists of one node of each version. */
-    private static void replace(KvCluster cluster, CountingClients clients, int node, IntConsumer start) {
+    private static void replace(
+            KvCluster cluster, CountingClients clients, int node, IntConsumer start, boolean hasStore) {
         String snapshotSlot = takeSnapshot(cluster, node);
         clients.awaitProgress();
         cluster.stop(node);
@@ -56,7 +66,12 @@ class MixedClusterIT {
         start.accept(node);
         cluster.awaitReady(node);
         clients.awaitProgress();
-        assertEquals(snapshotSlot, cluster.info(node, "snapshot_slot"), () -> cluster.logText(node));
+        if (hasStore) { // A node with a store deletes its snapshots at a start.
+            long flushedSlot = Long.parseLong(cluster.info(node, "flushed_slot"));
+            assertTrue(flushedSlot >= Long.parseLong(snapshotSlot), () -> cluster.logText(node));
+        } else {
+            assertEquals(snapshotSlot, cluster.info(node, "snapshot_slot"), () -> cluster.logText(node));
+        }
         assertEquals("0", cluster.info(node, "damaged_places"), () -> cluster.logText(node));
     }
 

@@ -4,8 +4,10 @@ package io.paxos.examples.kv;
 import io.paxos.build.Release;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,7 +17,7 @@ final class ReleasedServer {
     private static final List<String> MODULES = List.of("paxos-core", "paxos-transport-netty", "paxos-examples");
 
     private static final String[] LIBRARIES = {
-        "netty", "slf4j-api", "logback", "picocli", "HdrHistogram", "jspecify", "micrometer", "prometheus"
+        "netty", "slf4j-api", "logback", "picocli", "HdrHistogram", "jspecify", "micrometer", "prometheus", "rocksdbjni"
     };
 
     private ReleasedServer() {}
@@ -25,17 +27,21 @@ final class ReleasedServer {
         Path home = Path.of("target", "release-" + release.commit()).toAbsolutePath();
         Path jar = home.resolve("server.jar");
         String libraries = Tools.libraries(LIBRARIES);
-        if (!Files.exists(jar)) {
-            build(release.commit(), home, jar, libraries);
+        Path lockFile = Files.createDirectories(home).resolve("lock");
+        try (FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock(); // Test JVMs run in parallel. The first one compiles, and later builds reuse its jar.
+            if (!Files.exists(jar)) {
+                build(release.commit(), home, jar, libraries);
+            }
         }
         return List.of("-cp", jar + File.pathSeparator + libraries, "io.paxos.examples.kv.Main");
     }
 
     private static void build(String commit, Path home, Path jar, String libraries) throws IOException {
-        Path sources = Files.createDirectories(home).resolve("sources.zip");
+        Path sources = home.resolve("sources.zip");
         Tools.Run export = Tools.run("git", "-C", "..", "archive", "--output=" + sources, commit, "*/src/main/*");
         if (!export.isFine()) {
-            Tools.skip("MixedClusterIT", "git cannot provide the released commit " + commit + ": " + export.output());
+            Tools.skip("ReleasedServer", "git cannot provide the released commit " + commit + ": " + export.output());
         }
         Archives.extract(sources, home);
         List<String> sourcePath = new ArrayList<>();
@@ -58,6 +64,8 @@ final class ReleasedServer {
                 "-sourcepath",
                 String.join(File.pathSeparator, sourcePath),
                 examples + "java/io/paxos/examples/kv/Main.java");
-        Tools.runJdkTool("jar", "c0f", jar.toString(), "-C", classes, ".", "-C", examples + "resources", ".");
+        Path partial = home.resolve("partial.jar");
+        Tools.runJdkTool("jar", "c0f", partial.toString(), "-C", classes, ".", "-C", examples + "resources", ".");
+        Files.move(partial, jar);
     }
 }

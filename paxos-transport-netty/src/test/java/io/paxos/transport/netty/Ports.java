@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
+import static org.junit.jupiter.api.Assumptions.abort;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -40,11 +42,35 @@ public final class Ports {
         int start = ThreadLocalRandom.current().nextInt(COUNT);
         for (int i = 0; i < COUNT; i++) {
             int port = FIRST + STEP * ((start + i) % COUNT);
-            if (!RESERVED.containsKey(port) && reserve(port) && isFree(port)) {
+            if (!RESERVED.containsKey(port) && tryLock(port) && isFree(port)) {
                 return port;
             }
         }
         throw new IllegalStateException("no free port between " + FIRST + " and " + (FIRST + STEP * COUNT));
+    }
+
+    /** Fixed ports that one test uses, until it closes them. */
+    public record Range(int first, int count, FileLock lock) implements AutoCloseable {
+        @Override
+        public void close() throws IOException {
+            lock.release();
+        }
+    }
+
+    /**
+     * Reserves fixed ports below those of {@link #free}, for sample data that names them. Waits for other test JVMs.
+     * Skips the calling test if another program uses one of the ports.
+     */
+    public static Range reserve(int first, int count) throws IOException {
+        Range range = new Range(first, count, LOCK_FILE.lock(first, count, false));
+        for (int port = first; port < first + count; port++) {
+            if (!isFree(port)) {
+                range.close();
+                System.out.println("SKIPPED: another program uses port " + port);
+                abort("another program uses port " + port);
+            }
+        }
+        return range;
     }
 
     private static FileChannel openLockFile() {
@@ -57,7 +83,7 @@ public final class Ports {
         }
     }
 
-    private static boolean reserve(int port) {
+    private static boolean tryLock(int port) {
         try {
             FileLock lock = LOCK_FILE.tryLock(port, 1, false);
             if (lock != null) {
