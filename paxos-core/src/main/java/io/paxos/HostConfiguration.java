@@ -93,7 +93,8 @@ final class HostConfiguration<M extends StateMachine> {
                 template.electionTimeoutMax.toMillis(),
                 requireConcurrency("incomingReplicasMax", builder.incomingReplicasMax),
                 NodeConfiguration.requireTimeout("leaderWait", builder.leaderWait)
-                        .toMillis());
+                        .toMillis(),
+                join);
     }
 
     private static int requireConcurrency(String field, int value) {

@@ -2,6 +2,7 @@
 package io.paxos;
 
 import io.paxos.host.HostIdentity;
+import io.paxos.host.ReplicaDirectories;
 import io.paxos.journal.JournalException;
 import io.paxos.model.FoundingId;
 import io.paxos.runtime.FileHostStorage;
@@ -10,6 +11,7 @@ import io.paxos.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The locked directory of a host. */
@@ -18,6 +20,13 @@ record HostDirectory(Storage root, Closeable lock, HostIdentity identity, FileHo
 
     static Path placementIn(Path directory) {
         return directory.resolve(PLACEMENT);
+    }
+
+    /** Returns the names of the replicas that only an operator deletes. */
+    List<String> keptReplicas() throws IOException {
+        return replicas.list().stream()
+                .filter(name -> name.endsWith(ReplicaDirectories.KEPT_SUFFIX))
+                .toList();
     }
 
     /** Locks the directory, and formats it if it is empty and the settings allow that. */

@@ -6,6 +6,7 @@ import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
 import io.paxos.protocol.ReplicaStatus;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,12 +41,13 @@ final class HostHealth {
         List<String> reasons = new ArrayList<>();
         boolean isDrained = isDrained(placement);
         if (isDrained) {
-            reasons.add(self + " is drained. Stop it, and delete its directory");
+            reasons.add(self + " is drained. Stop it, and " + disposal());
         } else {
             host.placementNode.health().reasons().forEach(reason -> reasons.add("placement: " + forHosts(reason)));
             addHosts(placement, reasons);
         }
         List<String> ofGroups = new ArrayList<>(host.problems().values());
+        ofGroups.addAll(host.unlistedDirectories());
         reasonsOfGroups(placement).forEach((reason, groups) -> ofGroups.add(name(groups) + ": " + reason));
         reasons.addAll(ofGroups.subList(0, Math.min(NAMED_MAX, ofGroups.size())));
         if (ofGroups.size() > NAMED_MAX) {
@@ -68,6 +70,18 @@ final class HostHealth {
     private boolean isDrained(Placement placement) {
         return !placement.hosts().containsKey(self)
                 && placementStatus().replica().role() == ReplicaStatus.Role.REMOVED;
+    }
+
+    /** The files that a drained host has kept may be the last copy of acknowledged commands. */
+    private String disposal() {
+        try {
+            if (host.directory.keptReplicas().isEmpty() && host.groups().isEmpty()) {
+                return "delete its directory";
+            }
+        } catch (IOException ignored) {
+            // The careful advice is right in this case too.
+        }
+        return "check whether a restore needs the replicas that remain in its directory";
     }
 
     private DriverStatus placementStatus() {

@@ -19,6 +19,7 @@ import io.paxos.runtime.NodeRuntime;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -51,6 +53,7 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     private final NodeHandle placementHandle;
     private final Map<Integer, HostedGroup<M>> running = new ConcurrentHashMap<>();
     private final Map<Integer, String> problems = new ConcurrentHashMap<>();
+    private final Map<String, String> unlisted = new ConcurrentSkipListMap<>();
     private final AtomicReference<@Nullable NodeEnd> failure = new AtomicReference<>();
     private volatile boolean needsOperator;
 
@@ -113,6 +116,14 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
                     directory.replicas(),
                     host,
                     new SecureRandom());
+            List<String> kept = directory.keptReplicas();
+            if (!kept.isEmpty()) {
+                LOG.warn(
+                        "{}: {} holds the ended replicas {}. Delete them once no restore needs them",
+                        configuration.node,
+                        directory.replicas().pathOf(""),
+                        kept);
+            }
             host.resources.start();
             host.placementNode.runtime().runAtEnd(host.thread::wake);
             host.thread.start(agent, host);
@@ -146,6 +157,12 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     /** Returns why replicas do not run, by group. */
     SortedMap<Integer, String> problems() {
         return new TreeMap<>(problems);
+    }
+
+    /** Describes the directories that the placement does not list, and that the operator has not removed yet. */
+    List<String> unlistedDirectories() {
+        unlisted.keySet().removeIf(name -> Files.notExists(directory.replicas().pathOf(name)));
+        return List.copyOf(unlisted.values());
     }
 
     /** Returns why the host has stopped or is stopping, or null while it runs. */
@@ -241,6 +258,17 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
             String text = "group " + group + " has stopped on " + configuration.node + ": " + problem;
             problems.put(group, text);
             LOG.error("{}", text);
+        }
+    }
+
+    @Override
+    public void onUnlisted(String name, String explanation) {
+        if (explanation.isEmpty()) {
+            unlisted.remove(name);
+        } else {
+            String text = directory.replicas().pathOf(name) + " " + explanation;
+            unlisted.put(name, text);
+            LOG.warn("{}: {}", configuration.node, text);
         }
     }
 

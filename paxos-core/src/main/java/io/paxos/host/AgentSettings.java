@@ -12,9 +12,21 @@ import org.jspecify.annotations.Nullable;
  * @param electionTimeoutMillis the longest election timeout. All waits of the agent are multiples of it
  * @param incomingReplicasMax the most new replicas that catch up at once
  * @param leaderWaitMillis how long a host that was down must be reachable before it gets leaderships back
+ * @param mayLackReplicas whether the host may start although it has lost the directories of all its replicas
  */
 public record AgentSettings(
         @Nullable Supplier<Plan> firstPlan,
         long electionTimeoutMillis,
         int incomingReplicasMax,
-        long leaderWaitMillis) {}
+        long leaderWaitMillis,
+        boolean mayLackReplicas) {
+
+    /** The settings of a host that may start without its replicas. */
+    public AgentSettings(
+            @Nullable Supplier<Plan> firstPlan,
+            long electionTimeoutMillis,
+            int incomingReplicasMax,
+            long leaderWaitMillis) {
+        this(firstPlan, electionTimeoutMillis, incomingReplicasMax, leaderWaitMillis, true);
+    }
+}

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Compares the placement with the local replicas, and acts on the difference. The host calls {@link #step}
  * periodically and after each event, from one thread at a time.
  *
- * <p>A replica that has joined its group starts without the placement. So groups restart while group 0 has no quorum.
+ * <p>A replica that has joined its group starts without a recent placement. So groups restart while group 0 has no
+ * quorum.
  */
 public final class HostAgent {
     private static final int PLACEMENT_GROUP = 0;
@@ -39,6 +40,7 @@ public final class HostAgent {
     private final ReplicaWork work;
     private final LeaderSpreading spreading;
     private final HostAbsences absences;
+    private final StartupGuard guard;
     private final SortedMap<Integer, LocalReplica> replicas = new TreeMap<>();
     private final Map<Integer, OpenChange> changes = new TreeMap<>();
 
@@ -74,6 +76,8 @@ public final class HostAgent {
         this.spreading = new LeaderSpreading(settings);
         this.absences = new HostAbsences(settings.electionTimeoutMillis());
         work.directories().open().forEach((group, found) -> replicas.put(group, newReplica(group, found)));
+        boolean mayLackDisk = !settings.mayLackReplicas() && work.directories().isEmpty();
+        this.guard = new StartupGuard(self, settings.electionTimeoutMillis(), mayLackDisk);
     }
 
     private LocalReplica newReplica(int group, @Nullable ReplicaDirectory found) {
@@ -94,11 +98,15 @@ public final class HostAgent {
     /**
      * Begins all work that is due.
      *
-     * @throws IOException if the placement belongs to another cluster than the replicas. The host must stop
+     * @throws IOException if the placement belongs to another cluster than the replicas, or their disk is missing. The
+     *     host must stop
      */
     public void step(long nowMillis) throws IOException {
         DriverStatus placementNode = ports.placementNode().status(); // The placement must be at least as new.
         Placement placement = bind(placementNode.replica()) ? ports.placement() : Placement.EMPTY;
+        if (!guard.allowsReplicas(placementNode, placement, nowMillis)) {
+            return;
+        }
         advanceReplicas(placement, placementNode.ready(), nowMillis);
         changes.values().removeIf(change -> change.outcome.isDone());
         spreading.observe(placement, ports::isReachable, nowMillis);

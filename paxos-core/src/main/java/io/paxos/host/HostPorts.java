@@ -41,4 +41,10 @@ public interface HostPorts {
 
     /** Reports why the group's replica does not run. The empty string withdraws the report. */
     void onProblem(int group, String problem);
+
+    /**
+     * Reports a directory that the placement does not list, and that the host must not delete. The empty string
+     * withdraws the report. Any thread may call this method.
+     */
+    default void onUnlisted(String directory, String explanation) {}
 }

@@ -52,7 +52,7 @@ final class HostReports {
         }
         var assignment = new Report.Assignment(group.number(), self, replica.assignment());
         ReplicaDirectory directory = local.directory();
-        boolean isCurrent = directory != null && directory.assignment() == replica.assignment();
+        boolean isCurrent = directory != null && directory.isListedIn(group, self);
         JournalInspection.Owner owner = directory != null && isCurrent ? directory.owner() : null;
         if (group.phase() == Phase.STOPPED) {
             if (local.isAbsent()) {

@@ -35,6 +35,9 @@ final class LocalReplica {
     /** How many election timeouts a new replica may make no progress before it stops blocking others. */
     private static final int JOIN_TIMEOUTS_MAX = 10;
 
+    /** How many election timeouts a placement may lag before the host reports a directory that it does not list. */
+    private static final int UNLISTED_TIMEOUTS = 2;
+
     private final int group;
     private final NodeId self;
     private final ReplicaWork work;
@@ -59,6 +62,9 @@ final class LocalReplica {
     /** Whether the last step was the removal of the directory. */
     private boolean isRemoving;
 
+    /** Completes when a start leaves the queue of the background work. Its deadline counts from then. */
+    private @Nullable CompletableFuture<Boolean> startBegun;
+
     /** When a pending start counts as a problem. */
     private long startOverdueMillis = Long.MAX_VALUE;
 
@@ -66,6 +72,12 @@ final class LocalReplica {
     private long checkedOrder;
 
     private @Nullable RestoredDirectory restored;
+
+    /** When the directory was last listed in the placement, or the placement could not tell. */
+    private long listedMillis = Long.MAX_VALUE;
+
+    /** The directory that is reported as unlisted, or the empty string. */
+    private String unlisted = "";
 
     LocalReplica(int group, NodeId self, @Nullable ReplicaDirectory found, ReplicaWork work, long timeoutMillis) {
         this.group = group;
@@ -120,6 +132,9 @@ final class LocalReplica {
         if (finished != null && finished.isDone()) {
             pending = null;
             onResult(finished.join(), nowMillis);
+        } else if (startBegun != null && startBegun.isDone()) {
+            startBegun = null;
+            startOverdueMillis = nowMillis + START_MILLIS_MAX;
         } else if (nowMillis >= startOverdueMillis) {
             startOverdueMillis = Long.MAX_VALUE;
             problem = "its start has not ended after " + START_MILLIS_MAX / 1_000 + " s; check its state machine";
@@ -132,6 +147,7 @@ final class LocalReplica {
         directory = result.directory();
         node = result.node();
         startedMillis = nowMillis;
+        startBegun = null;
         startOverdueMillis = Long.MAX_VALUE;
         needsOperator &= directory != null;
         if (!result.problem().isEmpty()) {
@@ -171,17 +187,17 @@ final class LocalReplica {
      * @param mayCatchUp whether the host has capacity for another incoming replica
      */
     void advance(Placement placement, long nowMillis, boolean mayCreate, boolean mayCatchUp, RandomGenerator random) {
+        reportIfUnlisted(placement, mayCreate, nowMillis);
         if (pending != null || beginCheckIfOrdered(placement)) {
             return;
         }
         ReplicaStep step = ReplicaStep.next(placement, self, group, directory);
-        boolean removes = step == ReplicaStep.DELETE || step == ReplicaStep.KEEP;
-        if (nowMillis < retryAtMillis && removes == isRemoving) {
+        if (nowMillis < retryAtMillis && step.removes() == isRemoving) {
             return;
         }
-        isRemoving = removes;
+        isRemoving = step.removes();
         if (directory != null) {
-            advanceDirectory(step, directory, logOf(placement), nowMillis);
+            advanceDirectory(step, directory, placement, nowMillis);
             return;
         }
         ReplicaRecord replica = placement.replicaOf(group, self);
@@ -201,6 +217,28 @@ final class LocalReplica {
                 && restored.assignment() == replica.assignment()) {
             String source = restored.name();
             begin(() -> work.publishRestored(source, wanted));
+        }
+    }
+
+    private void reportIfUnlisted(Placement placement, boolean isPlacementRecent, long nowMillis) {
+        GroupRecord known = placement.groups().get(group);
+        ReplicaDirectory current = directory;
+        boolean isListed = current == null || (known != null && current.isListedIn(known, self));
+        if (isListed || isRemoving || !isPlacementRecent || listedMillis > nowMillis) {
+            listedMillis = nowMillis;
+        }
+        if (isListed && !unlisted.isEmpty()) {
+            work.ports().onUnlisted(unlisted, "");
+            unlisted = "";
+        } else if (current != null
+                && unlisted.isEmpty()
+                && nowMillis - listedMillis > UNLISTED_TIMEOUTS * timeoutMillis) {
+            unlisted = current.name();
+            work.ports()
+                    .onUnlisted(
+                            unlisted,
+                            "holds a replica of group " + group + " that the placement does not list. The placement"
+                                    + " may be an older copy. Bring back the newest one, or move the replica away");
         }
     }
 
@@ -228,11 +266,11 @@ final class LocalReplica {
         return known == null || isOld ? null : known.log();
     }
 
-    private void advanceDirectory(
-            ReplicaStep step, ReplicaDirectory current, GroupRecord.@Nullable Log log, long nowMillis) {
+    private void advanceDirectory(ReplicaStep step, ReplicaDirectory current, Placement placement, long nowMillis) {
         HostedNode running = node;
-        if (step == ReplicaStep.DELETE || step == ReplicaStep.KEEP) {
-            begin(() -> work.remove(current, running, step == ReplicaStep.KEEP));
+        GroupRecord.Log log = logOf(placement);
+        if (step.removes()) {
+            begin(() -> work.remove(current, running, placement, self));
         } else if (running != null) {
             supervise(running, current, log, nowMillis);
         } else if (needsOperator) {
@@ -242,9 +280,13 @@ final class LocalReplica {
             Founding founding = Objects.requireNonNull(log).founding();
             begin(() -> work.adopt(current, founding));
         } else if (step == ReplicaStep.RUN) {
-            startOverdueMillis = nowMillis + START_MILLIS_MAX;
             contactsVersion = log == null ? 0 : log.settled().version();
-            begin(() -> work.start(current, log));
+            CompletableFuture<Boolean> begun = new CompletableFuture<>();
+            startBegun = begun;
+            begin(() -> {
+                begun.complete(true);
+                return work.start(current, log);
+            });
         }
     }
 

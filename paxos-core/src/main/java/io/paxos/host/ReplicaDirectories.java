@@ -12,12 +12,12 @@ import io.paxos.model.Founding;
 import io.paxos.model.GroupName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
-import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +25,12 @@ import org.jspecify.annotations.Nullable;
  * leaves half of one. Every operation can be repeated after a failure.
  */
 public final class ReplicaDirectories {
-    /** Ends the name of a replica that was stopped for a restore. Only an operator deletes it. */
+    /** Ends the name of a replica that has ended, but may hold needed data. Only an operator deletes it. */
     public static final String KEPT_SUFFIX = ".kept";
 
     private static final String NEW_SUFFIX = ".new";
     private static final String DELETED_SUFFIX = ".deleted";
+    private static final Pattern LEFTOVER = Pattern.compile("\\d+-(restore-)?\\d+\\.(new|deleted)");
     private static final JournalOptions SMALL = new JournalOptions(64 << 10);
 
     private final HostStorage storage;
@@ -57,7 +58,7 @@ public final class ReplicaDirectories {
         storage.force(); // The last process may have died between a rename and its force.
         SortedMap<Integer, ReplicaDirectory> found = new TreeMap<>();
         for (String name : storage.list()) {
-            if (name.endsWith(NEW_SUFFIX) || name.endsWith(DELETED_SUFFIX)) {
+            if (LEFTOVER.matcher(name).matches()) {
                 storage.delete(name);
             }
             ReplicaDirectory directory =
@@ -71,6 +72,11 @@ public final class ReplicaDirectories {
         return found;
     }
 
+    /** Returns whether there is no directory at all, as in a mount point without its disk. */
+    boolean isEmpty() throws IOException {
+        return storage.list().stream().allMatch("lost+found"::equals);
+    }
+
     /** Reads the identity again. Returns null if the directory is missing or empty. */
     @Nullable
     ReplicaDirectory read(ReplicaDirectory directory) {
@@ -78,6 +84,9 @@ public final class ReplicaDirectories {
         try {
             if (files.list().isEmpty()) {
                 return null;
+            }
+            if (!directory.damage().isEmpty()) {
+                storage.force(); // The failure may have come between a rename and its force.
             }
             JournalInspection.Owner owner = SurvivingLog.ownerOf(files);
             boolean isOwn = owner.member().node().equals(self)
@@ -88,9 +97,9 @@ public final class ReplicaDirectories {
                 throw new IOException(files + " belongs to " + owner.member().node() + " of " + owner.cluster());
             }
             return new ReplicaDirectory(directory.group(), directory.assignment(), owner, "");
-        } catch (IOException unreadable) {
+        } catch (IOException | RuntimeException unreadable) {
             return new ReplicaDirectory(
-                    directory.group(), directory.assignment(), null, IoFailures.describe(unreadable));
+                    directory.group(), directory.assignment(), null, ReplicaWork.describe(unreadable));
         }
     }
 
@@ -145,17 +154,18 @@ public final class ReplicaDirectories {
         storage.delete(deleted);
     }
 
-    /** Ends a replica, and keeps its files. */
-    void keep(ReplicaDirectory directory) throws IOException {
+    /** Ends a replica, and keeps its files. Returns their new name. */
+    String keep(ReplicaDirectory directory) throws IOException {
+        List<String> names = storage.list();
         String kept = directory.name() + KEPT_SUFFIX;
-        if (exists(kept)) {
-            delete(directory); // The host created it again, after a restart with an old placement.
-            return;
-        }
-        if (exists(directory.name())) {
+        if (names.contains(directory.name())) {
+            for (int copy = 2; names.contains(kept); copy++) { // An old placement can assign a name twice.
+                kept = directory.name() + "." + copy + KEPT_SUFFIX;
+            }
             renameUnused(directory, kept);
         }
         storage.force();
+        return kept;
     }
 
     private void renameUnused(ReplicaDirectory directory, String name) throws IOException {

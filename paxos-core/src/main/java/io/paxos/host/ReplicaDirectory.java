@@ -2,6 +2,11 @@
 package io.paxos.host;
 
 import io.paxos.journal.JournalInspection;
+import io.paxos.model.Founding;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.ReplicaRecord;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -36,6 +41,31 @@ public record ReplicaDirectory(int group, long assignment, JournalInspection.@Nu
     /** Returns whether the directory has joined its group, so that it can start without the placement. */
     boolean isActivated() {
         return owner != null && owner.isActivated();
+    }
+
+    /**
+     * Returns whether the placement means this directory by the host's replica. The name alone does not show that,
+     * because a placement that was restored from a copy uses its revisions again.
+     */
+    boolean isListedIn(GroupRecord known, NodeId self) {
+        ReplicaRecord replica = known.replicas().get(self);
+        GroupRecord.Log log = known.log();
+        if (replica == null || (log != null && hasOtherFoundingThan(log))) {
+            return false;
+        }
+        boolean votes = log != null && owner != null && log.settled().isVoter(owner.member());
+        return votes || assignment == replica.assignment();
+    }
+
+    boolean hasOtherFoundingThan(GroupRecord.Log log) {
+        Founding founding = owner == null ? null : owner.founding();
+        return founding != null && !founding.id().equals(log.founding().id());
+    }
+
+    /** Returns the version of the newest membership that the directory has stored. */
+    long membershipVersion() {
+        MembershipHistory history = owner == null ? null : owner.history();
+        return history == null ? 1 : history.current().version();
     }
 
     JournalInspection.Owner requireOwner() throws IOException {

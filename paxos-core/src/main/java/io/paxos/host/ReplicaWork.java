@@ -9,6 +9,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Placement;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.util.List;
@@ -31,29 +32,45 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
     }
 
     Result format(ReplicaDirectory wanted, int hashSlotGroups, Incarnation incarnation) {
-        return attempt(null, wanted, () -> directories.format(wanted, hashSlotGroups, incarnation));
+        return attempt(wanted, () -> directories.format(wanted, hashSlotGroups, incarnation));
     }
 
     Result publishRestored(String source, ReplicaDirectory wanted) {
-        return attempt(null, wanted, () -> directories.publish(source, wanted));
+        return attempt(wanted, () -> directories.publish(source, wanted));
     }
 
     Result adopt(ReplicaDirectory directory, Founding founding) {
-        Result result = attempt(directory, directory, () -> directories.adopt(directory, founding));
-        return result.problem.isEmpty() ? result : new Result(directories.read(directory), null, result.problem);
+        return attempt(directory, () -> directories.adopt(directory, founding));
     }
 
-    Result remove(ReplicaDirectory directory, @Nullable HostedNode node, boolean keepsFiles) {
+    /** Closes the node, and deletes or keeps its directory. Decides again first, because the node has written to it. */
+    Result remove(ReplicaDirectory directory, @Nullable HostedNode node, Placement placement, NodeId self) {
         if (node != null) {
             node.close();
         }
-        return attempt(directory, directory, () -> {
-            if (keepsFiles) {
-                directories.keep(directory);
-            } else {
-                directories.delete(directory);
+        ReplicaDirectory found = Objects.requireNonNullElse(directories.read(directory), directory);
+        ReplicaStep step = ReplicaStep.next(placement, self, found.group(), found);
+        try {
+            if (step == ReplicaStep.DELETE) {
+                directories.delete(found);
+            } else if (step == ReplicaStep.KEEP) {
+                keep(found, placement, self);
             }
-        });
+            return new Result(step.removes() ? null : found, null, "");
+        } catch (IOException | RuntimeException failed) {
+            return new Result(found, null, describe(failed)); // The rename may not be durable.
+        }
+    }
+
+    private void keep(ReplicaDirectory directory, Placement placement, NodeId self) throws IOException {
+        String kept = directories.keep(directory);
+        GroupRecord group = placement.groups().get(directory.group());
+        if (group == null || !directory.isListedIn(group, self)) {
+            ports.onUnlisted(
+                    kept,
+                    "is not part of the current log of group " + directory.group() + ", but may hold acknowledged"
+                            + " commands. Restore the group from it, or delete it");
+        }
     }
 
     /** Closes the node, if there is one, and reads its directory again. An operator may have moved it away. */
@@ -98,17 +115,18 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
         return new FoundingPlan(voters, membership.quorums(), membership.alpha());
     }
 
-    /** After a failure, the host keeps its earlier view, because the operation may not be durable. */
-    private Result attempt(@Nullable ReplicaDirectory before, ReplicaDirectory directory, DiskOperation operation) {
+    /** Reads the directory also after a failure. A host that overlooks it would later create a second one. */
+    private Result attempt(ReplicaDirectory directory, DiskOperation operation) {
         try {
             operation.run();
             return new Result(directories.read(directory), null, "");
         } catch (IOException | RuntimeException failed) {
-            return new Result(before, null, describe(failed));
+            var unsure = new ReplicaDirectory(directory.group(), directory.assignment(), null, describe(failed));
+            return new Result(directories.read(unsure), null, describe(failed));
         }
     }
 
-    private static String describe(Throwable failure) {
+    static String describe(Throwable failure) {
         return failure instanceof IOException io
                 ? IoFailures.describe(io)
                 : failure instanceof Error || failure.getMessage() == null ? failure.toString() : failure.getMessage();

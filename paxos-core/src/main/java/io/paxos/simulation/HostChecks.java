@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code OneFounding}: a group has one founding. A restore may add one, after all old voters have stopped.
  *   <li>{@code NoVoterIsDeleted}: no host deletes a directory that is, or later becomes, a voter of a running group.
+ *   <li>{@code DeletionNeedsProof}: no host deletes a voter of a log that a restore has stopped or replaced.
  * </ul>
  */
 final class HostChecks {
@@ -164,9 +165,9 @@ final class HostChecks {
     private void checkVoters(SimulatedGroup<?, ?, ?> group) {
         MembershipHistory history = group.cluster().history();
         for (MemberId deleted : deletedDirectories) {
-            if (!group.isRetired() && history.hasVoter(deleted)) {
+            if (history.hasVoter(deleted) && !latest().deletedGroups().contains(group.group())) {
                 report(
-                        "NoVoterIsDeleted",
+                        group.isRetired() ? "DeletionNeedsProof" : "NoVoterIsDeleted",
                         deleted + " was deleted, but votes in group " + group.group() + ": " + history);
             }
         }

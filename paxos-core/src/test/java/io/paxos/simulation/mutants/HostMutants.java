@@ -44,16 +44,30 @@ final class HostMutants {
                 Mutant.of("older-replica-reported", "M10", "a host reports its old directory, and deletes it later")
                         .in(
                                 "host/HostReports",
-                                "directory != null && directory.assignment() == replica.assignment()",
+                                "directory != null && directory.isListedIn(group, self)",
                                 "directory != null")
                         .in(
                                 STEP,
-                                "if (directory.assignment() != replica.assignment()) {",
-                                "if (directory.assignment() != replica.assignment() && group.isAtTarget()) {"));
+                                "group == null || !directory.isListedIn(group, self)",
+                                "group == null || !group.replicas().containsKey(self)"
+                                        + " || (!directory.isListedIn(group, self) && group.isAtTarget())"));
     }
 
     private static List<Mutant> others() {
         return List.of(
+                Mutant.of("deletion-without-proof", "M10", "a host deletes every replica that its placement lacks")
+                        .in(STEP, "return stepIfUnlisted(placement, directory);", "return DELETE;")
+                        .caughtBy(
+                                "io.paxos.simulation.HostMistakesTest#abandonedHostThatStillRunsKeepsItsReplicaOfARestoredGroup",
+                                "drawn operators abandon no running host, so a simulated scene does"),
+                Mutant.of("newer-replica-deleted", "M10", "an older placement deletes a replica that has since joined")
+                        .in(
+                                STEP,
+                                "log.settled().version() >= directory.membershipVersion()",
+                                "log.settled().version() > 0")
+                        .caughtBy(
+                                "io.paxos.host.ReplicaStepTest#replicaWithANewerMembershipThanThePlacementRuns",
+                                "the simulator never restores a directory"),
                 Mutant.of("incomplete-change-settled", "M10", "an old voter is deleted before the change is complete")
                         .in("host/HostReports", "history.isComplete() && history.current()", "history.current()"),
                 Mutant.of("unreported-directory-promoted", "M10", "a directory of an old assignment gets the vote")

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import static io.paxos.placement.Placements.founded;
+import static io.paxos.placement.Placements.n;
+import static io.paxos.placement.Placements.nodes;
+import static io.paxos.placement.Placements.plan;
+import static io.paxos.placement.Placements.planned;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementCommand;
+import io.paxos.runtime.FileHostStorage;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Drives the replica of group 1 on n1 by hand, with real files. */
+class LocalReplicaTest {
+    private final Queue<Runnable> background = new ArrayDeque<>();
+    private final List<String> problems = new ArrayList<>();
+    private final SplittableRandom random = new SplittableRandom(1);
+    private Placement placement = planned(2, 0, 1, 1);
+    private Supplier<HostedNode> start;
+    private boolean forceFails;
+    private long nowMillis;
+    private FileHostStorage files;
+    private ReplicaDirectories directories;
+    private LocalReplica replica;
+
+    @BeforeEach
+    void createReplica(@TempDir Path root) {
+        files = new FileHostStorage(root);
+        directories = new ReplicaDirectories(new FailingStorage(), new ClusterId("c"), n(1));
+        replica = new LocalReplica(1, n(1), null, new ReplicaWork(directories, new Ports()), 100);
+    }
+
+    private void advance(long millis) {
+        nowMillis += millis;
+        replica.collect(nowMillis);
+        replica.advance(placement, nowMillis, true, true, random);
+    }
+
+    private void runSteps(int steps) {
+        for (int step = 0; step < steps; step++) {
+            advance(30_000);
+            while (!background.isEmpty()) {
+                background.remove().run();
+            }
+        }
+        replica.collect(nowMillis);
+    }
+
+    @Test
+    void directoryWhoseForceFailedIsNotReportedAndGetsNoTwin() throws IOException {
+        forceFails = true;
+        runSteps(1);
+        assertEquals(List.of("1-1"), files.list());
+        assertFalse(replica.isAbsent());
+        HostReports reports = new HostReports(placement, n(1), random);
+        reports.addReplica(replica);
+        assertNull(reports.toCommand());
+
+        placement = plan(placement, planner -> planner.pinGroup(1, nodes(2)));
+        placement = plan(placement, planner -> planner.pinGroup(1, nodes(1)));
+        forceFails = false;
+        runSteps(3);
+        assertEquals(List.of("1-3"), files.list());
+    }
+
+    @Test
+    void keptReplicaNeverReplacesAnEarlierOne() throws IOException {
+        runSteps(1);
+        Files.createDirectory(files.pathOf("1-1.kept"));
+        placement = plan(placement, planner -> planner.stopGroup(1));
+        runSteps(1);
+        assertEquals(List.of("1-1.2.kept", "1-1.kept"), files.list());
+    }
+
+    @Test
+    void startDeletesOnlyTheHostsOwnLeftovers() throws IOException {
+        for (String name : List.of("1-1.new", "1-1.deleted", "1-restore-2.new", "1-1.kept", "copy.new")) {
+            Files.createDirectories(files.pathOf(name));
+        }
+        directories.open();
+        assertEquals(List.of("1-1.kept", "copy.new"), files.list());
+    }
+
+    @Test
+    void deadlineOfAStartExcludesItsWaitForAThread() {
+        runSteps(1);
+        placement = founded(placement);
+        advance(0);
+        advance(600_000);
+        assertEquals(List.of(), problems);
+
+        start = () -> {
+            advance(0);
+            advance(59_999);
+            assertEquals(List.of(), problems);
+            advance(1);
+            return null;
+        };
+        background.remove().run();
+        assertEquals(List.of("its start has not ended after 60 s; check its state machine"), problems);
+    }
+
+    private final class FailingStorage implements HostStorage {
+        @Override
+        public List<String> list() throws IOException {
+            return files.list();
+        }
+
+        @Override
+        public Storage directory(String name) {
+            return files.directory(name);
+        }
+
+        @Override
+        public void rename(String from, String to) throws IOException {
+            files.rename(from, to);
+        }
+
+        @Override
+        public void delete(String name) throws IOException {
+            files.delete(name);
+        }
+
+        @Override
+        public void force() throws IOException {
+            if (forceFails) {
+                throw new IOException("planted");
+            }
+        }
+    }
+
+    private final class Ports implements HostPorts {
+        @Override
+        public <T> CompletableFuture<T> runInBackground(Supplier<T> work) {
+            return CompletableFuture.supplyAsync(work, background::add);
+        }
+
+        @Override
+        public HostedNode start(ReplicaStart unused) {
+            return start.get();
+        }
+
+        @Override
+        public void onProblem(int group, String problem) {
+            problems.add(problem);
+        }
+
+        @Override
+        public Placement placement() {
+            return placement;
+        }
+
+        @Override
+        public HostedNode placementNode() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<?> submit(PlacementCommand command) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean isReachable(NodeId host) {
+            return true;
+        }
+    }
+}
