@@ -44,7 +44,7 @@ final class ClusterCommands {
                     case "KEYSLOT" -> client -> RespReply.integer(HashSlots.of(arguments.get(1)));
                     case "MYID" -> client -> RespReply.bulk(idOf(routes.self()));
                     case "INFO" -> client -> client.encodeText(info());
-                    case "SLOTS" -> client -> withMasters(this::slots);
+                    case "SLOTS" -> client -> withMasters(masters -> slots(masters, client));
                     case "SHARDS" -> client -> withMasters(masters -> shards(masters, client));
                     case "NODES" -> client -> withMasters(masters -> client.encodeText(nodes(masters)));
                     default -> null;
@@ -58,13 +58,15 @@ final class ClusterCommands {
     }
 
     private byte[] withMasters(Function<List<Master>, byte[]> answer) {
-        ClusterLayout layout = routes.layout();
-        return layout == null ? RespReply.error(ClusterRoutes.STARTING) : answer.apply(mastersOf(layout));
+        SlotMap map = routes.refresh();
+        return map == null ? RespReply.error(ClusterRoutes.STARTING) : answer.apply(mastersOf(map));
     }
 
-    private List<Master> mastersOf(ClusterLayout layout) {
-        Map<NodeId, List<GroupLayout>> owned = ClusterRoutes.groupsWithKeys(layout).stream()
-                .collect(Collectors.groupingBy(group -> routes.ownerOf(layout, group)));
+    private List<Master> mastersOf(SlotMap map) {
+        ClusterLayout layout = map.layout();
+        Map<NodeId, List<GroupLayout>> owned = map.ranges().stream()
+                .collect(Collectors.groupingBy(
+                        range -> range.owner().host(), Collectors.mapping(SlotMap.Range::group, Collectors.toList())));
         return Stream.concat(layout.hosts().stream().map(HostLayout::node), Stream.of(routes.self()))
                 .distinct()
                 .flatMap(node -> routes.addressOf(layout, node).stream()
@@ -73,17 +75,19 @@ final class ClusterCommands {
                 .toList();
     }
 
-    private byte[] slots(List<Master> masters) {
+    /** The ranges of unreachable masters come last, because redis-py sends its first commands to the first master. */
+    private byte[] slots(List<Master> masters, ClientOptions client) {
         Map<Integer, byte[]> ranges = new TreeMap<>();
         for (Master master : masters) {
             byte[] owner = RespReply.array(List.of(
                     RespReply.bulk(master.address.host()),
                     RespReply.integer(master.address.port()),
-                    RespReply.bulk(idOf(master.node))));
+                    RespReply.bulk(idOf(master.node)),
+                    client.encodeMap(List.of())));
             for (GroupLayout group : master.groups) {
                 int first = group.firstHashSlot();
                 ranges.put(
-                        first,
+                        master.isReachable ? first : HashSlots.COUNT + first,
                         RespReply.array(
                                 List.of(RespReply.integer(first), RespReply.integer(lastSlotOf(group)), owner)));
             }
@@ -128,18 +132,18 @@ final class ClusterCommands {
         return text.toString();
     }
 
-    /** A stopped group leaves the state at {@code ok}, because some clients would otherwise refuse all keys. */
+    /** The state is {@code ok} while any group serves, because some clients would otherwise refuse all keys. */
     private String info() {
-        ClusterLayout layout = routes.layout();
-        List<Master> masters = layout == null ? List.of() : mastersOf(layout);
-        int assigned = layout == null ? 0 : HashSlots.COUNT;
-        int failed = masters.stream()
-                .flatMap(master -> master.groups.stream())
-                .filter(group -> group.voters().stream().noneMatch(routes::isReachable))
-                .mapToInt(GroupLayout::hashSlotCount)
+        SlotMap map = routes.refresh();
+        List<Master> masters = map == null ? List.of() : mastersOf(map);
+        int assigned = map == null ? 0 : HashSlots.COUNT;
+        int failed = Stream.ofNullable(map)
+                .flatMap(known -> known.ranges().stream())
+                .filter(range -> range.owner().contact() != GroupOwner.Contact.CONFIRMED)
+                .mapToInt(range -> range.group().hashSlotCount())
                 .sum();
         InfoWriter page = new InfoWriter();
-        page.field("cluster_state", layout == null ? "fail" : "ok");
+        page.field("cluster_state", failed == assigned ? "fail" : "ok");
         page.field("cluster_slots_assigned", assigned);
         page.field("cluster_slots_ok", assigned - failed);
         page.field("cluster_slots_pfail", 0);
@@ -148,7 +152,7 @@ final class ClusterCommands {
         page.field(
                 "cluster_size",
                 masters.stream().filter(master -> !master.groups.isEmpty()).count());
-        page.field("cluster_current_epoch", layout == null ? 0 : layout.revision());
+        page.field("cluster_current_epoch", map == null ? 0 : map.layout().revision());
         page.field("cluster_my_epoch", routes.self().number());
         return page.text();
     }

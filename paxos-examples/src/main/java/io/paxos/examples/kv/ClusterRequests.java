@@ -2,18 +2,25 @@
 package io.paxos.examples.kv;
 
 import io.netty.channel.Channel;
+import io.paxos.GroupLayout;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.model.NodeId;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Passes the requests of one connection to the groups of their keys. The connection's event loop owns it. */
 final class ClusterRequests {
 
-    private static final Action CROSS_SLOT = new Action.Reject("CROSSSLOT Keys in request don't hash to the same slot");
+    private static final String CROSS_SLOT_ERROR = "CROSSSLOT Keys in request don't hash to the same slot";
+    private static final Action CROSS_SLOT = new Action.Reject(CROSS_SLOT_ERROR);
     private static final Action CROSS_SLOT_ONCE = new Action.Reject(
             "CROSSSLOT the name and the keys of ONCE need the same hash tag, as in ONCE {a}me 1 INCR {a}n");
     private static final Action LISTING_IN_TRANSACTION =
@@ -22,23 +29,31 @@ final class ClusterRequests {
     private final ClusterRoutes routes;
     private final Channel channel;
     private final Transaction transaction;
+    private final ClientRouting client;
+    private final ListingScope scope;
 
     /** The groups whose writes {@link UnixTimeWrites} currently holds. */
     private final Map<KvReplica, NodeRequests> holding = new HashMap<>();
 
-    /** The hash slot of the transaction's queued commands and watched keys. */
+    /** The hash slot of the transaction's queued commands and watched keys, or {@link KeySlots#SEVERAL}. */
     private int transactionSlot = KeySlots.NONE;
 
     ClusterRequests(ClusterRoutes routes, Channel channel, Transaction transaction) {
         this.routes = routes;
         this.channel = channel;
         this.transaction = transaction;
+        SlotMap map = routes.map();
+        this.client = new ClientRouting(map == null ? 0 : map.epoch());
+        this.scope = new ListingScope(routes, client, channel.eventLoop());
     }
 
     /** Returns the action, or its rejection. Call it for each request, before the {@link Transaction} sees it. */
     Action check(Action action) {
         if (transaction.isEmpty()) {
             transactionSlot = KeySlots.NONE;
+        }
+        if (action == Action.Control.EXEC && transaction.isOpen() && transactionSlot == KeySlots.SEVERAL) {
+            transaction.failWith(CROSS_SLOT_ERROR);
         }
         int slot = KeySlots.of(action);
         if (slot == KeySlots.SEVERAL) {
@@ -53,13 +68,14 @@ final class ClusterRequests {
                     ? LISTING_IN_TRANSACTION
                     : action;
         }
-        if (KeySlots.combine(transactionSlot, slot) == KeySlots.SEVERAL) {
+        int combined = KeySlots.combine(transactionSlot, slot);
+        if (combined == KeySlots.SEVERAL && !transaction.isOpen()) {
             return CROSS_SLOT;
         }
-        if (routes.replicaFor(slot) == null) {
+        if (replicaFor(slot) == null) {
             return new Action.Reject(routes.redirect(slot));
         }
-        transactionSlot = slot;
+        transactionSlot = combined;
         return action;
     }
 
@@ -72,20 +88,77 @@ final class ClusterRequests {
         Action action = requested instanceof Action.Commit commit
                 ? new Action.Submit(commit.command().get())
                 : requested;
+        if (action instanceof Action.Flush) {
+            return flush();
+        }
         int slot = KeySlots.of(action);
         if (slot == KeySlots.NONE) {
             return action instanceof Action.Read read
-                    ? new GroupListings(routes, level, gate).read(read.command())
+                    ? new GroupListings(scope, level, gate).read(read.command())
                     : host.send(action, level, gate);
         }
-        KvReplica replica = routes.replicaFor(slot);
-        if (replica == null) {
+        KvReplica replica = replicaFor(slot);
+        boolean needsLeader = !(action instanceof Action.Read) || level.equals(ReadLevel.LINEARIZABLE);
+        if (replica == null || (needsLeader && routes.isCutOff(slot))) {
             return CompletableFuture.completedFuture(redirect(action, slot));
         }
         return sendTo(replica, action, level, gate).handle((bytes, failure) -> {
             byte[] reply = failure == null ? bytes : LogErrors.replyToWrite(failure);
-            return mayRepeat(action, reply) && routes.replicaFor(slot) == null ? redirect(action, slot) : reply;
+            return mayRepeat(action, reply) ? afterFailure(action, slot, reply) : reply;
         });
+    }
+
+    private CompletableFuture<byte[]> flush() {
+        return scope.begin(ReadLevel.LINEARIZABLE, groups -> {
+            List<KvLog> logs = new ArrayList<>();
+            for (GroupLayout group : groups.list()) {
+                KvReplica replica = routes.runningVoter(group);
+                if (replica == null) {
+                    return ListingScope.refuse(scope.absenceOf(group));
+                }
+                logs.add(replica.log);
+            }
+            return KeyEraser.erase(logs, channel.eventLoop());
+        });
+    }
+
+    /** Returns the replica that serves the hash slot for this client, or null if the client needs a redirect. */
+    private @Nullable KvReplica replicaFor(int slot) {
+        SlotMap map = routes.map();
+        if (map == null) {
+            return null;
+        }
+        SlotMap.Range range = map.rangeOf(slot);
+        KvReplica replica = routes.replicaFor(range);
+        if (replica == null
+                || map.ownsAll()
+                || routes.listsAllGroups()
+                || !range.owner().isAgreed()) {
+            return replica;
+        }
+        if (range.owner().host().equals(routes.self())) {
+            client.onOwnedKey(slot);
+        } else if (client.ignoresMap() || replica.isLedBy(range.owner().host())) {
+            // If the layout lags behind the group, the client may know more than this host.
+            if (client.needsRedirect(range.changeEpoch())) {
+                var unused = client.report(range.changeEpoch());
+                return null;
+            }
+            client.onForeignKey();
+        }
+        return replica;
+    }
+
+    /** {@code TRYAGAIN} makes a cluster client stay with this host. That is right only while the group has a leader. */
+    private byte[] afterFailure(Action action, int slot, byte[] reply) {
+        SlotMap.Range range = Objects.requireNonNull(routes.map()).rangeOf(slot);
+        KvReplica replica = routes.replicaFor(range);
+        if (replica == null) {
+            return redirect(action, slot);
+        }
+        return replica.isLedBy(NodeId.NONE) && OptionParser.text(reply).startsWith("-TRYAGAIN ")
+                ? RespReply.error(ClusterRoutes.down(range.group()))
+                : reply;
     }
 
     private CompletableFuture<byte[]> sendTo(KvReplica replica, Action action, ReadLevel level, KvLog.ReadGate gate) {

@@ -4,22 +4,25 @@ package io.paxos.examples.kv;
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.kv.GroupOwner.OwnVoter;
 import io.paxos.model.NodeId;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which host serves a hash slot. Thread-safe.
  *
- * <p>A host with a running voter of the group serves the slot. Other hosts redirect to the group's <em>owner</em>: the
- * leader in the layout, or else the first voter that they can reach.
+ * <p>A host with a running voter of the group serves the slot. Other hosts redirect to the group's
+ * {@linkplain GroupOwner owner}, if they reach a majority of the group.
  *
- * <p>A voter that a move will remove is <em>leaving</em>. It redirects too, and becomes the owner only as a last
- * resort. A removed replica never learns the outcome of its writes in flight, so it must have none by then.
+ * <p>A leaving voter redirects too. A removed replica never learns the outcome of its writes in flight, so it must have
+ * none by then.
  */
 final class ClusterRoutes {
 
@@ -30,16 +33,20 @@ final class ClusterRoutes {
 
     private final NodeId self;
     private final ClusterOption.Address ownAddress;
+    private final boolean listsAllGroups;
     private volatile @Nullable KvReplicas replicas;
+    private volatile @Nullable SlotMap map;
 
-    ClusterRoutes(NodeId self, ClusterOption.Address ownAddress) {
+    ClusterRoutes(NodeId self, ClusterOption.Address ownAddress, boolean listsAllGroups) {
         this.self = self;
         this.ownAddress = ownAddress;
+        this.listsAllGroups = listsAllGroups;
     }
 
     /** Begins to route requests, and publishes this host's address. */
     void start(KvReplicas started) {
         replicas = started;
+        started.runAtRefresh(this::refresh);
         started.host.advertise(SERVICE, ownAddress.toString());
     }
 
@@ -47,62 +54,118 @@ final class ClusterRoutes {
         return self;
     }
 
-    /** Returns null until the host knows its groups. */
+    boolean listsAllGroups() {
+        return listsAllGroups;
+    }
+
+    /** Returns a recent map of the current layout, or null until the host knows its groups. */
+    @SuppressWarnings("ReferenceEquality") // the host caches its layout
     @Nullable
-    ClusterLayout layout() {
+    SlotMap map() {
+        KvReplicas current = replicas;
+        SlotMap known = map;
+        return current != null && known != null && known.layout() == current.host.layout() ? known : refresh();
+    }
+
+    /** Like {@link #map}, but inspects the links and the replicas again. */
+    synchronized @Nullable SlotMap refresh() {
         KvReplicas current = replicas;
         ClusterLayout layout = current == null ? null : current.host.layout();
-        return layout == null || layout.groupOfHashSlot(0).isEmpty() ? null : layout;
-    }
-
-    /** Returns the running voter for a hash slot, or null if the client needs a {@link #redirect}. */
-    @Nullable
-    KvReplica replicaFor(int slot) {
-        KvReplicas current = replicas;
-        GroupLayout group = current == null
-                ? null
-                : current.host.layout().groupOfHashSlot(slot).orElse(null);
-        if (current == null || group == null) {
+        if (layout == null || layout.groupOfHashSlot(0).isEmpty()) {
             return null;
         }
-        boolean isRelieved = isLeaving(group, self)
-                && servingVoters(current.host.layout(), group)
-                        .findFirst()
-                        .filter(owner -> !owner.equals(self))
-                        .isPresent();
-        return isRelieved ? null : runningVoter(group);
+        Map<NodeId, Boolean> addressed = new HashMap<>();
+        GroupOwner.Hosts hosts = new GroupOwner.Hosts(
+                self,
+                this::isReachable,
+                host -> addressed.computeIfAbsent(
+                        host, key -> addressOf(layout, key).isPresent()));
+        map = SlotMap.after(map, layout, self, group -> GroupOwner.of(group, ownVoterOf(group), hosts));
+        return map;
     }
 
-    /** Stays true after the move, because the replica can learn of its removal later than the layout does. */
-    private static boolean isLeaving(GroupLayout group, NodeId host) {
-        return !group.target().contains(host);
+    /** Completes with true once {@link #map} contains all earlier changes of the layout, or else with false. */
+    CompletableFuture<Boolean> confirmLayout() {
+        return Objects.requireNonNull(replicas)
+                .host
+                .clients()
+                .confirmedLayout()
+                .handle((done, failure) -> failure == null);
     }
 
-    private @Nullable KvReplica runningVoter(GroupLayout group) {
+    private OwnVoter ownVoterOf(GroupLayout group) {
+        KvReplica replica = runningVoter(group);
+        return replica == null
+                ? OwnVoter.ABSENT
+                : replica.isLedBy(NodeId.NONE) ? OwnVoter.LEADERLESS : OwnVoter.KNOWS_LEADER;
+    }
+
+    /** Returns the running voter for a range, or null if the client needs a {@link #redirect}. */
+    @Nullable
+    KvReplica replicaFor(SlotMap.Range range) {
+        boolean isRelieved = GroupOwner.isLeaving(range.group(), self) && mayRedirect(range);
+        return isRelieved ? null : runningVoter(range.group());
+    }
+
+    @Nullable
+    KvReplica runningVoter(GroupLayout group) {
         KvReplica replica = Objects.requireNonNull(replicas).find(group.number());
         if (replica == null || replica.node.clients().isRemoved()) {
             return null;
         }
-        return hasVote(group, self) || replica.votes() ? replica : null;
+        return GroupOwner.hasVote(group, self) || replica.votes() ? replica : null;
     }
 
-    private static boolean hasVote(GroupLayout group, NodeId host) {
-        return group.voters().contains(host) && !group.lostVotes().contains(host);
+    /** Returns whether a command would wait for a leader without effect, because this host reaches no majority. */
+    boolean isCutOff(int slot) {
+        SlotMap.Range range = Objects.requireNonNull(map).rangeOf(slot);
+        return range.owner().contact() == GroupOwner.Contact.LOST && !isOutdated(range);
+    }
+
+    private boolean mayRedirect(SlotMap.Range range) {
+        NodeId owner = range.owner().host();
+        return range.owner().contact() != GroupOwner.Contact.LOST
+                && !owner.equals(self)
+                && GroupOwner.hasVote(range.group(), owner)
+                && isReachable(owner);
     }
 
     /** Returns the error for a hash slot that this host does not serve. */
     String redirect(int slot) {
-        ClusterLayout layout = layout();
-        if (layout == null) {
+        SlotMap current = map();
+        if (current != null && !mayRedirect(current.rangeOf(slot)) && isOutdated(current.rangeOf(slot))) {
+            current = refresh();
+        }
+        if (current == null) {
             return STARTING;
         }
-        GroupLayout group = layout.groupOfHashSlot(slot).orElseThrow();
-        return servingVoters(layout, group)
-                .findFirst()
-                .filter(owner -> !owner.equals(self))
-                .flatMap(owner -> addressOf(layout, owner))
+        SlotMap.Range range = current.rangeOf(slot);
+        return addressOf(current.layout(), range.owner().host())
+                .filter(address -> mayRedirect(range) && !hasFailedAsOwner(range))
                 .map(address -> "MOVED " + slot + " " + address.host() + ":" + address.port())
-                .orElseGet(() -> down(group));
+                .orElseGet(() -> down(range.group()));
+    }
+
+    /** Returns whether the range's owner or contact has changed since the last {@link #refresh}. */
+    private boolean isOutdated(SlotMap.Range range) {
+        ClusterLayout layout = Objects.requireNonNull(replicas).host.layout();
+        GroupOwner.Hosts hosts = new GroupOwner.Hosts(
+                self, this::isReachable, host -> addressOf(layout, host).isPresent());
+        return !GroupOwner.of(range.group(), ownVoterOf(range.group()), hosts).equals(range.owner());
+    }
+
+    /**
+     * A failed replica does not redirect while it is the first reachable voter. If the group has failed on all of its
+     * hosts, they would otherwise redirect to each other indefinitely.
+     */
+    private boolean hasFailedAsOwner(SlotMap.Range range) {
+        GroupLayout group = range.group();
+        return Objects.requireNonNull(replicas).host.failedGroups().containsKey(group.number())
+                && GroupOwner.votersOf(group).stream()
+                        .filter(this::isReachable)
+                        .findFirst()
+                        .filter(self::equals)
+                        .isPresent();
     }
 
     static String down(GroupLayout group) {
@@ -110,56 +173,8 @@ final class ClusterRoutes {
                 + switch (group.state()) {
                     case FOUNDING -> " waits for its first start on " + group.target();
                     case STOPPED -> " is stopped; run group restore";
-                    case RUNNING, MOVING ->
-                        " has no running voter that this host can redirect to, among " + group.voters();
+                    case RUNNING, MOVING -> " has no leader that this host can confirm, among " + group.voters();
                 };
-    }
-
-    /** Returns the voters to which clients may be sent: the leader first, and leaving voters last. */
-    private Stream<NodeId> servingVoters(ClusterLayout layout, GroupLayout group) {
-        return Stream.concat(group.leader().stream(), group.voters().stream())
-                .filter(host -> hasVote(group, host))
-                .sorted(Comparator.comparing(host -> isLeaving(group, host)))
-                .filter(host -> host.equals(self)
-                        ? keepsOwnership(group)
-                        : isReachable(host) && addressOf(layout, host).isPresent());
-    }
-
-    /**
-     * A failed replica keeps its place until the layout names another leader. If the group has failed on all of its
-     * hosts, they would otherwise redirect to each other indefinitely.
-     */
-    private boolean keepsOwnership(GroupLayout group) {
-        return runningVoter(group) != null
-                || Objects.requireNonNull(replicas).host.failedGroups().containsKey(group.number());
-    }
-
-    /** Returns the group's owner. A group that does not run has one too, because clients refuse gaps in their map. */
-    NodeId ownerOf(ClusterLayout layout, GroupLayout group) {
-        return servingVoters(layout, group)
-                .findFirst()
-                .or(() -> group.target().stream()
-                        .filter(host ->
-                                isReachable(host) && addressOf(layout, host).isPresent())
-                        .findFirst())
-                .orElse(self);
-    }
-
-    /** Returns the groups with keys that this host owns, in ascending order. Returns null until it knows them. */
-    @Nullable
-    List<GroupLayout> ownedGroups() {
-        ClusterLayout layout = layout();
-        return layout == null
-                ? null
-                : groupsWithKeys(layout).stream()
-                        .filter(group -> ownerOf(layout, group).equals(self))
-                        .toList();
-    }
-
-    static List<GroupLayout> groupsWithKeys(ClusterLayout layout) {
-        return layout.groups().stream()
-                .filter(group -> group.hashSlotCount() > 0)
-                .toList();
     }
 
     boolean isReachable(NodeId host) {
@@ -179,9 +194,8 @@ final class ClusterRoutes {
 
     /** Returns a health reason if another host has advertised this host's address. */
     List<String> problems() {
-        ClusterLayout layout = layout();
-        return Stream.ofNullable(layout)
-                .flatMap(known -> known.hosts().stream())
+        return Stream.ofNullable(map())
+                .flatMap(known -> known.layout().hosts().stream())
                 .filter(host -> !host.node().equals(self) && isReachable(host.node()))
                 .filter(host -> ownAddress.toString().equals(host.addresses().get(SERVICE)))
                 .limit(1)

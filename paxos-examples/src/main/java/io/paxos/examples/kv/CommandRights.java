@@ -24,7 +24,7 @@ final class CommandRights {
         define(ClientRight.WRITE, "SET SETNX SETEX PSETEX MSET MSETNX GETSET GETDEL GETEX APPEND CAS");
         define(ClientRight.WRITE, "INCR DECR INCRBY DECRBY DEL UNLINK EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST");
         define(ClientRight.WRITE, "WATCH ONCE");
-        define(ClientRight.ADMIN, "BGSAVE FAILOVER MEMBER HOST GROUP");
+        define(ClientRight.ADMIN, "BGSAVE FAILOVER FLUSHALL FLUSHDB MEMBER HOST GROUP");
     }
 
     private CommandRights() {}

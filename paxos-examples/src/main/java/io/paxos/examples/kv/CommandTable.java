@@ -49,6 +49,9 @@ final class CommandTable {
         /** Submits the command, unless the client sent it before. */
         record Once(OnceCommand command) implements Action {}
 
+        /** Deletes all keys. */
+        record Flush() implements Action {}
+
         /** Transfers leadership to the target, or to any node if it is null. */
         record TransferLeadership(@Nullable NodeId target) implements Action {}
 
@@ -73,6 +76,9 @@ final class CommandTable {
 
         /** Runs on this node alone, and may change the connection. It is not allowed in a transaction. */
         record Local(Function<ClientOptions, byte[]> reply) implements Action {}
+
+        /** Changes the connection's user. A transaction runs it at {@code EXEC}, and keeps {@code bytes} until then. */
+        record LogIn(Supplier<byte[]> reply, int bytes) implements Action {}
 
         /** Describes this node or the connection, and changes nothing. */
         record Describe(Function<ClientOptions, byte[]> reply) implements Action {}
@@ -141,7 +147,11 @@ final class CommandTable {
         define("HELLO", 0, UNLIMITED, a -> new Action.Local(client -> handshake.answerHello(texts(a), client)));
         define("CLIENT", 1, UNLIMITED, a -> handshake.parseClient(texts(a)));
         define("CONFIG", 1, UNLIMITED, a -> handshake.parseConfig(texts(a)));
-        define("COMMAND", 0, UNLIMITED, a -> handshake.parseCommand(texts(a), entries));
+        define(
+                "COMMAND",
+                0,
+                UNLIMITED,
+                new CommandDescriptions(entries, handshake.cluster().isPresent())::parse);
         define("INFO", 0, UNLIMITED, a -> new Action.Describe(handshake::info));
         define("READONLY", 0, 2, CommandTable::parseReadOnly);
         define("READWRITE", 0, 0, a -> new Action.SetReadLevel(ReadLevel.LINEARIZABLE));
@@ -187,6 +197,8 @@ final class CommandTable {
         define("DBSIZE", 0, 0, "", Operation.DBSIZE);
         define("KEYS", 1, 1, "", a -> KvCommand.of(Operation.KEYS, OptionParser.checkPattern(a.get(0))));
         define("SCAN", 1, UNLIMITED, "", OptionParser::scan);
+        define("FLUSHALL", 0, UNLIMITED, CommandTable::parseFlush);
+        define("FLUSHDB", 0, UNLIMITED, CommandTable::parseFlush);
         define("EXPIRE", 2, UNLIMITED, "k", a -> OptionParser.expire("expire", TimeFormat.EX, a));
         define("PEXPIRE", 2, UNLIMITED, "k", a -> OptionParser.expire("pexpire", TimeFormat.PX, a));
         define("EXPIREAT", 2, UNLIMITED, "k", a -> OptionParser.expire("expireat", TimeFormat.EXAT, a));
@@ -258,6 +270,15 @@ final class CommandTable {
             throw new InvalidArgumentException(wrongArity(operation.name()));
         }
         return new KvCommand(operation, arguments);
+    }
+
+    /** Translates {@code FLUSHALL [SYNC | ASYNC]}. The option has no effect. */
+    private static Action parseFlush(List<byte[]> arguments) throws InvalidArgumentException {
+        if (arguments.size() > 1
+                || (arguments.size() == 1 && !keyword(arguments.get(0)).matches("A?SYNC"))) {
+            throw InvalidArgumentException.syntax();
+        }
+        return new Action.Flush();
     }
 
     /** Translates {@code ONCE client sequence command}. */

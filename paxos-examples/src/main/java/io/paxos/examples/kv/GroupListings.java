@@ -14,17 +14,21 @@ import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 
 /**
- * Answers one read without keys on a host. {@code DBSIZE}, {@code KEYS} and {@code SCAN} cover the groups that the host
- * {@linkplain ClusterRoutes owns}, so the answers of all hosts together cover each key once.
+ * Answers one read without keys on a host. {@code DBSIZE}, {@code KEYS} and {@code SCAN} cover the groups of their
+ * {@link ListingScope}.
  *
  * <p>The groups are read one after the other. Each partial reply passes the gate, which charges it to the client.
  */
-record GroupListings(ClusterRoutes routes, ReadLevel level, KvLog.ReadGate gate) {
+record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
 
     /** A cursor begins with this many bits for the group. The key's hash gives up its lowest bits for them. */
     private static final int GROUP_BITS = 12;
 
-    private static final int HASH_BITS = ScanPage.CURSOR_BITS - GROUP_BITS;
+    /** A cursor ends with this many bits of the scope's version, so that a scan fails if an owner changes. */
+    private static final int VERSION_BITS = 10;
+
+    private static final long VERSION_MASK = (1L << VERSION_BITS) - 1;
+    private static final int GROUP_SHIFT = ScanPage.CURSOR_BITS - GROUP_BITS;
 
     static boolean lists(KvCommand command) {
         Operation operation = command.operation();
@@ -35,15 +39,14 @@ record GroupListings(ClusterRoutes routes, ReadLevel level, KvLog.ReadGate gate)
         if (!lists(command)) { // it only carries precomputed replies
             return CompletableFuture.completedFuture(new KvStore().read(command, 0));
         }
-        List<GroupLayout> owned = routes.ownedGroups();
-        if (owned == null) {
-            return CompletableFuture.completedFuture(LogErrors.LOADING);
+        if (command.operation() == Operation.SCAN && command.number(0) != 0) {
+            return scope.resume(groups -> scan(groups, command));
         }
-        return switch (command.operation()) {
-            case DBSIZE -> fold(owned, command, RespReply.integer(0), GroupListings::add);
-            case KEYS -> fold(owned, command, RespReply.array(List.of()), GroupListings::concatenate);
-            default -> scan(owned, command);
-        };
+        return scope.begin(level, groups -> switch (command.operation()) {
+            case DBSIZE -> fold(groups.list(), command, RespReply.integer(0), GroupListings::add);
+            case KEYS -> fold(groups.list(), command, RespReply.array(List.of()), GroupListings::concatenate);
+            default -> scan(groups, command);
+        });
     }
 
     private CompletableFuture<byte[]> fold(
@@ -68,9 +71,9 @@ record GroupListings(ClusterRoutes routes, ReadLevel level, KvLog.ReadGate gate)
     /** @param reader builds the reply on the group's apply thread; its supplier executes the command */
     private CompletableFuture<byte[]> readGroup(
             GroupLayout group, KvCommand command, BiFunction<Keyspace, Supplier<byte[]>, byte[]> reader) {
-        KvReplica replica = routes.replicaFor(group.firstHashSlot());
+        KvReplica replica = scope.routes().runningVoter(group);
         if (replica == null) {
-            return CompletableFuture.completedFuture(RespReply.error(ClusterRoutes.down(group)));
+            return ListingScope.refuse(scope.absenceOf(group));
         }
         Keyspace keyspace = replica.machine.keyspace();
         return replica.log.read(command, level, storeRead -> gate.read(() -> reader.apply(keyspace, storeRead)));
@@ -107,18 +110,22 @@ record GroupListings(ClusterRoutes routes, ReadLevel level, KvLog.ReadGate gate)
     }
 
     /** Reads one page of the first owned group that the cursor has not passed. */
-    private CompletableFuture<byte[]> scan(List<GroupLayout> owned, KvCommand command) {
+    private CompletableFuture<byte[]> scan(ListingScope.Groups groups, KvCommand command) {
         long cursor = command.number(0);
-        List<GroupLayout> remaining = owned.stream()
-                .filter(group -> firstCursorOf(group) >>> HASH_BITS >= cursor >>> HASH_BITS)
+        long version = groups.version() & VERSION_MASK;
+        if (cursor != 0 && cursor >>> ScanPage.CURSOR_BITS == 0 && (cursor & VERSION_MASK) != version) {
+            return ListingScope.refuse(ListingScope.OWNERS_CHANGED);
+        }
+        List<GroupLayout> remaining = groups.list().stream()
+                .filter(group -> group.number() - 1 >= cursor >>> GROUP_SHIFT)
                 .limit(2)
                 .toList();
         if (remaining.isEmpty()) {
             return CompletableFuture.completedFuture(ScanPage.reply(0, List.of()));
         }
-        long first = firstCursorOf(remaining.get(0));
-        long afterGroup = remaining.size() == 1 ? 0 : firstCursorOf(remaining.get(1));
-        ScanPage.Cursors cursors = new ScanPage.Cursors(first, GROUP_BITS, afterGroup);
+        long first = firstCursorOf(remaining.get(0)) + version;
+        long afterGroup = remaining.size() == 1 ? 0 : firstCursorOf(remaining.get(1)) + version;
+        ScanPage.Cursors cursors = new ScanPage.Cursors(first, GROUP_BITS + VERSION_BITS, VERSION_BITS, afterGroup);
         return readGroup(remaining.get(0), command, (keyspace, storeRead) -> {
             MatchBudget budget = new MatchBudget();
             budget.resetForRead(keyspace.size(), keyspace.keyBytes());
@@ -128,6 +135,6 @@ record GroupListings(ClusterRoutes routes, ReadLevel level, KvLog.ReadGate gate)
     }
 
     private static long firstCursorOf(GroupLayout group) {
-        return (group.number() - 1L) << HASH_BITS;
+        return (group.number() - 1L) << GROUP_SHIFT;
     }
 }

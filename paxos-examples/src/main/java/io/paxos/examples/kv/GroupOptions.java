@@ -37,7 +37,8 @@ final class GroupOptions {
             Map<NodeId, String> zones,
             boolean restoring,
             int replicasPerHost,
-            ClusterOption.Address redisAddress) {}
+            ClusterOption.Address redisAddress,
+            boolean listsAllGroups) {}
 
     @Option(
             names = "--groups",
@@ -72,6 +73,12 @@ final class GroupOptions {
                     + " host of the member address replaces a wildcard).")
     private ClusterOption.@Nullable Address redisAddress;
 
+    @Option(
+            names = "--list-all-groups",
+            description = "Make DBSIZE, KEYS, SCAN and FLUSHALL cover all groups, for clients without cluster support."
+                    + " Cluster clients then see each key once per host (default: the groups that this host owns).")
+    private boolean listsAllGroups;
+
     boolean isEnabled() {
         return groups != null;
     }
@@ -92,6 +99,9 @@ final class GroupOptions {
                         ? "--replicas"
                         : zones != null ? "--zones" : restoring ? "--restoring" : "--advertise-redis";
                 throw new ParameterException(command, option + " needs --groups");
+            }
+            if (listsAllGroups) {
+                throw new ParameterException(command, "--list-all-groups needs --groups");
             }
             return;
         }
@@ -149,7 +159,8 @@ final class GroupOptions {
                     zones == null ? Map.of() : parseZones(zones, hosts.voters()),
                     restoring,
                     (groups * replicas() + hostCount - 1) / hostCount,
-                    Objects.requireNonNullElse(redisAddress, reached));
+                    Objects.requireNonNullElse(redisAddress, reached),
+                    listsAllGroups);
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(command, invalid.getMessage());
         }

@@ -182,36 +182,6 @@ final class HandshakeCommands {
         return budget.isExhausted() ? MatchBudget.EXHAUSTED : client.encodeMap(namesAndValues);
     }
 
-    /**
-     * Translates {@code COMMAND}. {@code COUNT} has an answer. With groups, {@code INFO} has one too, because cluster
-     * clients find the keys of a command with it. Tools accept an empty list for the others.
-     */
-    Action parseCommand(List<String> arguments, Map<String, CommandDefinition> commands) {
-        return switch (arguments.isEmpty() ? "INFO" : arguments.get(0).toUpperCase(Locale.ROOT)) {
-            case "COUNT" ->
-                arguments.size() == 1
-                        ? new Action.Answer(RespReply.integer(commands.size()), false)
-                        : wrongArity("COMMAND", arguments);
-            case "INFO" -> new Action.Answer(RespReply.array(describe(arguments, commands)), false);
-            case "DOCS", "LIST", "HELP", "GETKEYS", "GETKEYSANDFLAGS" ->
-                new Action.Answer(RespReply.array(List.of()), false);
-            default -> unknownSubcommand("COMMAND", arguments);
-        };
-    }
-
-    private List<byte[]> describe(List<String> arguments, Map<String, CommandDefinition> commands) {
-        if (cluster == null) {
-            return List.of();
-        }
-        List<byte[]> descriptions = new ArrayList<>();
-        for (String given : arguments.size() > 1 ? arguments.subList(1, arguments.size()) : commands.keySet()) {
-            String name = given.toUpperCase(Locale.ROOT);
-            CommandDefinition command = commands.get(name);
-            descriptions.add(command == null ? RespReply.bulk((byte[]) null) : command.describe(name));
-        }
-        return descriptions;
-    }
-
     byte[] info(ClientOptions client) {
         return client.encodeText(info.get());
     }

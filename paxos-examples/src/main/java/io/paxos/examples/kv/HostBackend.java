@@ -5,7 +5,6 @@ import io.paxos.EndpointStatus;
 import io.paxos.HostBuilder;
 import io.paxos.HostedGroup;
 import io.paxos.NodeEnd;
-import io.paxos.NodeHealth;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosHost;
 import io.paxos.transport.netty.NettyTransport;
@@ -17,6 +16,7 @@ import io.paxos.transport.netty.admin.report.NodeFields;
 import io.paxos.transport.netty.admin.report.ServerHealth;
 import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ final class HostBackend implements KvBackend {
         this.groups = groups;
         this.stores = stores;
         this.transport = transport;
-        this.routes = new ClusterRoutes(settings.id(), groups.redisAddress());
+        this.routes = new ClusterRoutes(settings.id(), groups.redisAddress(), groups.listsAllGroups());
     }
 
     /** Returns null until the host has started. */
@@ -124,16 +124,15 @@ final class HostBackend implements KvBackend {
         if (host == null) {
             return new ServerHealth(true, false, List.of("this host is reading its placement"));
         }
-        NodeHealth health = host.health();
-        if (health.isReady()) {
-            loaded = true;
-        }
-        return ServerHealth.from(health);
+        return ServerHealth.from(host.health());
     }
 
     @Override
     public void writeInfo(InfoWriter page, ServerHealth health) {
         PaxosHost<KvStateMachine> host = host();
+        if (!loaded && host != null && (health.ready() || hasReplayed(host))) {
+            loaded = true;
+        }
         page.section("Persistence");
         page.field("loading", loaded ? 0 : 1);
         page.section("Cluster");
@@ -151,6 +150,18 @@ final class HostBackend implements KvBackend {
         page.field("store_bytes", storeBytes());
         page.field("store_bytes_max", settings.storeBound().bytesMax());
         NodeFields.writePeers(page, settings.id(), placement, settings.cluster().addressTexts(), transport);
+    }
+
+    /** Some clients wait while a host is loading. A host without a majority must answer them with an error instead. */
+    private static boolean hasReplayed(PaxosHost<?> host) {
+        Set<Integer> failed = host.failedGroups().keySet();
+        return !host.placementNode().status().isLoading()
+                && host.layout().hashSlotGroups() > 0
+                && host.layout().groups().stream()
+                        .filter(group -> group.voters().contains(host.node()) && !failed.contains(group.number()))
+                        .allMatch(group -> host.group(group.number())
+                                .filter(replica -> !replica.node().status().isLoading())
+                                .isPresent());
     }
 
     @Override

@@ -189,6 +189,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             reply.answer(RespReply.error(reject.error()));
         } else if (action instanceof Action.Local local) {
             reply.answer(local.reply().apply(client));
+        } else if (action instanceof Action.LogIn login) {
+            reply.answer(login.reply().get());
         } else if (action instanceof Action.Describe describe) {
             reply.answer(describe.reply().apply(client));
         } else if (action instanceof Action.SetReadLevel setLevel) {

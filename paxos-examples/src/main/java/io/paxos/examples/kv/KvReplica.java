@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.HostedGroup;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.model.NodeId;
 import java.util.function.LongSupplier;
 
 /** One start of a group's replica, with the parts that serve its Redis clients. Thread-safe. */
@@ -38,6 +39,11 @@ final class KvReplica implements AutoCloseable {
             case FOUNDING, FOLLOWER_WITHOUT_VOTE, LEARNER, REMOVED -> false;
             case FOLLOWER, CANVASSING, PREPARING, RECOVERING, LEADING, HANDING_OVER -> true;
         };
+    }
+
+    /** Returns whether the replica knows this leader. {@link NodeId#NONE} asks whether it knows none. */
+    boolean isLedBy(NodeId leader) {
+        return node.clients().leader().orElse(NodeId.NONE).equals(leader);
     }
 
     /** Answers the waiting {@code ONCE} commands. The host closes the node. */

@@ -25,6 +25,7 @@ final class KvReplicas implements AutoCloseable {
     private final OncePool sessions;
     private final Map<Integer, KvReplica> byGroup = new ConcurrentHashMap<>();
     private final ScheduledExecutorService timer;
+    private volatile Runnable afterRefresh = () -> {};
     private long refreshDueNanos = System.nanoTime();
 
     KvReplicas(PaxosHost<KvStateMachine> host, KvServer.Settings settings, ClientSecurity security, ReadCounts reads) {
@@ -34,6 +35,11 @@ final class KvReplicas implements AutoCloseable {
         this.sessions = new OncePool(
                 this::sessionCount, security.newQuota(this::census), settings.onceTimeout(), settings.timeout());
         this.timer = NodeLog.startTimer(this::poll);
+    }
+
+    /** Runs a task on the timer, after each search for replicas. */
+    void runAtRefresh(Runnable task) {
+        afterRefresh = task;
     }
 
     /** Returns the group's running replica, or null. */
@@ -64,6 +70,7 @@ final class KvReplicas implements AutoCloseable {
             refreshDueNanos = nowNanos + REFRESH_NANOS;
             byGroup.keySet().forEach(this::find);
             host.groups().forEach(group -> find(group.number()));
+            afterRefresh.run();
         }
         byGroup.values().forEach(replica -> replica.log.poll(nowNanos));
     }

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.KvCommand.Operation;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -59,8 +60,8 @@ final class NodeRequests {
      * Returns an object that identifies the request's lane. Only requests of the same lane are in flight together.
      *
      * <p>Some requests get a lane of their own, and thus run alone. {@code WATCH} and membership changes do, because
-     * later requests depend on their results. So does a write that {@linkplain KvLog#mayDelay may be delayed}, because
-     * a later write could overtake it.
+     * later requests depend on their results. So do {@code FLUSHALL} and a write that {@linkplain KvLog#mayDelay may be
+     * delayed}, because a later write could overtake them.
      */
     Object laneOf(Action action) {
         if (action instanceof Action.Read) {
@@ -71,6 +72,7 @@ final class NodeRequests {
         if (operation == Operation.WATCH
                 || action instanceof Action.ChangeMembers
                 || action instanceof Action.UseLayout
+                || action instanceof Action.Flush
                 || log.mayDelay(operation)) {
             return new Object();
         }
@@ -93,6 +95,8 @@ final class NodeRequests {
             return log.submit(watch.command()).thenApply(result -> Transaction.onWatched(watch, result));
         } else if (action instanceof Action.Commit commit) {
             return writes.submit(commit.command().get(), channel.eventLoop());
+        } else if (action instanceof Action.Flush) {
+            return KeyEraser.erase(List.of(log), channel.eventLoop());
         } else if (action instanceof Action.TransferLeadership transfer) {
             return log.transferLeadership(transfer.target());
         } else if (action instanceof Action.UseLayout use) {

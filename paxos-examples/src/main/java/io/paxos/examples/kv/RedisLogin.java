@@ -35,6 +35,9 @@ final class RedisLogin {
     /** Enough for {@code HELLO} with the longest password. Large requests would use the memory of other clients. */
     private static final RespLimits EARLY_LIMITS = new RespLimits(16, 4 << 10, 8 << 10, 8 << 10);
 
+    /** Estimated memory of an argument besides its characters, in bytes. */
+    private static final int WORD_OVERHEAD_BYTES = 48;
+
     private final @Nullable UsersFile users;
     private final Supplier<String> address;
     private String user = SessionUser.DEFAULT_NAME;
@@ -133,7 +136,12 @@ final class RedisLogin {
         }
         String name = OptionParser.keyword(call.get(0));
         if (name.equals("AUTH") && call.size() > 1) {
-            return new Action.Local(client -> answerAuth(CommandTable.texts(call.subList(1, call.size()))));
+            List<String> words = CommandTable.texts(call.subList(1, call.size()));
+            return new Action.LogIn(
+                    () -> answerAuth(words),
+                    words.stream()
+                            .mapToInt(word -> word.length() + WORD_OVERHEAD_BYTES)
+                            .sum());
         }
         if (CommandRights.isAllowedBeforeLogin(name) || CommandTable.isHttp(name)) {
             return table.interpret(call);

@@ -24,19 +24,20 @@ final class ScanPage {
      *
      * @param first the cursor of the lowest hash
      * @param droppedBits the number of low bits of a hash that a cursor omits
+     * @param fixedBits the number of low bits that every cursor shares with {@code first}
      * @param afterLast the cursor in the reply to the last page
      */
-    record Cursors(long first, int droppedBits, long afterLast) {
+    record Cursors(long first, int droppedBits, int fixedBits, long afterLast) {
 
         /** The cursors of a server with one log. */
-        static final Cursors WHOLE = new Cursors(0, 0, 0);
+        static final Cursors WHOLE = new Cursors(0, 0, 0, 0);
 
         long of(long hash) {
-            return first + (hash >>> droppedBits);
+            return first + ((hash >>> droppedBits) << fixedBits);
         }
 
         long firstHashOf(long cursor) {
-            return (cursor - first) << droppedBits;
+            return ((cursor - first) >>> fixedBits) << droppedBits;
         }
     }
 

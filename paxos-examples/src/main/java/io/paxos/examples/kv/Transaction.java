@@ -7,6 +7,8 @@ import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The transaction of one connection. Every request passes through it, on the connection's event loop.
@@ -28,6 +30,10 @@ final class Transaction {
     /** Estimated memory of a queued command or watched key besides its encoding, in bytes. */
     private static final int PART_OVERHEAD_BYTES = 64;
 
+    /** Exceeds the length of every reply to {@code AUTH}. */
+    private static final int LOGIN_REPLY_BYTES_MAX = 256;
+
+    private static final String ABORTED = "EXECABORT Transaction discarded because of previous errors.";
     private static final Action OK = answer(RespReply.status("OK"));
     private static final Action QUEUED = answer(RespReply.status("QUEUED"));
     private static final Action NOT_ALLOWED = new Action.Reject("ERR Command not allowed inside a transaction");
@@ -37,6 +43,11 @@ final class Transaction {
     private final ClientOptions client;
     private List<byte[]> commands = new ArrayList<>();
     private List<Action.Watch> watches = new ArrayList<>();
+
+    /** The queued {@code AUTH} commands, by their index in {@link #commands}. */
+    private final Map<Integer, Action.LogIn> logins = new TreeMap<>();
+
+    private String failure = ABORTED;
     private boolean open;
     private boolean failed;
     private boolean hasWrites;
@@ -89,6 +100,12 @@ final class Transaction {
         return parts == 0;
     }
 
+    /** Makes the next {@code EXEC} discard the transaction with this error. */
+    void failWith(String error) {
+        failed = true;
+        failure = error;
+    }
+
     private Action onControl(Action.Control control) {
         return switch (control) {
             case MULTI -> open ? error("ERR MULTI calls can not be nested") : begin();
@@ -120,6 +137,9 @@ final class Transaction {
             return add(read.command());
         } else if (action instanceof Action.Describe describe) {
             return add(KvCommand.of(Operation.REPLY, describe.reply().apply(client)));
+        } else if (action instanceof Action.LogIn login && watches.isEmpty()) { // a conflict could not undo a login
+            logins.put(commands.size(), login);
+            return add(KvCommand.of(Operation.REPLY, new byte[login.bytes() + LOGIN_REPLY_BYTES_MAX]));
         } else if (action instanceof Action.Answer answer) {
             return answer.close() ? answer : add(KvCommand.of(Operation.REPLY, answer.reply()));
         }
@@ -149,8 +169,10 @@ final class Transaction {
 
     private Action buildExecAction() {
         if (failed) {
-            return error("EXECABORT Transaction discarded because of previous errors.");
+            return error(failure);
         }
+        logins.forEach((index, login) -> commands.set(
+                index, KvCommand.of(Operation.REPLY, login.reply().get()).encode()));
         if (parts == 0) {
             return answer(RespReply.array(List.of()));
         }
@@ -196,6 +218,8 @@ final class Transaction {
         commands = new ArrayList<>();
         watches = new ArrayList<>();
         open = false;
+        logins.clear();
+        failure = ABORTED;
         failed = false;
         hasWrites = false;
         parts = 0;

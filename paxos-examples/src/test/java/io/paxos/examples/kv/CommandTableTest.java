@@ -37,7 +37,14 @@ class CommandTableTest {
             INFO server         | $8 the page
             COMMAND             | *0
             COMMAND DOCS get    | *0
-            COMMAND COUNT       | :57
+            COMMAND GETKEYS SET a 1         | *1 $1 a
+            COMMAND GETKEYS mset a 1 b 2    | *2 $1 a $1 b
+            COMMAND GETKEYSANDFLAGS DEL a   | *1 *2 $1 a *2 +RM +delete
+            COMMAND GETKEYS PING a          | -ERR The command has no key arguments
+            COMMAND GETKEYS nosuch a        | -ERR Invalid command specified
+            COMMAND GETKEYS GET a b         | -ERR Invalid number of arguments specified for command
+            FLUSHALL now        | -ERR syntax error
+            COMMAND COUNT       | :59
             LASTSAVE            | :0
             LASTSAVE x          | -ERR wrong number of arguments for 'lastsave' command
             BGSAVE              | -LOADING not applied: this node is reading its log, try again
@@ -82,7 +89,7 @@ class CommandTableTest {
             ONCE c 1 QUIT       | -ERR ONCE takes one command that writes, such as SET or INCR
             ONCE c 1 ONCE c 2 INCR n | -ERR ONCE takes one command that writes, such as SET or INCR
             ONCE c 1 SET a      | -ERR wrong number of arguments for 'set' command
-            FLUSHALL            | -ERR unknown command 'FLUSHALL', with args beginning with:
+            FLUSHNONE           | -ERR unknown command 'FLUSHNONE', with args beginning with:
             nope a bc           | -ERR unknown command 'nope', with args beginning with: 'a' 'bc'
             """)
     void answersAtOnce(String call, String reply) {

@@ -120,6 +120,9 @@ class GroupServerTest {
                 assertTrue(client.ask("CLUSTER SLOTS").startsWith("*2 "));
                 assertTrue(client.ask("INCR " + one).startsWith("-NOPERM"));
                 assertEquals(
+                        "+OK | +QUEUED | +QUEUED | +QUEUED | *3 +OK $-1 -WRONGPASS no such user, or wrong password",
+                        client.ask("MULTI", "AUTH admin " + SecuredServer.PASSWORD, "GET " + one, "AUTH a b", "EXEC"));
+                assertEquals(
                         "+OK | :1",
                         client.ask("AUTH writer " + SecuredServer.PASSWORD, "ONCE " + one + " 1 INCR " + one));
                 assertTrue(client.ask("ONCE " + two + " 1 INCR " + two).startsWith("-OVERLOADED too many clients of"));
@@ -177,7 +180,10 @@ class GroupServerTest {
             assertTrue(hosts.ask(2, "CLUSTER INFO").contains("cluster_state:ok"));
             assertTrue(hosts.ask(2, "CLUSTER INFO").contains("cluster_slots_fail:8192"));
             assertTrue(hosts.ask(2, "CLUSTER SLOTS").startsWith("*2 "));
-            assertTrue(hosts.ask(2, "CLUSTER NODES").contains("first.test:7@0 master,fail - 0 0 1 disconnected\n"));
+            String lostSlots = own == 1 ? "8192-16383" : "0-8191";
+            assertTrue(hosts.ask(2, "CLUSTER NODES")
+                    .contains("first.test:7@0 master,fail - 0 0 1 disconnected " + lostSlots + "\n"));
+            assertTrue(hosts.ask(2, "READONLY", "DBSIZE").startsWith("+OK | -CLUSTERDOWN"));
         }
     }
 

@@ -49,7 +49,7 @@ final class RandomRedisCommands {
     private static final List<String> GLOB = split("* * ? a b k [ ] ^ - \\ [a-c] [^a] [c-a] 1");
     private static final List<String> NAMES = List.of("me", "you", "", "a b", "x\ny", "\351", "!~");
     private static final List<String> NOT_QUEUED =
-            split("ONCE CLIENT HELLO READONLY READWRITE BGSAVE MEMBER FAILOVER HOST GROUP");
+            split("ONCE CLIENT HELLO READONLY READWRITE BGSAVE MEMBER FAILOVER HOST GROUP FLUSHALL FLUSHDB");
     private static final String COMPARE_AND_SET = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end"
             + " redis.call('SET', KEYS[1], ARGV[2], 'KEEPTTL') return 1";
 
@@ -140,6 +140,7 @@ final class RandomRedisCommands {
         define("TYPE TTL PTTL PERSIST", 4, () -> List.of(key()));
         define("DEL UNLINK EXISTS", 3, this::keys);
         define("DBSIZE", 3, List::of);
+        define("FLUSHALL FLUSHDB", 1, () -> oneIn(4) ? List.of() : split(pick("SYNC", "x", "SYNC x", "now")));
         define("KEYS", 8, () -> List.of(pattern()));
         define(
                 "SCAN",

@@ -117,10 +117,10 @@ class RedisClusterTest {
         String first = "INCR " + one + "tx";
         String second = "INCR " + two + "tx";
         assertEquals(
-                "+OK | +QUEUED | " + CROSS_SLOT + " | " + ABORTED + " | +OK | +QUEUED | +QUEUED | *2 +PONG :1",
+                "+OK | +QUEUED | +QUEUED | " + CROSS_SLOT + " | +OK | +QUEUED | +QUEUED | *2 +PONG :1",
                 hosts.ask(2, "MULTI", first, second, "EXEC", "MULTI", "PING", second, "EXEC"));
         assertEquals(
-                "+OK | :2 | +OK | " + CROSS_SLOT + " | " + ABORTED,
+                "+OK | :2 | +OK | +QUEUED | " + CROSS_SLOT,
                 hosts.ask(2, "WATCH " + one, second, "MULTI", second, "EXEC"));
         assertEquals("+OK | " + CROSS_SLOT, hosts.ask(2, "WATCH " + one, "WATCH " + two));
         assertEquals("+OK | " + moved(one, 1) + " | " + ABORTED, hosts.ask(4, "MULTI", first, "EXEC"));
@@ -202,7 +202,7 @@ class RedisClusterTest {
     }
 
     private static String range(int first, int last, int host) throws Exception {
-        return " *3 :" + first + " :" + last + " *3 $9 127.0.0.1 :" + hosts.port(host) + " $40 " + idOf(host);
+        return " *3 :" + first + " :" + last + " *4 $9 127.0.0.1 :" + hosts.port(host) + " $40 " + idOf(host) + " *0";
     }
 
     private static String line(int host, String flags, String ranges) throws Exception {
@@ -237,6 +237,13 @@ class RedisClusterTest {
                 hosts.ask(2, "CLUSTER meet", "CLUSTER KEYSLOT"));
     }
 
+    /** Returns the end of a command's description, with its key specification. */
+    private static String keys(String flags, int last, int step) {
+        return " *0 *0 *1 *6 $5 flags " + flags + " $12 begin_search *4 $4 type $5 index $4 spec *2 $5 index :1"
+                + " $9 find_keys *4 $4 type $5 range $4 spec *6 $7 lastkey :" + last + " $7 keystep :" + step
+                + " $5 limit :0 *0 ";
+    }
+
     @Test
     void handshakeReportsTheClusterModeAndKeyPositions() {
         assertTrue(hosts.ask(1, "HELLO").contains("$4 mode $7 cluster"));
@@ -244,10 +251,11 @@ class RedisClusterTest {
         for (String field : List.of("redis_mode:cluster", "cluster_enabled:1", "loading:0", "groups_led:2")) {
             assertTrue(info.contains(field), info);
         }
-        String rest = " *0 *0 *0 *0 ";
         assertEquals(
-                "*5 *10 $3 get :2 *1 +readonly :1 :1 :1" + rest + "*10 $4 mset :-3 *1 +write :1 :-1 :2" + rest
-                        + "*10 $4 once :-4 *1 +write :1 :1 :1" + rest + "*10 $4 ping :-1 *0 :0 :0 :0" + rest + "$-1",
+                "*5 *10 $3 get :2 *1 +readonly :1 :1 :1" + keys("*2 +RO +access", 0, 1)
+                        + "*10 $4 mset :-3 *1 +write :1 :-1 :2" + keys("*2 +OW +update", -1, 2)
+                        + "*10 $4 once :-4 *1 +write :1 :1 :1" + keys("*3 +RW +access +update", 0, 1)
+                        + "*10 $4 ping :-1 *0 :0 :0 :0 *0 *0 *0 *0 $-1",
                 hosts.ask(1, "COMMAND INFO get mset once ping absent"));
         assertTrue(
                 hosts.ask(1, "COMMAND").startsWith(hosts.ask(1, "COMMAND COUNT").replace(':', '*') + " "));

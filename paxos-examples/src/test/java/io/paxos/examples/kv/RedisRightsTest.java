@@ -46,7 +46,7 @@ class RedisRightsTest {
     /** A valid request of every command, by the right that it needs. */
     private static final Map<ClientRight, String> REQUESTS = Map.of(
             ClientRight.ADMIN,
-            "BGSAVE; FAILOVER; MEMBER REMOVE n2; HOST DRAIN n2; GROUP RESTORE 1 /backups",
+            "BGSAVE; FLUSHALL; FLUSHDB; FAILOVER; MEMBER REMOVE n2; HOST DRAIN n2; GROUP RESTORE 1 /backups",
             ClientRight.READ,
             """
             GET k; MGET k; STRLEN k; EXISTS k; TYPE k; DBSIZE; KEYS *; SCAN 0; TTL k; PTTL k; MULTI; EXEC; DISCARD
@@ -194,7 +194,9 @@ class RedisRightsTest {
             none    | PING; ACL WHOAMI; AUTH x                       | .PONG .7 default -ERR AUTH <password> called .*
             none    | ONCE c 1 AUTH admin PASSWORD; ACL WHOAMI       | -NOPERM .* default
             none    | MULTI; SET k v; EXEC                           | .OK -NOPERM .* -EXECABORT .*
-            none    | MULTI; AUTH admin PASSWORD; EXEC; ACL WHOAMI   | .OK -ERR Command not allowed .* default
+            none    | MULTI; AUTH admin PASSWORD; EXEC; ACL WHOAMI   | .OK .QUEUED .* .5 admin
+            none    | MULTI; AUTH admin x; EXEC; ACL WHOAMI          | .OK .QUEUED .* .7 default
+            none    | MULTI; AUTH admin PASSWORD; DISCARD; ACL WHOAMI | .OK .QUEUED .OK .7 default
             hash    | PING; AUTH PASSWORD; ACL WHOAMI                | -NOAUTH .* .OK .7 default
             """)
     void loginAnswersAsRedisClientsExpect(String defaultUser, String requests, String expected) throws IOException {

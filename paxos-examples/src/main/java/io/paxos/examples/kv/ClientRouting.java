@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+/**
+ * Infers from the keys of one connection whether its client follows the slot map. No request states that. Every voter
+ * serves a key, so a client with an old map would never learn of a new master, and would omit it from its listings.
+ *
+ * <pre>
+ *   unknown ── many hash slots, all owned by this host ──▶ follows the map
+ *   follows the map ── a key of a group whose owner has changed: MOVED ──▶ follows the map
+ *   unknown or follows the map ── any other foreign key ──▶ ignores the map; its listings fail
+ *   ignores the map ── very many hash slots in a row, all owned by this host ──▶ follows the map
+ * </pre>
+ *
+ * <p>The connection's event loop owns it.
+ */
+final class ClientRouting {
+
+    /** The bits of {@link #ownedSlots} that show a client with a map. About 30 different keys set them. */
+    static final int PROOF_BITS = 24;
+
+    private final long openingEpoch;
+    private long reportedEpoch;
+
+    /** One bit for each hash slot since the last foreign key, modulo 64. */
+    private long ownedSlots;
+
+    private boolean ignoresMap;
+
+    /** @param epoch the {@linkplain SlotMap#epoch epoch} in which the connection opens */
+    ClientRouting(long epoch) {
+        this.openingEpoch = epoch;
+        this.reportedEpoch = epoch;
+    }
+
+    /** Records a key that this host owns. The caller omits it while this host owns all keys. */
+    void onOwnedKey(int slot) {
+        ownedSlots |= 1L << (slot % Long.SIZE);
+        ignoresMap &= ownedSlots != -1;
+    }
+
+    /** Records a key of another owner, which this host serves. */
+    void onForeignKey() {
+        ownedSlots = 0;
+        ignoresMap = true;
+    }
+
+    /** Returns whether a foreign key shows an old map, if its group got its owner in this epoch. */
+    boolean needsRedirect(long changeEpoch) {
+        return !ignoresMap && Long.bitCount(ownedSlots) >= PROOF_BITS && changeEpoch > openingEpoch;
+    }
+
+    boolean ignoresMap() {
+        return ignoresMap;
+    }
+
+    /** Records that the client learns of the changes up to this epoch. Returns whether they are new to it. */
+    boolean report(long epoch) {
+        boolean isNew = epoch > reportedEpoch;
+        reportedEpoch = Math.max(reportedEpoch, epoch);
+        return isNew;
+    }
+}
