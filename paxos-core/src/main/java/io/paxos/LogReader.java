@@ -41,7 +41,7 @@ public interface LogReader {
      * Returns the id of the log, which is the cluster's founding id. A restored cluster has another one.
      *
      * <p>A reader stays with the log that first answers it. If its client changes to another cluster, all calls fail
-     * with an {@link OtherLogException}.
+     * with an {@link OtherLogException}. The client's {@code reader()} then returns a new reader.
      */
     CompletableFuture<FoundingId> logId();
 
@@ -82,10 +82,14 @@ public interface LogReader {
      *
      * <p>The publisher never completes. It retries a failure if {@link #canRetry} allows it. Other failures reach
      * {@code onError}. Signals run like callbacks of a future, or inside {@code request}.
+     *
+     * <p>A node or client serves any number of subscribers in turns. When it ends, each gets {@code onError}, even
+     * without demand.
      */
     default Flow.Publisher<Entry> follow(Position from) {
         Objects.requireNonNull(from, "from");
-        return subscriber -> new LogSubscription(this, from, subscriber).start();
+        return subscriber ->
+                new LogSubscription(next -> read(next, LogSubscription.WAIT), from, subscriber, ended -> {}).start();
     }
 
     /** Returns the first readable position. The next snapshot can trim it, unless a {@link #hold} covers it. */

@@ -14,6 +14,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,11 +26,12 @@ import org.slf4j.LoggerFactory;
 final class LogSubscription implements Flow.Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
 
-    private static final Duration WAIT = Duration.ofSeconds(2);
+    static final Duration WAIT = Duration.ofSeconds(2);
 
     private static final long RETRY_MILLIS = 100;
 
-    private final LogReader reader;
+    private final Function<Position, CompletableFuture<LogPage>> reads;
+    private final Consumer<LogSubscription> onEnd;
     private final AtomicLong demand = new AtomicLong();
 
     /** The number of events that {@link #drain} has not seen. The first event is {@code onSubscribe}. */
@@ -47,8 +49,14 @@ final class LogSubscription implements Flow.Subscription {
     private Position next;
     private boolean isReading;
 
-    LogSubscription(LogReader reader, Position from, Flow.Subscriber<? super Entry> subscriber) {
-        this.reader = reader;
+    /** @param onEnd is called at least once after the subscription has ended */
+    LogSubscription(
+            Function<Position, CompletableFuture<LogPage>> reads,
+            Position from,
+            Flow.Subscriber<? super Entry> subscriber,
+            Consumer<LogSubscription> onEnd) {
+        this.reads = reads;
+        this.onEnd = onEnd;
         this.next = from;
         this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
     }
@@ -71,6 +79,12 @@ final class LogSubscription implements Flow.Subscription {
     @Override
     public void cancel() {
         subscriber = null;
+        onEvent();
+    }
+
+    /** Ends the subscription with {@code onError}, which needs no demand. */
+    void fail(Throwable reason) {
+        failure = reason;
         onEvent();
     }
 
@@ -107,6 +121,7 @@ final class LogSubscription implements Flow.Subscription {
         if (subscriber == null) {
             entries = Collections.emptyIterator();
             cancelRead();
+            onEnd.accept(this);
         } else if (wantsEntries() && !entries.hasNext() && !isReading) {
             isReading = true;
             read(next);
@@ -135,7 +150,7 @@ final class LogSubscription implements Flow.Subscription {
             return;
         }
         try {
-            CompletableFuture<LogPage> read = reader.read(from, WAIT);
+            CompletableFuture<LogPage> read = reads.apply(from);
             lastRead = read;
             read.whenComplete((page, thrown) -> onRead(from, page, thrown));
             if (subscriber == null) { // a concurrent cancellation may have missed this read

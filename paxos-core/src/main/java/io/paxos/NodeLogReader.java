@@ -2,6 +2,7 @@
 package io.paxos;
 
 import io.paxos.apply.ReadFailure;
+import io.paxos.driver.DriverStatus;
 import io.paxos.driver.LogAnswer;
 import io.paxos.driver.LogRead;
 import io.paxos.model.Entry;
@@ -11,12 +12,14 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.RetryTimer;
+import io.paxos.runtime.StatusObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -36,6 +39,8 @@ final class NodeLogReader implements LogReader {
     private final NodeRuntime runtime;
     private final OutcomeMapper outcomeMapper;
     private final Semaphore capacity = new Semaphore(READS_MAX);
+    private final LogFollowers followers;
+    private final AtomicBoolean observesStop = new AtomicBoolean();
 
     /** The calls of {@link #hold} that wait for {@link #checkEnd}. A later call with the same name replaces one. */
     private final Map<HoldName, CompletableFuture<HoldResult>> uncheckedHolds = new ConcurrentHashMap<>();
@@ -44,6 +49,7 @@ final class NodeLogReader implements LogReader {
         this.node = node;
         this.runtime = runtime;
         this.outcomeMapper = outcomeMapper;
+        this.followers = new LogFollowers((from, wait) -> startRead(from, wait, false), runtime::runCallback);
     }
 
     @Override
@@ -56,9 +62,30 @@ final class NodeLogReader implements LogReader {
             return CompletableFuture.failedFuture(new OverloadedException(
                     node.configuration().node() + " has " + READS_MAX + " open reads of its log; try again later"));
         }
-        PageRead read = new PageRead(runtime.instruments().uptimeNanos() + wait.toNanos());
+        return startRead(from, wait, true);
+    }
+
+    /** @param hasPermit false for a read of the subscribers, which have their own limit */
+    private CompletableFuture<LogPage> startRead(Position from, Duration wait, boolean hasPermit) {
+        PageRead read = new PageRead(runtime.instruments().uptimeNanos() + wait.toNanos(), hasPermit);
         read.start(from);
         return read.page;
+    }
+
+    @Override
+    public Flow.Publisher<Entry> follow(Position from) {
+        if (!observesStop.getAndSet(true)) {
+            runtime.observeStatus(new StatusObserver() {
+                @Override
+                public void onStatus(DriverStatus status) {}
+
+                @Override
+                public void onStop() {
+                    followers.end(OutcomeMapper.stopExceptionOf(Objects.requireNonNull(runtime.stopOutcome())));
+                }
+            });
+        }
+        return followers.follow(from);
     }
 
     @Override
@@ -217,7 +244,7 @@ final class NodeLogReader implements LogReader {
     /** Repeats its request until it has an entry, or until it has reached the end of the log and of the wait. */
     private final class PageRead {
         private final CompletableFuture<LogPage> page = new CompletableFuture<>();
-        private final AtomicBoolean hasPermit = new AtomicBoolean(true);
+        private final AtomicBoolean hasPermit;
         private final long waitEndNanos;
 
         /** Whether an answer waits for the completion executor. It needs the permit even if the caller has left. */
@@ -226,7 +253,8 @@ final class NodeLogReader implements LogReader {
         /** Whether the position lies inside a slot that may not exist yet. The read must not wait for that slot. */
         private volatile boolean needsCheck;
 
-        PageRead(long waitEndNanos) {
+        PageRead(long waitEndNanos, boolean hasPermit) {
+            this.hasPermit = new AtomicBoolean(hasPermit);
             this.waitEndNanos = waitEndNanos;
         }
 

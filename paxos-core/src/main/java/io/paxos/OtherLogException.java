@@ -13,7 +13,8 @@ public final class OtherLogException extends PaxosException {
      */
     public OtherLogException(FoundingId expected, FoundingId actual) {
         super("the nodes serve log " + actual + ", but the reader expects log " + expected
-                + ". Check the addresses. If the cluster was restored or founded again, start a new reader");
+                + ". Check the addresses. If the cluster was restored or founded again, start a new reader"
+                + " with reader()");
     }
 
     /** Returns false, because a read has no effect. */

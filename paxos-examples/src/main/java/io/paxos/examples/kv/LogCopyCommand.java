@@ -61,7 +61,7 @@ final class LogCopyCommand implements Callable<Integer> {
     private int copy(LogReader reader) throws IOException, InterruptedException {
         HoldName name = new HoldName(hold); // An invalid name must not create the file.
         try (CopyFile file = CopyFile.open(path, EntryText::of)) {
-            Position from = file.next().orElseGet(() -> range.start(reader));
+            Position from = file.next().isPresent() ? file.next().get() : range.start(reader);
             new LogCopier(reader, name.text(), file, range.follows()).copy(from, range.end(reader));
             return CommandLine.ExitCode.OK;
         }

@@ -2,14 +2,28 @@
 package io.paxos.examples.kv;
 
 import io.paxos.LogReader;
+import io.paxos.PaxosException;
 import io.paxos.model.Position;
 import io.paxos.model.Slots;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /** The options that select the entries of {@code log tail} and {@code log copy}. */
 final class LogRange {
 
+    private static final Logger LOG = LoggerFactory.getLogger(LogRange.class);
+
     private static final Position NEVER = new Position(Slots.MAX, 0);
+    private static final long RETRY_MILLIS = 1_000;
+
+    /** One call of a reader. */
+    interface Request<T> {
+        T call() throws InterruptedException;
+    }
 
     @Option(
             names = "--from",
@@ -28,8 +42,26 @@ final class LogRange {
     }
 
     /** Returns the position of the first read. */
-    Position start(LogReader reader) {
-        return from.resolve(reader);
+    Position start(LogReader reader) throws InterruptedException {
+        return call(() -> from.resolve(reader));
+    }
+
+    /** Returns the result of the request. With {@code --follow}, repeats it after each transient failure. */
+    <T> T call(Request<T> request) throws InterruptedException {
+        while (true) {
+            try {
+                return request.call();
+            } catch (PaxosException | CompletionException failure) {
+                if (!follows || !LogReader.canRetry(failure)) {
+                    throw failure;
+                }
+                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                LOG.warn(
+                        "cannot read the log, retrying: {}",
+                        Objects.requireNonNull(cause).getMessage());
+                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            }
+        }
     }
 
     /** Returns the position at which reading stops. With {@code --follow}, the log never reaches it. */

@@ -2,16 +2,22 @@
 package io.paxos.examples.kv;
 
 import io.paxos.LogReader;
+import io.paxos.examples.cli.OptionTime;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -25,11 +31,21 @@ import picocli.CommandLine.Spec;
         },
         footer = {"", "Exit code: 0 no member has the hold; 1 failed, or missed a member; 2 invalid flags."})
 final class LogReleaseCommand implements Callable<Integer> {
-    private static final long GROUP_WAIT_SECONDS = 5;
+    private static final Logger LOG = LoggerFactory.getLogger(LogReleaseCommand.class);
+
+    /** A host allows the start of a replica this long. */
+    private static final long GROUP_WAIT_MILLIS = 60_000;
+
     private static final long RETRY_MILLIS = 200;
 
     @Parameters(paramLabel = "NAME", description = "The name of the hold.")
     private String name = "";
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            description = "How long to wait for members that are starting (default: 60s with --group, otherwise 0s).")
+    private @Nullable String wait;
 
     @Mixin
     private LogServers servers = new LogServers();
@@ -51,14 +67,32 @@ final class LogReleaseCommand implements Callable<Integer> {
         });
     }
 
-    /** Returns the missed members. Retries in a group, because a move may start or end a replica at this moment. */
-    private List<NodeId> release(LogReader reader) throws InterruptedException {
-        List<NodeId> missed = reader.release(name).join().missed();
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(GROUP_WAIT_SECONDS);
-        while (!missed.isEmpty() && servers.hasGroup() && System.nanoTime() - deadlineNanos < 0) {
+    /** Returns the members that are still missed after the wait. A move may start or end a replica at this moment. */
+    List<NodeId> release(LogReader reader) throws InterruptedException {
+        long waitMillis =
+                wait != null ? OptionTime.parseMillis("--wait", wait) : servers.hasGroup() ? GROUP_WAIT_MILLIS : 0;
+        long startNanos = System.nanoTime();
+        List<NodeId> awaited = List.of();
+        while (true) {
+            try {
+                List<NodeId> missed = reader.release(name).join().missed();
+                if (missed.isEmpty() || isOver(startNanos, waitMillis)) {
+                    return missed;
+                }
+                if (!missed.equals(awaited)) {
+                    LOG.warn("waiting for {}, which may be starting", missed);
+                    awaited = missed;
+                }
+            } catch (CompletionException failure) {
+                if (!LogReader.canRetry(failure) || isOver(startNanos, waitMillis)) {
+                    throw failure;
+                }
+            }
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-            missed = reader.release(name).join().missed();
         }
-        return missed;
+    }
+
+    private static boolean isOver(long startNanos, long waitMillis) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= waitMillis;
     }
 }

@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
+import io.paxos.OtherLogException;
 import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
@@ -63,7 +64,7 @@ final class LogServers {
             return runUnwrapped(task, (group == null ? client : client.group(group)).reader());
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(command, invalid.getMessage(), invalid);
-        } catch (LogTrimmedException | RemoteReadException failed) {
+        } catch (LogTrimmedException | OtherLogException | RemoteReadException failed) {
             throw new OperatorException(withOptionNames(failed));
         }
     }
@@ -90,6 +91,7 @@ final class LogServers {
     private static String withOptionNames(Exception failure) {
         return String.valueOf(failure.getMessage())
                 .replace("call logReads(true)", "start it with --log-reads")
+                .replace("start a new reader with reader()", "start again, and copy into a new file")
                 .replace("call forKey or group", "choose one with --group")
                 .replace("this node needs a login", "this node needs a login; set --user and --password-file")
                 .replace("logRetainedBytes", "--log-retained-bytes");

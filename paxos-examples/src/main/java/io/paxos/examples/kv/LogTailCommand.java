@@ -3,16 +3,12 @@ package io.paxos.examples.kv;
 
 import io.paxos.LogPage;
 import io.paxos.LogReader;
-import io.paxos.PaxosException;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,10 +27,7 @@ import picocli.CommandLine.Spec;
         footer = {"", "Exit code: 0 done; 1 failed; 2 invalid flags; 3 the output is closed or full."})
 final class LogTailCommand implements Callable<Integer> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogTailCommand.class);
-
     private static final int OUTPUT_FAILED = 3;
-    private static final long RETRY_MILLIS = 1_000;
     private static final Duration FOLLOW_WAIT = Duration.ofSeconds(5);
 
     /** If the last slots hold no entries, the last read takes this long. */
@@ -81,16 +74,6 @@ final class LogTailCommand implements Callable<Integer> {
     }
 
     private LogPage read(LogReader reader, Position from) throws InterruptedException {
-        while (true) {
-            try {
-                return reader.readAndWait(from, range.follows() ? FOLLOW_WAIT : END_WAIT);
-            } catch (PaxosException failure) {
-                if (!range.follows() || !LogReader.canRetry(failure)) {
-                    throw failure;
-                }
-                LOG.warn("cannot read the log, retrying: {}", failure.getMessage());
-                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-            }
-        }
+        return range.call(() -> reader.readAndWait(from, range.follows() ? FOLLOW_WAIT : END_WAIT));
     }
 }

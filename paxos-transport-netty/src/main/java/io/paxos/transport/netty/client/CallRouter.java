@@ -207,7 +207,7 @@ final class CallRouter {
         } else if (isOver) {
             String problem = routes.table() != null
                     ? "group " + groupOf(call.target()) + " is unknown, and group 0 did not confirm that in time: "
-                    : hasGroups() ? "the cluster has not planned its groups: " : "no node could be reached in time: ";
+                    : hasGroups() ? routes.describeAbsence() + ": " : "no node could be reached in time: ";
             refuser.refuseAsLate(call, problem + hosts.describe());
         }
         return isOver;

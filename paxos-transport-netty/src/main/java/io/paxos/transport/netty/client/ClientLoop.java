@@ -177,6 +177,16 @@ final class ClientLoop implements NodeConnection.Owner {
         return closed;
     }
 
+    /** Runs a quick action after the client has ended. It may call {@link #runCallback}. */
+    void runAtEnd(Runnable action) {
+        var unused = closed.thenRun(action);
+    }
+
+    /** Runs code of the application on its executor. Until the client has ended, only the event loop may call this. */
+    void runCallback(Runnable callback) {
+        completer.add(callback);
+    }
+
     /** Returns whether the caller runs on the event loop, and therefore must not wait for it. */
     boolean isOnEventLoop() {
         return loop.inEventLoop();

@@ -73,6 +73,11 @@ final class InFlightLimiter {
         return reads.tryAcquire(nanos, TimeUnit.NANOSECONDS);
     }
 
+    /** Reserves capacity for a read, even beyond the limit. */
+    void forceRead() {
+        reads.takeOne();
+    }
+
     /** Moves the reservation of a read to this limiter, even beyond its limit. */
     void takeOverRead(InFlightLimiter from) {
         from.releaseRead();

@@ -12,22 +12,36 @@ import org.jspecify.annotations.Nullable;
 /** A call of the client's {@link LogReader}, which the caller passes to the event loop. */
 sealed interface LogCall {
 
+    ReaderBinding reader();
+
     CompletableFuture<?> future();
 
     /** Returns when the call fails, on the client's clock. */
     long deadlineMillis();
 
     /** Reads a page. From {@code waitUntilMillis} on, an empty page completes the call. */
-    record Read(Position from, long waitUntilMillis, long deadlineMillis, CompletableFuture<LogPage> future)
+    record Read(
+            ReaderBinding reader,
+            Position from,
+            long waitUntilMillis,
+            long deadlineMillis,
+            CompletableFuture<LogPage> future)
             implements LogCall {}
 
     /** Locates the first position of the log, or its end. */
-    record Bound(boolean isEnd, long deadlineMillis, CompletableFuture<Position> future) implements LogCall {}
+    record Bound(ReaderBinding reader, boolean isEnd, long deadlineMillis, CompletableFuture<Position> future)
+            implements LogCall {}
 
     /** Finds the id of the log. */
-    record Identify(long deadlineMillis, CompletableFuture<FoundingId> future) implements LogCall {}
+    record Identify(ReaderBinding reader, long deadlineMillis, CompletableFuture<FoundingId> future)
+            implements LogCall {}
 
     /** Sets a hold, or releases it if {@code from} is null. */
-    record HoldChange(HoldName name, @Nullable Position from, long deadlineMillis, CompletableFuture<HoldResult> future)
+    record HoldChange(
+            ReaderBinding reader,
+            HoldName name,
+            @Nullable Position from,
+            long deadlineMillis,
+            CompletableFuture<HoldResult> future)
             implements LogCall {}
 }

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.client;
 
 import io.paxos.LogTrimmedException;
+import io.paxos.OtherLogException;
 import io.paxos.Outcome;
 import io.paxos.PaxosException;
 import io.paxos.ReadRefusal;
@@ -36,13 +37,16 @@ final class LogCompleter {
     }
 
     void fail(LogCall call, RuntimeException failure) {
+        if (failure instanceof OtherLogException) {
+            call.reader().hasMetOtherLog = true;
+        }
         limiter.releaseRead();
         completer.add(() -> call.future().completeExceptionally(failure));
     }
 
-    /** Fails the call with a {@link io.paxos.NodeClosedException}, which also ends a subscription. */
-    void failAsClosed(LogCall call) {
-        fail(call, exceptionOf(Outcome.Reason.CLOSED, "the client is closed"));
+    /** Returns a {@link io.paxos.NodeClosedException}, which also ends a subscription. */
+    static PaxosException closedFailure() {
+        return exceptionOf(Outcome.Reason.CLOSED, "the client is closed");
     }
 
     /** Returns the exception for a node's refusal. Null means that no node has answered. */

@@ -73,7 +73,7 @@ final class LogLinks {
     private int current = NONE;
     private long lastId;
 
-    /** The log of the first answer that named one. It never changes afterwards, even if the client's cluster does. */
+    /** The log of the first answer that named one. Only {@link #adoptOtherLog} changes it. */
     private FoundingId logId = FoundingId.NONE;
 
     LogLinks(List<? extends NodeLink> links, int answerMillis, Supplier<@Nullable String> denial) {
@@ -113,6 +113,16 @@ final class LogLinks {
             other = other == null ? states.get(link).otherLog : other;
         }
         return other == null ? null : new OtherLogException(logId, other);
+    }
+
+    /** Moves to the log that {@link #otherLogFailure} names. */
+    void adoptOtherLog() {
+        logId = states.stream()
+                .map(state -> state.otherLog)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow();
+        states.forEach(state -> state.otherLog = null);
     }
 
     /** Returns whether the node is connected, and has not refused to serve the reader's log. */

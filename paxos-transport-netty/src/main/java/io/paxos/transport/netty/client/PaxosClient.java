@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,7 +74,7 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
     private final ClientLoop loop;
     private final CallTarget target;
     private final ClientViews views;
-    private final LogReader reader;
+    private final AtomicReference<RemoteLogReader> reader;
 
     PaxosClient(ClientSettings settings) {
         this(settings, new ClientLoop(settings), CallTarget.ONLY_LOG, null);
@@ -87,8 +88,11 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
         this.loop = loop;
         this.target = target;
         this.views = views != null ? views : new ClientViews(this::newView);
-        this.reader =
-                new RemoteLogReader(loop, target, settings.timeoutMillis(), this::prepareToWait, this::tooManyReads);
+        this.reader = new AtomicReference<>(newReader());
+    }
+
+    private RemoteLogReader newReader() {
+        return new RemoteLogReader(loop, target, settings.timeoutMillis(), this::prepareToWait, this::tooManyReads);
     }
 
     private PaxosClient newView(CallTarget viewTarget) {
@@ -407,15 +411,17 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
      *
      * <p>The reader stays with one node, preferably not the leader. After a failure, it asks the next node, until the
      * wait and the {@link PaxosClientBuilder#timeout} have passed. It reports a trimmed position only if no connected
-     * node has it. Holds and releases go to all nodes, and again after each reconnect. The reader never follows the
-     * client to another cluster; connect a new client to read that log.
+     * node has it. Holds and releases go to all nodes, and again after each reconnect.
+     *
+     * <p>A reader never follows the client to another log, as after a restore. Once it has failed with an
+     * {@link io.paxos.OtherLogException}, this method returns a new reader. That one has no holds.
      *
      * <p>Each call counts towards {@link PaxosClientBuilder#inFlightReadsMax}. At most 12 reads wait at each node.
      * Further reads alternate with them, and can see an entry some seconds late.
      */
     @Override
     public LogReader reader() {
-        return reader;
+        return reader.updateAndGet(current -> current.hasMetOtherLog() ? newReader() : current);
     }
 
     private RemoteReadException tooManyReads() {

@@ -228,9 +228,12 @@ final class PendingFetch {
     }
 
     void abandon() {
+        abandon(LogCompleter.closedFailure());
+    }
+
+    void abandon(RuntimeException failure) {
         if (!isDone) {
-            isDone = true;
-            completer.failAsClosed(call);
+            fail(failure);
         }
     }
 }

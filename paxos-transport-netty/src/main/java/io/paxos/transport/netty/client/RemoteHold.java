@@ -227,8 +227,8 @@ final class RemoteHold {
                                 .allMatch(link -> release.hasStatus(link, LogStatus.ANSWERED)));
     }
 
-    void abandon() {
-        changes.forEach(change -> change.calls.forEach(completer::failAsClosed));
+    void abandon(RuntimeException failure) {
+        changes.forEach(change -> change.calls.forEach(call -> completer.fail(call, failure)));
         changes.clear();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.OtherLogException;
 import io.paxos.model.HoldName;
 import io.paxos.transport.netty.client.wire.ClientMessage.Page;
 import java.util.ArrayDeque;
@@ -11,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The open calls of a client's {@link LogReader}, and its holds. Runs on the event loop. */
 final class RemoteLog {
@@ -26,6 +28,8 @@ final class RemoteLog {
     /** The holds that have open calls, or that a connected node lacks. */
     private final Set<RemoteHold> activeHolds = new LinkedHashSet<>();
 
+    private ReaderBinding.Epoch epoch = new ReaderBinding.Epoch();
+
     RemoteLog(LogLinks links, LogCompleter completer) {
         this.links = links;
         this.completer = completer;
@@ -36,7 +40,10 @@ final class RemoteLog {
     }
 
     void offer(LogCall call) {
-        if (call instanceof LogCall.HoldChange change) {
+        OtherLogException outdated = bind(call.reader());
+        if (outdated != null) {
+            completer.fail(call, outdated);
+        } else if (call instanceof LogCall.HoldChange change) {
             RemoteHold hold = holds.computeIfAbsent(change.name(), name -> new RemoteHold(name, links, completer));
             hold.add(change);
             activeHolds.add(hold);
@@ -49,6 +56,26 @@ final class RemoteLog {
         } else {
             fetches.add(new PendingFetch(call, links, completer));
         }
+    }
+
+    /**
+     * Returns the failure of a reader whose log was left. The first call of a new reader leaves a log that no node
+     * serves any more. The calls and holds of that log end, because their positions mean nothing in the next one.
+     */
+    private @Nullable OtherLogException bind(ReaderBinding reader) {
+        if (reader.epoch == null) {
+            OtherLogException otherLog = links.otherLogFailure();
+            if (otherLog != null) {
+                abandon(otherLog);
+                links.adoptOtherLog();
+                epoch.end = otherLog;
+                epoch = new ReaderBinding.Epoch();
+            }
+        } else if (reader.epoch.end != null) {
+            return reader.epoch.end;
+        }
+        reader.epoch = epoch;
+        return null;
     }
 
     private void forget(RemoteHold hold) {
@@ -106,8 +133,14 @@ final class RemoteLog {
     }
 
     void abandon() {
-        fetches.forEach(PendingFetch::abandon);
+        abandon(LogCompleter.closedFailure());
+    }
+
+    private void abandon(RuntimeException failure) {
+        fetches.forEach(fetch -> fetch.abandon(failure));
         fetches.clear();
-        holds.values().forEach(RemoteHold::abandon);
+        holds.values().forEach(hold -> hold.abandon(failure));
+        holds.clear();
+        activeHolds.clear();
     }
 }

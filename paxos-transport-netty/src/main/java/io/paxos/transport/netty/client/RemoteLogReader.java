@@ -2,8 +2,10 @@
 package io.paxos.transport.netty.client;
 
 import io.paxos.HoldResult;
+import io.paxos.LogFollowers;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
+import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
 import io.paxos.model.Position;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,10 @@ final class RemoteLogReader implements LogReader {
     private final long timeoutMillis;
     private final Runnable prepareToWait;
     private final Supplier<RemoteReadException> tooManyReads;
+    private final ReaderBinding binding = new ReaderBinding();
+
+    /** Null before the first {@link #follow}. Guarded by this object's monitor. */
+    private @Nullable LogFollowers followers;
 
     RemoteLogReader(
             ClientLoop loop,
@@ -38,19 +45,51 @@ final class RemoteLogReader implements LogReader {
         this.tooManyReads = tooManyReads;
     }
 
+    /** Returns whether a call has failed with an {@link io.paxos.OtherLogException}. */
+    boolean hasMetOtherLog() {
+        return binding.hasMetOtherLog;
+    }
+
     @Override
     public CompletableFuture<FoundingId> logId() {
-        LogCall.Identify call = new LogCall.Identify(loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
+        LogCall.Identify call =
+                new LogCall.Identify(binding, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
         submit(call);
         return call.future();
     }
 
     @Override
     public CompletableFuture<LogPage> read(Position from, Duration wait) {
+        LogCall.Read call = newRead(from, wait);
+        submit(call);
+        return call.future();
+    }
+
+    private LogCall.Read newRead(Position from, Duration wait) {
         Objects.requireNonNull(from, "from");
         long untilMillis = loop.nowMillis() + SettingRange.requireMillis("wait", wait, Duration.ZERO, WAIT_MAX);
-        LogCall.Read call = new LogCall.Read(from, untilMillis, untilMillis + timeoutMillis, new CompletableFuture<>());
-        submit(call);
+        return new LogCall.Read(binding, from, untilMillis, untilMillis + timeoutMillis, new CompletableFuture<>());
+    }
+
+    @Override
+    public synchronized Flow.Publisher<Entry> follow(Position from) {
+        if (followers == null) {
+            LogFollowers created = new LogFollowers(this::readForFollowers, loop::runCallback);
+            followers = created;
+            loop.runAtEnd(() -> created.end(LogCompleter.closedFailure()));
+        }
+        return followers.follow(from);
+    }
+
+    /** The subscribers have their own limit, so other reads cannot starve them. */
+    private CompletableFuture<LogPage> readForFollowers(Position from, Duration wait) {
+        if (loop.isSaturated()) {
+            return CompletableFuture.failedFuture(tooManyReads.get());
+        }
+        LogCall.Read call = newRead(from, wait);
+        InFlightLimiter limiter = loop.limiter(target);
+        limiter.forceRead();
+        loop.submit(target, limiter, call);
         return call.future();
     }
 
@@ -82,7 +121,8 @@ final class RemoteLogReader implements LogReader {
     }
 
     private CompletableFuture<Position> locate(boolean isEnd) {
-        LogCall.Bound call = new LogCall.Bound(isEnd, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
+        LogCall.Bound call =
+                new LogCall.Bound(binding, isEnd, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
         submit(call);
         return call.future();
     }
@@ -99,7 +139,7 @@ final class RemoteLogReader implements LogReader {
 
     private CompletableFuture<HoldResult> changeHold(String name, @Nullable Position from) {
         LogCall.HoldChange call = new LogCall.HoldChange(
-                new HoldName(name), from, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
+                binding, new HoldName(name), from, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
         submit(call);
         return call.future();
     }

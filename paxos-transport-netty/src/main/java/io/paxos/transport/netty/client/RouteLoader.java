@@ -15,6 +15,9 @@ final class RouteLoader {
     private long lastAskedMillis;
     private boolean isUrgent;
 
+    /** Whether a host has answered since the last {@link #reset}. */
+    private boolean isAnswered;
+
     /** The id of the latest request for a linearizable answer. */
     private long lastConfirmation;
 
@@ -34,6 +37,14 @@ final class RouteLoader {
     /** Forgets the routes, because another cluster counts its revisions separately. */
     void reset() {
         table = null;
+        isAnswered = false;
+    }
+
+    /** Returns why there are no routes yet. */
+    String describeAbsence() {
+        return isAnswered
+                ? "the hosts know no groups yet; they are starting, or have not planned them"
+                : "no host has sent the routes of the groups in time";
     }
 
     void reloadSoon() {
@@ -76,6 +87,7 @@ final class RouteLoader {
         if (routes.confirmation() == lastConfirmation) {
             confirmationDueMillis = Long.MIN_VALUE;
         }
+        isAnswered = true;
         RouteTable known = table;
         if (routes.hosts().isEmpty() || (known != null && routes.revision() <= known.revision())) {
             return null;

@@ -156,9 +156,10 @@ class LogClientTest {
     void aReaderHoldsAllReplicasButReadsFromAVoter() {
         openNextNode(true);
         openNextNode(false);
-        offer(new LogCall.Bound(false, deadlineMillis, new CompletableFuture<>()));
-        offer(new LogCall.Read(Position.FIRST, 0, deadlineMillis, new CompletableFuture<>()));
-        offer(new LogCall.HoldChange(new HoldName("audit"), Position.FIRST, deadlineMillis, new CompletableFuture<>()));
+        offer(new LogCall.Bound(new ReaderBinding(), false, deadlineMillis, new CompletableFuture<>()));
+        offer(new LogCall.Read(new ReaderBinding(), Position.FIRST, 0, deadlineMillis, new CompletableFuture<>()));
+        offer(new LogCall.HoldChange(
+                new ReaderBinding(), new HoldName("audit"), Position.FIRST, deadlineMillis, new CompletableFuture<>()));
         assertEquals(List.of("n2 LOCATE", "n2 FETCH", "n2 HOLD"), sent);
         answer(1, 3, LogStatus.ANSWERED);
         assertEquals(List.of("n1 HOLD"), sent.subList(3, sent.size()));
@@ -175,7 +176,8 @@ class LogClientTest {
         openNextNode(true);
         openNextNode(false);
         CompletableFuture<HoldResult> result = new CompletableFuture<>();
-        offer(new LogCall.HoldChange(new HoldName("audit"), Position.FIRST, deadlineMillis, result));
+        offer(new LogCall.HoldChange(
+                new ReaderBinding(), new HoldName("audit"), Position.FIRST, deadlineMillis, result));
         answer(1, 1, LogStatus.TRIMMED);
         assertInstanceOf(
                 LogTrimmedException.class,
@@ -187,7 +189,7 @@ class LogClientTest {
     @Test
     void aReadThatAnIncomingReplicaHasTrimmedWaitsForAVoter() {
         openNextNode(true);
-        offer(new LogCall.Read(Position.FIRST, 0, deadlineMillis, new CompletableFuture<>()));
+        offer(new LogCall.Read(new ReaderBinding(), Position.FIRST, 0, deadlineMillis, new CompletableFuture<>()));
         answer(0, 1, LogStatus.TRIMMED);
         openNextNode(false);
         assertEquals(List.of("n1 FETCH", "n2 FETCH"), sent);

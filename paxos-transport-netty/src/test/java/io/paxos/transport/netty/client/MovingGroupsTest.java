@@ -106,6 +106,16 @@ class MovingGroupsTest {
                         OtherLogException.class,
                         assertThrows(CompletionException.class, reader.end()::join)
                                 .getCause());
+
+                LogReader fresh = client.group(1).reader();
+                assertEquals(
+                        hosts.host(1).group(1).orElseThrow().node().status().founding(),
+                        fresh.logId().join());
+                assertInstanceOf(
+                        OtherLogException.class,
+                        assertThrows(CompletionException.class, reader.end()::join)
+                                .getCause(),
+                        "the old reader stays with its log");
             }
         }
     }

@@ -360,8 +360,51 @@ class RemoteLogTest {
                     reader().requireLog(id))) {
                 assertEquals(expected, failureOf(OtherLogException.class, call).getMessage());
             }
+            assertEquals(
+                    node.reader().logId().join(),
+                    clients.get(0).reader().logId().join());
+            assertEquals(
+                    expected, failureOf(OtherLogException.class, reader.first()).getMessage());
             node.reader().hold("marker", Position.FIRST).join();
             other.await("only the marker", () -> node.status().holds().equals(List.of("marker")));
+        }
+    }
+
+    @Test
+    void moreSubscribersThanReadsAreServedAndEndWithTheClient() throws Exception {
+        start(true, true, true);
+        Position end = write(0, 4);
+        PaxosClient client = connect(builder -> builder.inFlightReadsMax(4));
+        BlockingQueue<Object> signals = new LinkedBlockingQueue<>();
+        for (int i = 0; i < 100; i++) {
+            client.reader().follow(end).subscribe(new Flow.Subscriber<Entry>() {
+                @Override
+                public void onSubscribe(Flow.Subscription subscription) {
+                    subscription.request(2);
+                }
+
+                @Override
+                public void onNext(Entry entry) {
+                    signals.add(entry);
+                }
+
+                @Override
+                public void onError(Throwable failure) {
+                    signals.add(failure);
+                }
+
+                @Override
+                public void onComplete() {}
+            });
+        }
+        write(2, 4);
+        for (int i = 0; i < 200; i++) {
+            assertInstanceOf(Entry.class, signals.take());
+        }
+
+        client.close();
+        for (int i = 0; i < 100; i++) {
+            assertInstanceOf(NodeClosedException.class, signals.take());
         }
     }
 

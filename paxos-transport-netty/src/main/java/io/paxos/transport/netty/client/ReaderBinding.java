@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.OtherLogException;
+import org.jspecify.annotations.Nullable;
+
+/** Ties the calls of one {@link RemoteLogReader} to one log. Only the event loop changes it. */
+final class ReaderBinding {
+    /** The time during which a {@link RemoteLog} reads one log. */
+    static final class Epoch {
+        /** The failure of all further calls, once a newer reader has moved to another log. */
+        @Nullable
+        OtherLogException end;
+    }
+
+    /** Null before the reader's first call. */
+    @Nullable
+    Epoch epoch;
+
+    /** Whether a call has reported another log. Only then may a new reader replace this one. */
+    volatile boolean hasMetOtherLog;
+}
