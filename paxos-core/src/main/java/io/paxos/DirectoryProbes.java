@@ -72,9 +72,10 @@ final class DirectoryProbes {
         }
     }
 
-    static boolean isFormatted(Path directory) {
+    /** Returns whether the directory certainly holds no log. An unreadable one may hold a log. */
+    static boolean isUnformatted(Path directory) {
         try {
-            return Files.isDirectory(directory) && SegmentedJournal.isFormatted(new FileStorage(directory));
+            return Files.notExists(directory) || !SegmentedJournal.isFormatted(new FileStorage(directory));
         } catch (IOException unavailable) {
             return false;
         }

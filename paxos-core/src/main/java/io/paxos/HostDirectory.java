@@ -4,6 +4,7 @@ package io.paxos;
 import io.paxos.host.HostIdentity;
 import io.paxos.host.ReplicaDirectories;
 import io.paxos.journal.JournalException;
+import io.paxos.journal.SegmentedJournal;
 import io.paxos.model.FoundingId;
 import io.paxos.runtime.FileHostStorage;
 import io.paxos.storage.FileStorage;
@@ -43,7 +44,7 @@ record HostDirectory(Storage root, Closeable lock, HostIdentity identity, FileHo
         try {
             FileHostStorage replicas = new FileHostStorage(configuration.directory);
             HostIdentity identity = readOrFormat(configuration, root);
-            boolean hasPlacement = DirectoryProbes.isFormatted(placementIn(configuration.directory));
+            boolean hasPlacement = SegmentedJournal.isFormatted(new FileStorage(placementIn(configuration.directory)));
             if (!identity.founding().isNone() && !hasPlacement && !configuration.join) {
                 throw new JournalException(
                         JournalException.Kind.NOT_FORMATTED,

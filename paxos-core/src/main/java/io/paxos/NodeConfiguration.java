@@ -83,7 +83,7 @@ public final class NodeConfiguration {
         rejoin = builder.rejoin;
         transport = requirePresent("transport", builder.transport);
         String obstacle = new MemberChecks(node, plan, transport).firstStartObstacle(join, rejoin);
-        if (obstacle != null && !DirectoryProbes.isFormatted(directory)) { // start() checks a formatted one
+        if (obstacle != null && DirectoryProbes.isUnformatted(directory)) { // start() checks any other
             throw new IllegalArgumentException(obstacle);
         }
         clientAddress = builder.clientAddress;

@@ -170,6 +170,21 @@ class RejoinTest {
     }
 
     @Test
+    void unreadableDirectoryIsNotTakenForAnEmptyOne(@TempDir Path home) throws IOException {
+        Path loop = Files.createSymbolicLink(home.resolve("loop"), home.resolve("loop"));
+        NodeBuilder builder = PaxosNode.builder()
+                .cluster("test")
+                .node("n1")
+                .voters("n1")
+                .directory(loop)
+                .transport(new InProcessNetwork().transport(new NodeId(1)))
+                .stateMachine(new RecordingMachine())
+                .join(true);
+        String message = assertThrows(NodeStartException.class, builder::start).getMessage();
+        assertTrue(message.startsWith("directory " + loop + " cannot be opened: "), message);
+    }
+
+    @Test
     void healthNamesTheVotersUntilOneAnswers() {
         try (var cluster = TestCluster.builder(RecordingMachine::new).build()) {
             PaxosNode follower = rejoin(cluster);

@@ -24,6 +24,13 @@ public final class PathCheck {
     private static final Pattern SHELL_SYNTAX = Pattern.compile(
             "\\$[{(]|(?<!\\p{Alnum})\\$\\w" + "|\\$(?![A-Z][a-z])[A-Za-z_]|%[A-Za-z_]\\w*%|\\{\\{|[`*\"]|^['\\p{Pi}]");
 
+    /**
+     * The remainder of a shell's line: a comment, an operator, an escape, an option or another assignment. Also a list
+     * in braces, a placeholder in angle brackets, and a specifier of systemd.
+     */
+    private static final Pattern LINE_SYNTAX = Pattern.compile(
+            "\\h[#;]|;$|&&|\\h&$|[|<>\\\\]|\\h--\\p{Alpha}" + "|\\h[A-Z_]+=|\\{[^}]*,[^}]*}|%\\p{Alpha}(?!\\p{Alnum})");
+
     /** A space at either end, or a character such as the carriage return of a script that was saved on Windows. */
     private static final Pattern INVISIBLE_CHARACTER = Pattern.compile("^\\h|\\h$|[\\p{Cc}\\x{feff}]");
 
@@ -66,6 +73,9 @@ public final class PathCheck {
     private static @Nullable String mistakeIn(String name, boolean isFirst) {
         if (SHELL_SYNTAX.matcher(name).find() || (isFirst && name.startsWith("~"))) {
             return "shell syntax that no shell has expanded";
+        }
+        if (LINE_SYNTAX.matcher(name).find() || (isFirst && (name.startsWith("#") || name.startsWith("=")))) {
+            return "a comment or other shell syntax that no shell has read";
         }
         if (isFirst && name.startsWith("@")) {
             return "the name of an argument file that was not read";

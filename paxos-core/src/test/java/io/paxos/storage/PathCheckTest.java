@@ -62,6 +62,11 @@ final class PathCheckTest {
                 "n*")) {
             assertRefused(Path.of(text), "shell syntax that no shell has expanded");
         }
+        for (String text : "n1 # disk,n1 #a/b,#n1,n1;,n1 && x,n1 &,n1 | x,<dir>,a\\ b,n1 --join,n1 PORT=1,n%i,=/n1"
+                .split(",", -1)) {
+            assertRefused(Path.of(text), "a comment or other shell syntax");
+        }
+        assertRefused(Path.of("n{1,2}"), "a comment or other shell syntax");
         for (String text : List.of(" ", "x ", " /x", "x\r", "a\n/b")) {
             assertRefused(Path.of(text), "a stray space or a control character");
         }
@@ -71,8 +76,21 @@ final class PathCheckTest {
     @Test
     void unusualNamesAndExistingOnesAreAccepted() throws IOException {
         Files.createDirectory(home.resolve("$HOME"));
-        for (String name :
-                List.of("my data", "kv#2", "o'brien", "x~", "~x", "@x", "50%", "C$", "A$Inner", "$HOME/n1")) {
+        for (String name : List.of(
+                "R & D",
+                "a - b",
+                "id=1",
+                "a%20b",
+                "my data",
+                "kv#2",
+                "o'brien",
+                "x~",
+                "~x",
+                "@x",
+                "50%",
+                "C$",
+                "A$Inner",
+                "$HOME/n1")) {
             assertEquals(home.resolve(name), PathCheck.resolve(home.resolve(name)));
         }
     }
