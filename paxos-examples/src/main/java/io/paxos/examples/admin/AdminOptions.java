@@ -2,6 +2,7 @@
 package io.paxos.examples.admin;
 
 import ch.qos.logback.classic.LoggerContext;
+import io.paxos.examples.cli.OptionHost;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.transport.netty.admin.AdminServer;
 import io.paxos.transport.netty.admin.AdminServerBuilder;
@@ -62,13 +63,16 @@ public final class AdminOptions {
         if (host.isBlank()) {
             throw new ParameterException(command, "--admin-host: the address is empty");
         }
+        if (port != 0) {
+            OptionHost.require(command, "--admin-host", host);
+        }
         builder = port == 0 ? null : AdminServer.on(host, port);
         if (secretFile != null) {
             allowChanges(command, secretFile);
         }
-        if (logFormat.equals("json")) {
+        if (logFormat.equalsIgnoreCase("json")) {
             JsonLogLayout.install((LoggerContext) LoggerFactory.getILoggerFactory());
-        } else if (!logFormat.equals("text")) {
+        } else if (!logFormat.equalsIgnoreCase("text")) {
             throw new ParameterException(command, "--log-format: '" + logFormat + "' is not text or json");
         }
     }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.paxos.examples.login.SecretText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -41,7 +40,11 @@ public final class SecretOption {
 
     static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            return new String(in.readNBytes(FILE_BYTES_MAX), UTF_8);
+            String text = SecretText.decode(in.readNBytes(FILE_BYTES_MAX));
+            if (text.indexOf(0) >= 0) {
+                throw new IllegalArgumentException(file + " is not UTF-8; save the file as UTF-8");
+            }
+            return text;
         } catch (IOException unreadable) {
             throw new IllegalArgumentException("cannot read the secret from " + file + ": " + unreadable, unreadable);
         }

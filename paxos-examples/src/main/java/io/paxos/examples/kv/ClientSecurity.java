@@ -73,6 +73,12 @@ final class ClientSecurity implements AutoCloseable {
         this.gate = new RedisGate(users, redisTls, tlsMode);
     }
 
+    /** Returns null if the server has no users. */
+    @Nullable
+    UsersFile users() {
+        return users;
+    }
+
     RedisGate redisGate() {
         return gate;
     }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.cli.OptionHost;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.cli.OptionSwitch;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionTable;
@@ -71,8 +73,9 @@ final class ClientSecurityOptions {
         if (host.isBlank()) {
             throw new ParameterException(command, "--host: is empty; set an address, such as 127.0.0.1 or 0.0.0.0");
         }
+        OptionHost.require(command, "--host", host);
         OptionRange.require(command, "--user-sessions", userSessions, 1, SessionTable.CLIENT_SESSIONS_MAX);
-        if (!protectedMode.matches("(?i)yes|no|true|false")) {
+        if (OptionSwitch.parse(protectedMode).isEmpty()) {
             throw new ParameterException(command, "--protected-mode: '" + protectedMode + "' is not yes or no");
         }
         if ((certificate == null) != (key == null)) {
@@ -99,7 +102,7 @@ final class ClientSecurityOptions {
      */
     ClientSecurity load(NodeId node, String host, TlsOptions memberTls) throws LastingFailure {
         boolean isExposed = !isLoopback(host);
-        boolean needsLogins = isExposed && protectedMode.matches("(?i)yes|true");
+        boolean needsLogins = isExposed && OptionSwitch.parse(protectedMode).orElseThrow();
         if (needsLogins && users == null) {
             throw new LastingFailure(
                     "--protected-mode: others can reach " + host + ", and clients need no login; set --users");

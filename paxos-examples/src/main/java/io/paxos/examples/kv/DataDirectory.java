@@ -9,6 +9,7 @@ import io.paxos.storage.PathCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /** Finds out whether a start is a node's first one, by the library's own rule. */
 final class DataDirectory {
@@ -29,14 +30,22 @@ final class DataDirectory {
     static boolean isUnformatted(Path directory) throws OperatorException {
         Path located = PathCheck.locate(directory);
         if (Files.exists(located) && !Files.isDirectory(located)) {
-            throw new OperatorException("--data: " + directory + " is not a directory");
+            throw new LastingFailure("--data: " + directory + " is not a directory");
         }
         try {
-            return !Files.exists(located) || !SegmentedJournal.isFormatted(new FileStorage(located));
+            // A directory that cannot be inspected may hold a log.
+            return Files.notExists(located) || !SegmentedJournal.isFormatted(new FileStorage(located));
         } catch (JournalException incompleteRestore) {
             return false; // the start reports it
         } catch (IOException e) {
-            throw new OperatorException("--data: " + directory + " cannot be read: " + e);
+            String message = "--data: " + directory + " cannot be read: " + e;
+            throw LastingFailure.isLasting(e) ? new LastingFailure(message) : new OperatorException(message);
         }
+    }
+
+    /** Returns whether a host's directory holds any replica. */
+    static boolean hasReplicas(Path directory) {
+        String[] names = PathCheck.locate(directory).resolve(GROUPS).toFile().list();
+        return names != null && Stream.of(names).anyMatch(name -> !name.equals("lost+found"));
     }
 }

@@ -12,6 +12,8 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -63,9 +65,10 @@ final class FailureReporter implements IParameterExceptionHandler, IExecutionExc
 
     /** Checks the words, because the parser may have failed before it reached the option. */
     private boolean isJsonRequested() {
-        List<String> words = arguments.words();
+        List<String> words = Stream.concat(arguments.words().stream(), variables.words().stream())
+                .map(word -> word.toLowerCase(Locale.ROOT))
+                .toList();
         return words.contains("--log-format=json")
-                || variables.words().contains("--log-format=json")
                 || Collections.indexOfSubList(words, List.of("--log-format", "json")) >= 0;
     }
 

@@ -13,8 +13,12 @@ import io.paxos.transport.netty.connect.FailureText;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -22,7 +26,11 @@ import picocli.CommandLine.ParameterException;
 /** The options of {@code server} for a cluster with many groups. */
 final class GroupOptions {
 
+    private static final Logger LOG = LoggerFactory.getLogger(GroupOptions.class);
+
     private static final int REPLICAS_DEFAULT = 3;
+
+    private static final Pattern SHELL_SYNTAX = Pattern.compile("[$`\"'%{}<>;&|\\\\]|^#");
 
     /**
      * The checked options.
@@ -38,7 +46,26 @@ final class GroupOptions {
             boolean restoring,
             int replicasPerHost,
             ClusterOption.Address redisAddress,
-            boolean listsAllGroups) {}
+            boolean listsAllGroups) {
+
+        /** Refuses a founding with a mistake that would be permanent. Any other start only warns about its limits. */
+        void check(HostCapacity capacity, int hosts, boolean isOnDisk, boolean isFounding) throws LastingFailure {
+            Optional<String> shortage = capacity.shortage(replicasPerHost, hosts, isOnDisk);
+            if (!isFounding) {
+                shortage.ifPresent(text -> LOG.warn("a limit of this process may be too low: about {}", text));
+                return;
+            }
+            if (shortage.isPresent()) {
+                throw new LastingFailure("--groups: " + shortage.get() + ", or choose fewer groups");
+            }
+            for (String zone : zones.values()) {
+                if (SHELL_SYNTAX.matcher(zone).find()) {
+                    throw new LastingFailure("--zones: '" + zone
+                            + "' contains shell syntax that no shell has read; write the real name");
+                }
+            }
+        }
+    }
 
     @Option(
             names = "--groups",

@@ -88,6 +88,9 @@ final class HostBackend implements KvBackend {
         layout = new RedisLayout(new LayoutService(host, settings.cluster().addressTexts()), settings.memberAccess());
         replicas = started;
         routes.start(started);
+        UsersComparison users = new UsersComparison(host, security.users());
+        started.runAtRefresh(users::publish);
+        host.clients().register(users);
         Thread watcher = new Thread(() -> reportFailure(host, onFailure), "kv-host-end");
         watcher.setDaemon(true);
         watcher.start();

@@ -4,8 +4,10 @@ package io.paxos.examples.kv;
 import io.paxos.HostedGroup;
 import io.paxos.PaxosHost;
 import io.paxos.session.SessionCensus;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,7 @@ final class KvReplicas implements AutoCloseable {
     private final OncePool sessions;
     private final Map<Integer, KvReplica> byGroup = new ConcurrentHashMap<>();
     private final ScheduledExecutorService timer;
-    private volatile Runnable afterRefresh = () -> {};
+    private final List<Runnable> refreshTasks = new CopyOnWriteArrayList<>();
     private long refreshDueNanos = System.nanoTime();
 
     KvReplicas(PaxosHost<KvStateMachine> host, KvServer.Settings settings, ClientSecurity security, ReadCounts reads) {
@@ -39,7 +41,7 @@ final class KvReplicas implements AutoCloseable {
 
     /** Runs a task on the timer, after each search for replicas. */
     void runAtRefresh(Runnable task) {
-        afterRefresh = task;
+        refreshTasks.add(task);
     }
 
     /** Returns the group's running replica, or null. */
@@ -70,7 +72,7 @@ final class KvReplicas implements AutoCloseable {
             refreshDueNanos = nowNanos + REFRESH_NANOS;
             byGroup.keySet().forEach(this::find);
             host.groups().forEach(group -> find(group.number()));
-            afterRefresh.run();
+            refreshTasks.forEach(Runnable::run);
         }
         byGroup.values().forEach(replica -> replica.log.poll(nowNanos));
     }

@@ -167,7 +167,7 @@ final class KvServer implements AutoCloseable {
             }
             return settings.deployment().applyTo(builder);
         } catch (IllegalArgumentException invalid) {
-            throw new OperatorException(String.valueOf(invalid.getMessage()));
+            throw new LastingFailure(String.valueOf(invalid.getMessage()));
         }
     }
 

@@ -5,7 +5,6 @@ import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.storage.PathCheck;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,7 +67,7 @@ final class KvStoreOptions {
     }
 
     /** Checks the options, and returns the limit of the store. */
-    StoreBound bound(CommandLine command, Path data) throws IOException {
+    StoreBound bound(CommandLine command, Path data) throws LastingFailure {
         OptionRange.require(command, "--store-cache-bytes", cacheBytes, 8 << 20, BYTES_LIMIT);
         OptionRange.require(command, "--snapshot-every", snapshotEvery == null ? 0 : snapshotEvery, 0, BYTES_LIMIT);
         if (bytesMax != null) {
@@ -93,7 +92,7 @@ final class KvStoreOptions {
         }
         for (Path store : storesIn(data)) {
             if (Files.exists(store.resolve("current"))) {
-                throw new OperatorException("--store memory: " + store + " holds this node's state on disk."
+                throw new LastingFailure("--store memory: " + store + " holds this node's state on disk."
                         + " Omit the option, or use --store disk");
             }
         }
@@ -101,7 +100,7 @@ final class KvStoreOptions {
     }
 
     /** Checks the parent of {@code current}, because a node has no {@code current} while it replaces its store. */
-    private boolean isOnDisk(Path data) {
+    boolean isOnDisk(Path data) {
         return medium == null ? storesIn(data).stream().anyMatch(Files::isDirectory) : medium == Medium.DISK;
     }
 
@@ -123,7 +122,7 @@ final class KvStoreOptions {
     static final class MediumConverter extends ServerCommand.Converter<Medium> {
         @Override
         Medium parse(String text) {
-            return switch (text) {
+            return switch (text.toLowerCase(Locale.ROOT)) {
                 case "memory" -> Medium.MEMORY;
                 case "disk" -> Medium.DISK;
                 default -> throw new IllegalArgumentException("expected memory or disk, but got '" + text + "'");

@@ -4,6 +4,17 @@ package io.paxos.examples.kv;
 import io.paxos.NodeStartException;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.journal.JournalException;
+import io.paxos.snapshot.SnapshotException;
+import io.paxos.storage.DirectoryLockedException;
+import io.paxos.storage.ResourceShortageException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NotDirectoryException;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A failure of {@code server} after which a restart would fail again or do harm. It has its own exit code. */
 final class LastingFailure extends OperatorException {
@@ -14,22 +25,67 @@ final class LastingFailure extends OperatorException {
     /** The paragraph for {@code --help}. */
     static final String HELP = "Exit codes: 1 failed, a restart can help; 2 wrong arguments; 4 failed, do not restart.";
 
+    private static final int CAUSES_MAX = 16;
+
+    /** The JDK and RocksDB report most errors of the operating system only as text. */
+    private static final Pattern LASTING_ERROR = Pattern.compile("Permission denied|Operation not permitted"
+            + "|Read-only file system|Not a directory|Is a directory|File name too long|levels of symbolic links");
+
+    private static final Pattern PASSING_ERROR = Pattern.compile("Input/output error|No space left|quota exceeded"
+            + "|free bytes|Too many open files|Cannot allocate memory|temporarily unavailable|Stale file handle");
+
+    /** The library has opened the log, and then refused the snapshot or the store. */
+    private static final String UNUSABLE_STATE = "the state cannot be restored";
+
     LastingFailure(String message) {
         super(message);
     }
 
-    /** Also recognizes a start that the library has refused because of the directory's content. */
+    /**
+     * Classifies a failed start. Rights, the kind of a file and the directory's content last. Locks, used ports,
+     * unknown host names, missing mounts, disk errors and shortages can pass.
+     */
     static boolean isLasting(Exception failure) {
+        if (failure instanceof LastingFailure) {
+            return true;
+        }
+        List<Throwable> chain = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .toList();
+        if (chain.stream().anyMatch(LastingFailure::isLastingCause)) {
+            return true;
+        }
         if (!(failure instanceof NodeStartException)) {
-            return failure instanceof LastingFailure;
+            return false;
         }
-        Throwable cause = failure.getCause();
-        if (!(cause instanceof JournalException refused)) {
-            return cause == null; // without a cause, no operation has failed that could succeed later
+        // Without a cause, no operation has failed that could succeed later.
+        return chain.size() == 1
+                || (String.valueOf(failure.getMessage()).startsWith(UNUSABLE_STATE)
+                        && chain.stream().noneMatch(LastingFailure::mayPass));
+    }
+
+    private static boolean isLastingCause(Throwable cause) {
+        if (cause instanceof JournalException refused) {
+            return switch (refused.kind()) {
+                case NOT_FORMATTED, ALREADY_FORMATTED, FOREIGN, DAMAGED, PROMISE_LOST, UNSUPPORTED -> true;
+                case LOCKED, FAILED, CLOSED -> false;
+            };
         }
-        return switch (refused.kind()) {
-            case NOT_FORMATTED, ALREADY_FORMATTED, FOREIGN, DAMAGED, PROMISE_LOST, UNSUPPORTED -> true;
-            case LOCKED, FAILED, CLOSED -> false;
-        };
+        return cause instanceof AccessDeniedException
+                || cause instanceof NotDirectoryException
+                || cause instanceof FileAlreadyExistsException
+                || (cause.getCause() == null
+                        && !(cause instanceof OperatorException)
+                        && LASTING_ERROR.matcher(cause.toString()).find());
+    }
+
+    private static boolean mayPass(Throwable cause) {
+        return cause instanceof ResourceShortageException
+                || cause instanceof DirectoryLockedException
+                || cause instanceof FileSystemException
+                || cause instanceof JournalException
+                || cause instanceof OutOfMemoryError
+                || (cause instanceof SnapshotException snapshot && snapshot.kind() == SnapshotException.Kind.FAILED)
+                || PASSING_ERROR.matcher(cause.toString()).find();
     }
 }

@@ -13,10 +13,10 @@ interface LogStart {
     final class StartConverter extends ServerCommand.Converter<LogStart> {
         @Override
         LogStart parse(String text) {
-            if (text.equals("first")) {
+            if (text.equalsIgnoreCase("first")) {
                 return reader -> reader.first().join();
             }
-            if (text.equals("end")) {
+            if (text.equalsIgnoreCase("end")) {
                 return reader -> reader.end().join();
             }
             if (!text.contains(":")) {

@@ -8,6 +8,7 @@ import io.paxos.examples.admin.TransferCommand;
 import io.paxos.examples.backup.BackupCommand;
 import io.paxos.examples.backup.RestoreCommand;
 import io.paxos.examples.bench.BenchCommand;
+import io.paxos.examples.cli.OptionSwitch;
 import io.paxos.examples.journal.JournalCommand;
 import io.paxos.examples.lock.LockCli;
 import io.paxos.examples.login.UserCommand;
@@ -125,6 +126,9 @@ public final class Main implements Runnable {
         mentionArgumentFiles(root);
         return root.setUsageHelpWidth(100)
                 .setExpandAtFiles(false)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .registerConverter(boolean.class, Main::checkedSwitch)
+                .registerConverter(Boolean.class, Main::checkedSwitch)
                 .registerConverter(Path.class, Main::checkedPath)
                 .setParameterExceptionHandler(reporter)
                 .setExecutionExceptionHandler(reporter);
@@ -149,6 +153,13 @@ public final class Main implements Runnable {
         UsageMessageSpec usage = command.getCommandSpec().usageMessage();
         usage.footer(Stream.concat(Stream.of(usage.footer()), Stream.of("", ArgumentFiles.HELP))
                 .toArray(String[]::new));
+    }
+
+    /** As in picocli, the empty value of {@code --flag=} is false. */
+    private static Boolean checkedSwitch(String text) {
+        return !text.isEmpty()
+                && OptionSwitch.parse(text)
+                        .orElseThrow(() -> new TypeConversionException("'" + text + "' is not true or false"));
     }
 
     /** Converts the value of every option and parameter that is a path. */

@@ -7,7 +7,7 @@ import java.net.SocketAddress;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Which Redis clients may change the membership. The server has no passwords, so it checks the client's address. */
+/** Which Redis clients may change the membership. It checks the client's address, besides any login. */
 enum MemberAccess {
     OFF,
     LOCAL,

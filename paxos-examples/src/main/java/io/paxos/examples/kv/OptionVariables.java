@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.cli.OptionSwitch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -94,7 +95,7 @@ final class OptionVariables {
             if (option.required()) {
                 missing.add(name);
             }
-        } else if (option.typeInfo().isBoolean() && !value.matches("(?i)true|false")) {
+        } else if (option.typeInfo().isBoolean() && OptionSwitch.parse(value).isEmpty()) {
             throw new IllegalArgumentException(variableOf(name) + " must be true or false");
         } else {
             added.put(name, value);

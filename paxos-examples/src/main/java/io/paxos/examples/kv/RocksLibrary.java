@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
+import org.rocksdb.util.Environment;
 
 /**
  * Loads the native library of RocksDB, whose jar is optional.
@@ -44,17 +46,41 @@ final class RocksLibrary {
             try {
                 unpackAndLoad(Files.createTempDirectory("paxos-kv-"));
             } catch (IOException | RuntimeException | UnsatisfiedLinkError inTemporary) {
-                throw new OperatorException("--store disk cannot load RocksDB through the data directory (" + inData
-                        + ") or the temporary directory (" + inTemporary + "). Set -Djava.io.tmpdir to a directory"
-                        + " that allows execution. Except on Linux with glibc, use rocksdbjni-" + VERSION + ".jar");
+                throw failureOf(inData, inTemporary, hasLibraryOfThisPlatform());
             }
         }
         loaded = true;
     }
 
+    private static boolean hasLibraryOfThisPlatform() {
+        try {
+            return Stream.of(
+                            Environment.getJniLibraryFileName("rocksdb"),
+                            Environment.getFallbackJniLibraryFileName("rocksdb"))
+                    .anyMatch(name -> name != null && RocksLibrary.class.getResource("/" + name) != null);
+        } catch (UnsupportedOperationException unknownPlatform) {
+            return false;
+        }
+    }
+
+    /** Explains why neither directory could load the library. Only a failed file operation can pass by itself. */
+    static OperatorException failureOf(Throwable inData, Throwable inTemporary, boolean hasLibrary) {
+        if (!hasLibrary) {
+            return new LastingFailure("--store disk needs the jar of RocksDB for all platforms: download rocksdbjni-"
+                    + VERSION + ".jar from Maven Central, and put it next to paxos-kv.jar. The present jar has no"
+                    + " library for this platform");
+        }
+        String message = "--store disk cannot load RocksDB through the data directory (" + inData
+                + ") or the temporary directory (" + inTemporary + "). Except on Linux with glibc, use rocksdbjni-"
+                + VERSION + ".jar. Otherwise set -Djava.io.tmpdir to a directory that allows execution";
+        boolean mayPass = Stream.of(inData, inTemporary)
+                .anyMatch(cause -> cause instanceof IOException failed && !LastingFailure.isLasting(failed));
+        return mayPass ? new OperatorException(message) : new LastingFailure(message);
+    }
+
     private static void requireJar() throws OperatorException {
         if (RocksLibrary.class.getResource("/org/rocksdb/RocksDB.class") == null) {
-            throw new OperatorException("--store disk needs RocksDB: download rocksdbjni-" + VERSION + ".jar"
+            throw new LastingFailure("--store disk needs RocksDB: download rocksdbjni-" + VERSION + ".jar"
                     + " (org.rocksdb:rocksdbjni:" + VERSION + ") from Maven Central, and put it next to paxos-kv.jar."
                     + " On Linux with glibc, the smaller rocksdbjni-" + VERSION + "-linux64.jar is enough");
         }

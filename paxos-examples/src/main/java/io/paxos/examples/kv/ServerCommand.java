@@ -211,6 +211,7 @@ final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        HangupSignal.ignore();
         try (KvServer server = start()) {
             Runtime.getRuntime().addShutdownHook(new Thread(server::close, "kv-shutdown"));
             stopWithParent(server);
@@ -233,11 +234,17 @@ final class ServerCommand implements Callable<Integer> {
         ClusterOption.Address ownAddress = checkMembers(members);
         String memberHost = Objects.requireNonNullElse(advertise, ownAddress).host();
         OptionVariables.warnAboutUnknown(System.getenv(), spec);
+        GroupOptions.Settings hostSettings =
+                groups.settings(spec.commandLine(), members, new ClusterOption.Address(host, port), memberHost);
+        if (hostSettings != null) {
+            boolean isFounding = !join && !rejoin && !DataDirectory.hasReplicas(data);
+            hostSettings.check(HostCapacity.ofThisProcess(), members.voters().size(), store.isOnDisk(data), isFounding);
+        }
         KvServer.Settings settings = new KvServer.Settings(
                 name,
                 id,
                 members,
-                groups.settings(spec.commandLine(), members, new ClusterOption.Address(host, port), memberHost),
+                hostSettings,
                 protocol,
                 preferredLeaders(),
                 data,
@@ -259,7 +266,11 @@ final class ServerCommand implements Callable<Integer> {
                 snapshots.settings(store.snapshotEveryBytes(data, groups.isEnabled())),
                 log,
                 Main.Version.text());
-        return KvServer.start(settings, tls, security.load(id, host, tls), admin);
+        try {
+            return KvServer.start(settings, tls, security.load(id, host, tls), admin);
+        } catch (IllegalArgumentException refused) { // the library checks some combinations of settings
+            throw new LastingFailure(String.valueOf(refused.getMessage()));
+        }
     }
 
     private List<NodeId> preferredLeaders() {

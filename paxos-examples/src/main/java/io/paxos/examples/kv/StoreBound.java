@@ -2,7 +2,6 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.resp.RespReply;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +24,14 @@ record StoreBound(long bytesMax) {
      * Returns a third of the volume that holds a directory, or will hold it. The remainder is for the log, compactions
      * and a copy for another member.
      */
-    static StoreBound ofVolume(Path absoluteDirectory) throws IOException {
+    static StoreBound ofVolume(Path absoluteDirectory) throws LastingFailure {
         Path parent = absoluteDirectory.getParent();
         if (parent != null && !Files.exists(absoluteDirectory)) {
             return ofVolume(parent);
         }
         long volumeBytes = absoluteDirectory.toFile().getTotalSpace();
         if (volumeBytes <= 0) {
-            throw new IOException(
+            throw new LastingFailure(
                     "the size of the volume of " + absoluteDirectory + " is unknown; set --store-bytes-max");
         }
         return new StoreBound(volumeBytes / 3);

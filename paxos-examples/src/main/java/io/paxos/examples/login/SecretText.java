@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Reads small files with secrets, as editors save them. No message shows the content. */
-final class SecretText {
+public final class SecretText {
 
     private static final int BYTES_MAX = 1 << 20;
 
@@ -47,7 +47,7 @@ final class SecretText {
     }
 
     /** Returns the text without byte order marks. Files that were joined can have several. */
-    static String decode(byte[] content) {
+    public static String decode(byte[] content) {
         return new String(content, charsetOf(content)).replace("\ufeff", "");
     }
 

@@ -3,6 +3,7 @@ package io.paxos.examples.login;
 
 import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.ClientRight;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The content of a users file. Immutable.
@@ -82,6 +84,21 @@ record UserList(Map<String, User> byName) {
         return Optional.ofNullable(byName.get(name))
                 .filter(user -> user.accepts(password))
                 .map(User::right);
+    }
+
+    /** Ignores comments and order. It has only 16 bits, so that it cannot confirm a guessed password. */
+    String checksum() {
+        String text = byName.values().stream()
+                .map(user -> user.name() + " " + user.right() + " "
+                        + user.passwords().stream()
+                                .map(PasswordHash::format)
+                                .sorted()
+                                .distinct()
+                                .toList())
+                .sorted()
+                .collect(Collectors.joining("\n"));
+        String hash = PasswordHash.of(text.getBytes(StandardCharsets.UTF_8)).format();
+        return hash.substring(hash.length() - 4);
     }
 
     boolean allowsAnonymous() {

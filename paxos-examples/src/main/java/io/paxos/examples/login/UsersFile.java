@@ -32,7 +32,11 @@ public final class UsersFile implements ClientGuard, EndpointStatus {
     private final RateLimitedLog refusals = new RateLimitedLog(AUDIT, System::nanoTime);
     private volatile UserList users;
     private volatile String rejection = "";
+    private volatile String checksum;
     private byte[] lastContent;
+
+    /** Whether {@link #users} or {@link #rejection} already reflects {@link #lastContent}. */
+    private boolean isParsed = true;
 
     /**
      * Reads the file.
@@ -45,6 +49,7 @@ public final class UsersFile implements ClientGuard, EndpointStatus {
         this.needsLogins = needsLogins;
         this.lastContent = read();
         this.users = parse(lastContent);
+        this.checksum = users.checksum();
     }
 
     private byte[] read() throws IOException {
@@ -77,15 +82,19 @@ public final class UsersFile implements ClientGuard, EndpointStatus {
      */
     public boolean reload() {
         try {
+            boolean wasParsed = isParsed;
+            isParsed = false; // stays so if the read fails
             byte[] previous = lastContent;
             lastContent = read();
-            if (!Arrays.equals(previous, lastContent)) {
+            isParsed = Arrays.equals(previous, lastContent);
+            if (!isParsed || wasParsed) {
                 return false;
             }
             UserList loaded = parse(lastContent);
             boolean hasChanged = !loaded.equals(users);
             boolean wasRejected = !rejection.isEmpty();
             users = loaded;
+            checksum = loaded.checksum();
             rejection = "";
             if (hasChanged || wasRejected) {
                 report();
@@ -94,6 +103,7 @@ public final class UsersFile implements ClientGuard, EndpointStatus {
         } catch (IOException unusable) {
             reject(String.valueOf(unusable.getMessage()));
         } catch (RuntimeException | OutOfMemoryError unexpected) { // an uncaught failure would end all later reloads
+            isParsed = false;
             reject(file + ": " + unexpected.getClass().getName());
         }
         return false;
@@ -114,6 +124,15 @@ public final class UsersFile implements ClientGuard, EndpointStatus {
                 file,
                 current.byName().size(),
                 current.allowsAnonymous() ? "optional" : "required");
+    }
+
+    UserList users() {
+        return users;
+    }
+
+    /** Returns a word that is equal for files with the same users, rights and passwords. */
+    public String checksum() {
+        return checksum;
     }
 
     /** Returns whether clients need no password. */

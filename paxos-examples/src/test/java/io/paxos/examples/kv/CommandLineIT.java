@@ -94,14 +94,14 @@ class CommandLineIT {
     void directoryThatCannotBeUsedIsRefused() throws Exception {
         int[] ports = KvCluster.freePorts(2);
         Files.writeString(home.resolve("file"), "not a directory");
-        assertFails(FAILED, "is not a directory", server("n1", ports[0], ports[1], "file"));
-        assertFails(FAILED, "file", server("n1", ports[0], ports[1], "file/below"));
+        assertFails(LASTING, "is not a directory", server("n1", ports[0], ports[1], "file"));
+        assertFails(LASTING, "file", server("n1", ports[0], ports[1], "file/below"));
         Path closed = Files.createDirectory(home.resolve("closed"));
         Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("---------"));
         if (Files.isReadable(closed)) {
             System.out.println("CommandLineIT: the unreadable directory is not tried, this user may read all of them");
         } else {
-            assertFails(FAILED, closed.toString(), server("n1", ports[0], ports[1], "closed"));
+            assertFails(LASTING, closed.toString(), server("n1", ports[0], ports[1], "closed"));
         }
     }
 

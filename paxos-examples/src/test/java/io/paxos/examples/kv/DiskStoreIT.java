@@ -193,7 +193,7 @@ class DiskStoreIT {
                         "--cluster-name=n1",
                         "--data=" + data(0),
                         "--port=" + ports[0])
-                .assertFailed(1, "current cannot be opened");
+                .assertFailed(4, "current cannot be opened");
 
         assertFalse(tables.isEmpty() || Files.exists(pointer));
         assertEquals(tables, filesNamed(0, ".*sst"));

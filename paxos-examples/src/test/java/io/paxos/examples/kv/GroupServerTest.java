@@ -69,6 +69,8 @@ class GroupServerTest {
             --groups=2 --replicas=1 --zones=n2=a                | 2 | --zones: 'n2' is not among
             --groups=2 --replicas=1 --zones=n1                  | 2 | is not of the form n1=zone
             --groups=2 --replicas=1 --advertise-redis=0.0.0.0:1 | 2 | clients cannot connect to
+            --groups=2 --replicas=1 --zones=n1=$ZONE            | 4 | '$ZONE' contains shell syntax
+            --list-all-groups                                   | 2 | --list-all-groups needs --groups
             --groups=2 --replicas=1 --no-format                 | 4 | holds no log, and --no-format is set
             """)
     void mistakeIsNamedBeforeAnythingIsWritten(String options, int exitCode, String message) {
@@ -98,7 +100,7 @@ class GroupServerTest {
             assertEquals(":1 | :1 | :2", hosts.ask(1, writes));
             hosts.stop(1);
             server(Map.of(), "--store=memory --groups=2 --replicas=1")
-                    .assertFailed(1, "holds this node's state on disk");
+                    .assertFailed(4, "holds this node's state on disk");
             server(Map.of(), "--no-format").assertFailed(4, "holds groups; start with --groups");
             hosts.embed(1, "--no-format");
             hosts.awaitReady();
@@ -194,6 +196,27 @@ class GroupServerTest {
             String absent = hosts.tagOf(hosts.host(2).groups().get(0).number());
             assertTrue(hosts.ask(1, "GET " + absent).startsWith("-CLUSTERDOWN"));
             assertTrue(hosts.ask(1, "INFO").contains("n2 also advertises 127.0.0.1:7 to Redis clients"));
+        }
+    }
+
+    @Test
+    void hostsWithDifferentUsersReportEachOther() throws Exception {
+        Path users = Files.writeString(home.resolve("users"), SecuredServer.USERS);
+        try (KvHosts hosts = hostsOf(2)) {
+            hosts.embed(1, "--users=" + users, "--admin-port=" + hosts.sparePort(1));
+            hosts.embed(2);
+            for (int host = 1; host <= 2; host++) {
+                var reporter = hosts.host(host);
+                String reason = "placement: the users of [n" + (3 - host) + "] differ from those of n" + host
+                        + ": give every host the same --users file";
+                KvCluster.await(reason, () -> reporter.health().reasons().contains(reason));
+            }
+            assertFalse(HttpAnswer.get(hosts.sparePort(1), "/").is(200, ".users"));
+            hosts.stop(2);
+            hosts.embed(2, "--users=" + users);
+            hosts.awaitReady();
+            KvCluster.await(
+                    "equal users", () -> !hosts.host(1).health().toString().contains("the users of"));
         }
     }
 

@@ -4,7 +4,6 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -28,9 +27,9 @@ class KvStoreOptionsTest {
     }
 
     @Test
-    void memoryIsRefusedOnADirectoryWithAStore() throws IOException {
+    void memoryIsRefusedOnADirectoryWithAStore() throws Exception {
         Files.createDirectories(data.resolve("store/current"));
-        server("--store=memory").assertFailed(1, "holds this node's state on disk. Omit the option");
+        server("--store=memory").assertFailed(4, "holds this node's state on disk. Omit the option");
         assertFalse(Files.exists(data.resolve("identity")));
     }
 
@@ -42,7 +41,7 @@ class KvStoreOptionsTest {
     }
 
     @Test
-    void defaultsFollowTheMedium() throws IOException {
+    void defaultsFollowTheMedium() throws Exception {
         Path absent = data.resolve("a/b");
         assertEquals(64 << 20, options().snapshotEveryBytes(absent, false));
         assertEquals(16 << 20, options("--store=disk").snapshotEveryBytes(absent, false));

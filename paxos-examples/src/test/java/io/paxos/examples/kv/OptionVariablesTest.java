@@ -90,11 +90,43 @@ class OptionVariablesTest {
     void errorsNameTheVariable() {
         assertFails(2, "'x' is not an int (--port comes from PAXOS_KV_PORT)", "PORT=x");
         assertFails(2, "1..65535 (--port comes from PAXOS_KV_PORT)", "PORT=70000");
-        assertFails(2, "PAXOS_KV_JOIN must be true or false", "JOIN=yes");
+        assertFails(2, "PAXOS_KV_JOIN must be true or false", "JOIN=maybe");
         assertFails(2, "(--tls-ca comes from PAXOS_KV_TLS_CA)", "TLS_CA=");
         assertFails(4, "--no-format comes from PAXOS_KV_NO_FORMAT", "NO_FORMAT=true");
         assertFails(4, "from PAXOS_KV_TLS_CA", "TLS_CA=/none", "TLS_KEY=/none", "TLS_CERTIFICATE=/none");
         assertFails(2, "PAXOS_KV_PROT matches no option", "PORT=0", "PROT=1");
+    }
+
+    @Test
+    void keywordsHaveAnyCaseAndSwitchesThreeSpellings() {
+        ParseResult parsed = parse(environment("STORE=Disk", "JOIN=Yes", "REJOIN=OFF"), "server", "--no-format=on");
+
+        assertEquals(KvStoreOptions.Medium.DISK, parsed.matchedOptionValue("--store", null));
+        assertTrue(parsed.matchedOptionValue("--join", false));
+        assertFalse(parsed.matchedOptionValue("--rejoin", true));
+        assertTrue(parsed.matchedOptionValue("--no-format", false));
+        assertTrue(CommandRun.of(environment("LOG_FORMAT=JSON", "PORT=x"), "server")
+                .err()
+                .startsWith("{"));
+    }
+
+    @Test
+    void unreadShellSyntaxIsRefusedInEveryVariableWithFreeText() {
+        for (String variable : List.of(
+                "DATA=" + home.resolve("n1"),
+                "USERS=" + home.resolve("users"),
+                "HOST=127.0.0.1",
+                "ADMIN_HOST=127.0.0.1",
+                "CLUSTER_NAME=kv",
+                "CLUSTER=n1=127.0.0.1:2",
+                "PREFERRED_LEADERS=n1",
+                "ADVERTISE=127.0.0.1:2")) {
+            for (String syntax : List.of(" # note", ";", "\"", "${N}", " \\")) {
+                assertFails(2, "PAXOS_KV_", "ADMIN_PORT=3", variable + syntax);
+            }
+        }
+        assertFails(2, "--host: '127.0.0.1:7001' is not a host name", "HOST=127.0.0.1:7001");
+        assertFails(2, "--admin-host: 'localhost:80' is not a host name", "ADMIN_PORT=3", "ADMIN_HOST=localhost:80");
     }
 
     @Test
@@ -106,7 +138,7 @@ class OptionVariablesTest {
 
     @Test
     void helpAndOtherCommandsIgnoreTheVariables() {
-        Map<String, String> wrong = environment("JOIN=yes");
+        Map<String, String> wrong = environment("JOIN=maybe");
 
         assertTrue(CommandRun.of(wrong, "server", "--help").assertSucceeded().contains("PAXOS_KV_ID"));
         CommandRun.of(wrong, "backup").assertFailed(2, "--data");

@@ -79,8 +79,10 @@ class ServerExitIT {
     }
 
     @Test
-    void sigtermGives143AndAMisspeltVariableAWarning() throws Exception {
+    void sighupIsIgnoredSigtermGives143AndAMisspeltVariableAWarning() throws Exception {
         Process server = start(List.of());
+        assertEquals("", Tools.run("sh", "-c", "kill -HUP " + server.pid()).output());
+        assertEquals(":0\r\n", RespProbe.ask(ports[1], "DBSIZE"));
         server.destroy();
 
         assertEquals(143, server.waitFor());

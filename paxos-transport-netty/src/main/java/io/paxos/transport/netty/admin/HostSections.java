@@ -104,6 +104,7 @@ record HostSections(LayoutReport report, InfoFields info, String path) {
         for (HostLayout host : report.hosts()) {
             String services = new TreeMap<>(host.addresses())
                     .entrySet().stream()
+                            .filter(service -> !service.getKey().startsWith(".")) // only for the other hosts
                             .map(service -> service.getKey() + " " + service.getValue())
                             .collect(Collectors.joining(", "));
             rows.append("<tr><th scope=row>%s<td>%s<td>%s<td>%s<td>%s\n"
