@@ -90,6 +90,8 @@ public final class Driver {
     private final MemberStates memberStates;
     private final FetchingMembers fetchingMembers;
     private final LeaderPreference preference;
+    private final FutureVoters futureVoters;
+    private final ApplyLag applyLag;
     private final int release;
     private final long heartbeatMillis;
 
@@ -199,6 +201,8 @@ public final class Driver {
                 new MemberStates(self.node(), release, this::ownState, ports, outbox::send, options.timing());
         this.fetchingMembers = new FetchingMembers(options.timing().electionTimeoutMaxMillis());
         this.preference = new LeaderPreference(self.node(), options.preferredLeaders(), options.timing());
+        this.futureVoters = new FutureVoters(memberStates, feed, clock, options.timing());
+        this.applyLag = new ApplyLag(options.timing());
         outbox.setSnapshotStatusSource(snapshots::status);
         members.recover(recovered, restored);
     }
@@ -290,6 +294,11 @@ public final class Driver {
         } else if (message instanceof Message.MemberState state) {
             var report = new MemberStates.Report(from, filter.bootOf(from), state, clock.iterationMillis());
             memberStates.onReport(report, members.others());
+        } else if (message instanceof Message.DurableProgress progress) {
+            members.reports().add(from, progress, feed.knownChosen());
+            Message counted =
+                    leaderMonitor.isSelfElected() ? futureVoters.discount(from, progress, members.history()) : progress;
+            core.stepAndDrain(new Event.MessageArrived(from, counted));
         } else if (!(message instanceof AppliedDigest)) {
             if (message instanceof Heartbeat heartbeat) {
                 leaderMonitor.onHeartbeatReceived(heartbeat);
@@ -297,8 +306,6 @@ public final class Driver {
                 snapshots.onPage(from.node(), page);
             } else if (message instanceof Message.ForwardRefused || message instanceof Message.ClientRefused) {
                 commandFeeder.onForwardRefused();
-            } else if (message instanceof Message.DurableProgress progress) {
-                members.reports().add(from, progress, feed.knownChosen());
             } else if (message instanceof Message.ChangeRequest request
                     && changes.deferIfUpgradeRequired(from.node(), request)) {
                 return;
@@ -590,6 +597,10 @@ public final class Driver {
         Event.HealthChanged change = disk.takeChange(!rivals.permitLeading());
         if (change != null) {
             core.stepAndDrain(change);
+        }
+        Event.ApplyPaceChanged pace = applyLag.takeChange(feed.applied(), feed.knownChosen(), clock.coreMillis());
+        if (pace != null) {
+            core.stepAndDrain(pace);
         }
     }
 

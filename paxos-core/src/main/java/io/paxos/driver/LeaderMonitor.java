@@ -67,6 +67,11 @@ final class LeaderMonitor {
         return known;
     }
 
+    /** Whether this node is the leader, even if it takes no commands. */
+    boolean isSelfElected() {
+        return electedHere;
+    }
+
     boolean isSelfLeading() {
         return leadsHere;
     }

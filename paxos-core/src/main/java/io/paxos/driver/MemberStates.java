@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
 import io.paxos.message.Message.MemberState;
 import io.paxos.model.MemberId;
@@ -98,9 +99,18 @@ final class MemberStates {
                 forget(node);
             }
             if ((!reports.containsKey(node) || isFollowed.test(node)) && ports.isReachable(node)) {
-                outbox.accept(node, own.get(true));
+                ask(node);
             }
         }
+    }
+
+    void ask(NodeId node) {
+        outbox.accept(node, own.get(true));
+    }
+
+    /** Returns whether the node is reachable, but runs a library version that does not know these messages. */
+    boolean cannotReport(NodeId node) {
+        return ports.isReachable(node) && ports.frameVersion(node) < FrameCodec.versionOf(own.get(false));
     }
 
     /** A member that was rolled back to an older library sends no report, so only its connection shows the restart. */

@@ -146,6 +146,9 @@ public sealed interface Event {
      */
     record HealthChanged(boolean fitToLead, boolean mayVote, boolean keepsUp) implements Event {}
 
+    /** The state machine has fallen behind the log, or has caught up. It is initially current. */
+    record ApplyPaceChanged(ApplyPace pace) implements Event {}
+
     /**
      * The application requests a leadership transfer. {@link Notice.TransferFinished} reports the outcome, even if this
      * replica does not lead.

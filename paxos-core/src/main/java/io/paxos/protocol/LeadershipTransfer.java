@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers leadership in about two round trips and one fsync, without waiting for an election timeout. A transfer
- * starts when the leader's disk is slow or full, when the application requests it, or when the node closes. It also
- * starts when a membership change removes the leader from the voters. The <em>window</em> holds the slots that are
- * proposed but not yet chosen.
+ * starts when the leader's disk is slow or full, or when its state machine is far behind. It also starts on the
+ * application's request, when the node closes, and when a membership change removes the leader from the voters. The
+ * <em>window</em> holds the slots that are proposed but not yet chosen.
  * <pre>
  *         unable to lead, or on request               window empty, or half a timeout elapsed
  *   NONE ───────────────────────────────────▶ DRAINING ─────────────────────────────────────▶ OFFERED
@@ -103,7 +103,7 @@ final class LeadershipTransfer {
     /** Starts a transfer if the leader is unhealthy. Also repeats the offer and enforces the timeout. */
     void onTime(EffectsBuilder out) {
         if (state == State.NONE) {
-            boolean cannotLead = proposer.isElected() && !health.canLead();
+            boolean cannotLead = proposer.isElected() && health.needsSuccessor();
             if (cannotLead && (!health.mayVote() || successor(null, out) != null)) {
                 begin(null, out);
             }

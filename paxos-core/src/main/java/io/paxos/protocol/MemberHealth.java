@@ -15,6 +15,8 @@ package io.paxos.protocol;
  *   lost a needed value        no                 yes        another leader must recover the value
  *   uncertain voters           no                 yes        canvasses only to find a source for its repair
  * </pre>
+ *
+ * <p>A state machine that lags forbids nothing, because all may lag at once. It only makes others the better leaders.
  */
 final class MemberHealth {
 
@@ -23,6 +25,7 @@ final class MemberHealth {
     private boolean keepsUp = true;
     private boolean blocksOthers;
     private boolean areVotersUncertain;
+    private ApplyPace applyPace = ApplyPace.CURRENT;
 
     void onHealthChanged(Event.HealthChanged update) {
         fitToLead = update.fitToLead();
@@ -38,6 +41,20 @@ final class MemberHealth {
     /** See {@link Event.VotersUncertain}. */
     void setVotersUncertain(boolean update) {
         areVotersUncertain = update;
+    }
+
+    void setApplyPace(ApplyPace update) {
+        applyPace = update;
+    }
+
+    /** Whether a leader may choose this replica as its successor. */
+    boolean canTakeOver() {
+        return canLead() && applyPace == ApplyPace.CURRENT;
+    }
+
+    /** Whether this replica, as leader, transfers leadership as soon as another can take over. */
+    boolean needsSuccessor() {
+        return !canLead() || applyPace == ApplyPace.FAR_BEHIND;
     }
 
     /** Whether this replica may canvass. The replies also show which members can repair its log. */

@@ -101,8 +101,10 @@ final class Reconfiguration {
         if (request.force() || next.votesLike(current)) {
             return null;
         }
+        long newVoterPrefixMin =
+                Math.max(polls.recentPrefix(), memberships.history().lastChangeSlot());
         for (MemberId voter : next.voters()) {
-            if (!current.isVoter(voter) && polls.prefixOf(voter) < polls.recentPrefix()) {
+            if (!current.isVoter(voter) && polls.prefixOf(voter) < newVoterPrefixMin) {
                 boolean isReachable = polls.prefixOf(voter) >= 0;
                 return answerTo(
                         request, isReachable ? ChangeObstacle.NOT_CAUGHT_UP : ChangeObstacle.UNREACHABLE, voter);

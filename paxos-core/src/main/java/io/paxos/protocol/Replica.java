@@ -144,6 +144,8 @@ public final class Replica {
                 onPauseDetected();
             } else if (event instanceof HealthChanged changed) {
                 onHealthChanged(changed, out);
+            } else if (event instanceof Event.ApplyPaceChanged changed) {
+                shared.health.setApplyPace(changed.pace());
             } else if (event instanceof TransferRequested transfer) {
                 onTransferRequested(transfer, out);
             } else if (event instanceof ChangeRequested requested) {

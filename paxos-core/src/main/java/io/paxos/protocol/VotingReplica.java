@@ -353,7 +353,7 @@ final class VotingReplica {
                         acceptor.promised(),
                         followed.liveBallot(out.nowMillis()),
                         learner.knownChosen(),
-                        health.canLead()));
+                        health.canTakeOver()));
     }
 
     void finishStep(EffectsBuilder out) {

@@ -41,7 +41,8 @@ final class SimulatedPorts implements DriverPorts {
     @Override
     public void send(NodeId to, Frame frame) {
         boolean isLost = frame.message() instanceof Message.MemberState
-                && !cluster.config().has(FaultClass.PREFERRED_LEADERS);
+                && !cluster.config().has(FaultClass.PREFERRED_LEADERS)
+                && !cluster.config().has(FaultClass.MEMBERSHIP);
         if (!process.isDead() && !isLost) {
             cluster.logObserver().onSent(node, frame.message());
             cluster.network().send(transport, to, frame);

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * does not show when the leader tested this, so the check uses an earlier time: the proposal of the previous slot. From
  * there it counts back two timeouts instead of one, because the leader's clock may be slow. The check skips a leader
  * that was paused since then, because a leader does not count a pause as elapsed time.
+ *
+ * <p>The state machine of a new voter must also have applied the previous membership change.
  */
 public final class NewVotersWereCaughtUp implements Property {
 
@@ -39,6 +41,8 @@ public final class NewVotersWereCaughtUp implements Property {
     private final DenseLongMap<Long> firstProposalMicros = new DenseLongMap<>();
     private final Map<NodeId, Long> pausedUntilMicros = new TreeMap<>();
     private final Map<MemberId, TreeMap<Long, Long>> prefixesByTime = new TreeMap<>();
+    private final Map<NodeId, Long> highestApplied = new TreeMap<>();
+    private final Map<Long, Long> lowestSlotByVersion = new TreeMap<>();
     private long allowedLagMicros;
 
     /** Creates the property for one run. */
@@ -48,6 +52,8 @@ public final class NewVotersWereCaughtUp implements Property {
     public Set<TraceEvent.Kind> watches() {
         return ObservedMemberships.requiredKindsPlus(
                 TraceEvent.Kind.CHANGE_REQUESTED,
+                TraceEvent.Kind.APPLIED,
+                TraceEvent.Kind.RESTORED,
                 TraceEvent.Kind.FORCED,
                 TraceEvent.Kind.STARTED,
                 TraceEvent.Kind.PAUSED,
@@ -65,6 +71,10 @@ public final class NewVotersWereCaughtUp implements Property {
             }
         } else if (event instanceof TraceEvent.Forced forced && memberships.allowsChanges()) {
             prefixesOf(forced.member()).put(forced.atMicros(), prefixes.current(forced.member()));
+        } else if (event instanceof TraceEvent.Applied applied) {
+            highestApplied.merge(applied.node(), applied.proposal().slot(), Math::max);
+        } else if (event instanceof TraceEvent.Restored restored) {
+            highestApplied.merge(restored.node(), restored.slot(), Math::max);
         } else if (event instanceof TraceEvent.Paused paused) {
             pausedUntilMicros.merge(paused.node(), paused.untilMicros(), Math::max);
         } else if (event instanceof TraceEvent.ChangeRequested request && request.forced()) {
@@ -85,6 +95,7 @@ public final class NewVotersWereCaughtUp implements Property {
             return null;
         }
         Membership next = MembershipCommands.membershipOf(command);
+        lowestSlotByVersion.merge(next.version(), proposal.slot(), Math::min);
         Membership before = memberships.forVersion(next.version() - 1);
         // Check only the first proposal of a membership. A later leader has no choice: it must propose again any value
         // that it finds during its election (phase 1).
@@ -98,6 +109,11 @@ public final class NewVotersWereCaughtUp implements Property {
             if (!before.isVoter(voter) && prefixes.highest(voter) < prefixMin) {
                 return "version " + next.version() + " gives a vote to " + voter + ", which stored the slots up to "
                         + prefixes.highest(voter) + " and needs those up to " + prefixMin;
+            }
+            long applied = highestApplied.getOrDefault(voter.node(), 0L);
+            if (!before.isVoter(voter) && applied < lowestSlotByVersion.getOrDefault(before.version(), 0L)) {
+                return "version " + next.version() + " gives a vote to " + voter + ", which applied the slots up to "
+                        + applied + " and has not reached version " + before.version();
             }
         }
         VoterSet caughtUp = ObservedMemberships.votersWhere(next, voter -> prefixes.highest(voter) >= prefixMin);

@@ -180,7 +180,7 @@ final class MembershipMutants {
                         .in("protocol/SharedState", "learner.writeMark(out); long storedPrefix", "long storedPrefix")
                         .inRunsWithChanges(),
                 Mutant.of("promoted-without-catching-up", "M4", "a lagging learner becomes a voter")
-                        .in("protocol/Reconfiguration", "< polls.recentPrefix()", "< 0")
+                        .in("protocol/Reconfiguration", "< newVoterPrefixMin", "< 0")
                         .caughtBy(SCENES + "aLaggingLearnerIsPromotedOnlyOnceItHasCaughtUp", SCRIPTED),
                 Mutant.of("promoted-by-node-alone", "M4", "the checks for a new voter ignore its incarnation")
                         .in(
