@@ -8,10 +8,12 @@ import io.paxos.model.HashSlots;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.range.AllowedRange;
+import io.paxos.placement.Capacities;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.HostRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementSettings;
+import io.paxos.placement.ZoneWarnings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,12 +35,16 @@ public final class ClusterLayout {
     private final SortedMap<Integer, GroupLayout> groups = new TreeMap<>();
     private final TreeMap<Integer, GroupLayout> byFirstHashSlot = new TreeMap<>();
     private final List<String> pendingWork = new ArrayList<>();
+    private final Map<Integer, String> capacityWaits;
+    private final List<String> zoneWarnings;
 
     /** @param members the members of group 0; null if this host has not joined it */
     ClusterLayout(Placement placement, @Nullable MembershipHistory members) {
         this.revision = placement.revision();
         PlacementSettings settings = placement.settings();
         this.hashSlotGroups = settings == null ? 0 : settings.groups();
+        this.capacityWaits = new Capacities(placement).waitingGroups();
+        this.zoneWarnings = List.copyOf(ZoneWarnings.of(placement));
         if (settings == null || members == null) {
             pendingWork.add("this host waits for the first plan, which needs all of the cluster's first hosts");
             return;
@@ -59,7 +65,7 @@ public final class ClusterLayout {
                 ? HostLayout.State.DRAINING
                 : host.isBeingReplaced() ? HostLayout.State.REPLACING : HostLayout.State.SERVING;
         boolean votes = members.voterNodes().contains(host.node());
-        hosts.put(host.node(), new HostLayout(host.node(), host.plan().zone(), state, votes, host.services()));
+        hosts.put(host.node(), new HostLayout(host.node(), host.plan().zone(), state, votes, host.addresses()));
         if (state == HostLayout.State.REPLACING) {
             pendingWork.add(host.node() + " is getting its votes back");
         }
@@ -95,6 +101,9 @@ public final class ClusterLayout {
             String wait = layout.holds().blocking().entrySet().stream()
                     .map(host -> ", and waits for the holds " + host.getValue() + " on " + host.getKey())
                     .collect(Collectors.joining());
+            if (capacityWaits.containsKey(group.number())) {
+                wait += ", and waits for capacity: " + capacityWaits.get(group.number());
+            }
             pendingWork.add("group " + group.number() + " moves from " + voters + " to " + group.target() + wait);
         } else if (layout.state() == GroupLayout.State.FOUNDING) {
             pendingWork.add("group " + group.number() + " waits for its first start on " + group.unreportedHosts());
@@ -146,6 +155,22 @@ public final class ClusterLayout {
     /** Returns a sentence for each move, founding or replacement in progress. Leaders spread afterwards. */
     public List<String> pendingWork() {
         return Collections.unmodifiableList(pendingWork);
+    }
+
+    /**
+     * Returns why moves wait for {@linkplain HostBuilder#stateBytesMax capacity} or for disk space on their target, by
+     * group.
+     */
+    public Map<Integer, String> capacityWaits() {
+        return Collections.unmodifiableMap(capacityWaits);
+    }
+
+    /**
+     * Returns a sentence for each zone whose loss would stop a group or the placement, once the pending work is done.
+     * Empty if all hosts are in one zone, or none has a zone.
+     */
+    public List<String> zoneWarnings() {
+        return zoneWarnings;
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,11 @@ public final class HostBuilder<M extends StateMachine> {
     boolean join;
     boolean restoring;
     ObjIntConsumer<NodeBuilder> eachReplica = (replica, group) -> {};
+    long stateBytesMax = Long.MAX_VALUE;
+
+    @Nullable
+    ToLongFunction<? super M> stateBytes;
+
     int incomingReplicasMax = 2;
     int snapshotWritersMax = 2;
     long backlogBytesMax = 256L << 20;
@@ -158,6 +164,23 @@ public final class HostBuilder<M extends StateMachine> {
      */
     public HostBuilder<M> eachReplica(ObjIntConsumer<NodeBuilder> settings) {
         this.eachReplica = Objects.requireNonNull(settings, "eachReplica");
+        return this;
+    }
+
+    /**
+     * Limits the states of all replicas on this host together. Plans avoid a full host, and a move waits while it would
+     * take this host more than 5 % beyond the limit; see {@link ClusterLayout#capacityWaits}. Commands are not limited.
+     *
+     * <p>By default there is no limit, and a state's size is that of its last snapshot. A move always waits until the
+     * host's volume has space for twice that size.
+     *
+     * @param bytes the limit, at least 1
+     * @param stateBytes returns the approximate size of one state. Another thread calls it during {@code apply}, about
+     *     once a second, so it should only read a volatile field
+     */
+    public HostBuilder<M> stateBytesMax(long bytes, ToLongFunction<? super M> stateBytes) {
+        this.stateBytesMax = bytes;
+        this.stateBytes = Objects.requireNonNull(stateBytes, "stateBytes");
         return this;
     }
 

@@ -24,7 +24,9 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The checked settings of a {@link HostBuilder}. It configures the nodes of the host. */
 final class HostConfiguration<M extends StateMachine> {
@@ -50,6 +52,8 @@ final class HostConfiguration<M extends StateMachine> {
     final boolean join;
     final int snapshotWritersMax;
     final long backlogBytesMax;
+    final long stateBytesMax;
+    final @Nullable ToLongFunction<? super M> stateBytes;
     final AgentSettings agentSettings;
 
     private final List<PlannedHost> hosts;
@@ -85,6 +89,8 @@ final class HostConfiguration<M extends StateMachine> {
                 .transport(transport)
                 .stateMachine(Entry::command)
                 .build();
+        stateBytesMax = AllowedRange.require("stateBytesMax", builder.stateBytesMax, "bytes", 1, Long.MAX_VALUE);
+        stateBytes = builder.stateBytes;
         boolean restoring = builder.restoring;
         List<PlannedHost> firstHosts = hosts;
         PlacementSettings firstSettings = settings;

@@ -3,6 +3,7 @@ package io.paxos;
 
 import io.paxos.host.AbandonedHoldWarnings;
 import io.paxos.host.HostAgent;
+import io.paxos.host.HostCapacity;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
 import io.paxos.host.PlacementMachine;
@@ -202,6 +203,11 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     @Override
     public boolean isReachable(NodeId host) {
         return host.equals(configuration.node) || configuration.transport.isReachable(host);
+    }
+
+    @Override
+    public HostCapacity capacity() {
+        return new MeasuredCapacity<>(this);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.paxos.model.HashSlots;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.placement.HostRecord;
+import io.paxos.placement.HostUsage;
 import io.paxos.placement.Placement;
 import io.paxos.transport.Transport;
 import java.io.IOException;
@@ -64,7 +65,7 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
 
     PaxosHost(HostRuntime<M> runtime) {
         this.runtime = runtime;
-        this.plans = new PlanSubmitter(runtime.placementNode, runtime.machine);
+        this.plans = new PlanSubmitter(runtime.placementNode, runtime.machine, runtime::isReachable);
         this.health = new HostHealth(runtime);
     }
 
@@ -119,7 +120,7 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
     public ClusterLayout layout() {
         MembersView view = runtime.placementNode.runtime().status().cluster().members();
         MembershipHistory members = view == null ? null : view.history();
-        Placement placement = runtime.placement();
+        Placement placement = placement();
         CachedLayout cached = cachedLayout;
         if (cached == null
                 || cached.layout.revision() != placement.revision()
@@ -128,6 +129,10 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
             cachedLayout = cached;
         }
         return cached.layout;
+    }
+
+    Placement placement() {
+        return runtime.placement();
     }
 
     /** Returns whether this host is, or currently reaches, the other one. */
@@ -143,9 +148,13 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
     /**
      * Publishes an address of this host in {@link HostLayout#addresses}, so that other hosts can redirect clients.
      *
-     * @throws IllegalArgumentException for a ninth service, or if a text is long or has spaces
+     * @throws IllegalArgumentException for a ninth service, for the reserved name {@code paxos.usage}, or if a text is
+     *     long or has spaces
      */
     public void advertise(String service, String address) {
+        if (service.equals(HostUsage.SERVICE)) {
+            throw new IllegalArgumentException("service: the name " + service + " is reserved");
+        }
         advertise(service, address, true);
     }
 
@@ -184,7 +193,7 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
         if (!address.isEmpty()) {
             transport.checkAddress(address);
             requireUnused(host, address);
-        } else if (!runtime.placement().hosts().containsKey(host)
+        } else if (!placement().hosts().containsKey(host)
                 && transport
                         .addressedNodes()
                         .filter(known -> !known.contains(host))
@@ -196,13 +205,24 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
 
     private void requireUnused(NodeId host, String address) {
         for (MemberStatus other : runtime.placementNode.status().membership().members()) {
-            if (!other.node().equals(host)
-                    && other.address().equals(Optional.of(address))
-                    && isReachable(other.node())) {
+            if (other.address().isEmpty() || !isReachable(other.node())) {
+                continue;
+            }
+            String running = other.address().get();
+            if (!other.node().equals(host) && running.equals(address)) {
                 throw new IllegalArgumentException(
                         other.node() + " runs at " + address + "; check the address of " + host);
             }
+            if (other.node().equals(host) && !running.equals(address) && !isPlannedAt(host, address)) {
+                throw new IllegalArgumentException(host + " already runs at " + running + ", not at " + address
+                        + "; name that address, or give the new host another id");
+            }
         }
+    }
+
+    private boolean isPlannedAt(NodeId host, String address) {
+        HostRecord known = placement().hosts().get(host);
+        return known == null || known.plan().address().equals(address);
     }
 
     /**
@@ -213,8 +233,8 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
     }
 
     /**
-     * Like {@link #drainHost}, but {@link #restoreGroup} no longer waits for the host. <b>It must never start
-     * again</b>, because its old replicas could still accept commands.
+     * Like {@link #drainHost}, but {@link #restoreGroup} no longer waits for the host, and its groups do not wait for
+     * capacity. <b>It must never start again</b>, because its old replicas could still accept commands.
      */
     public CompletableFuture<Void> abandonHost(NodeId host, Duration timeout) {
         return plans.submit(planner -> planner.drainHost(host, true), timeout);
@@ -243,15 +263,21 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
         return plans.submit(planner -> planner.unpinGroup(group), timeout);
     }
 
-    /** Adds a group that owns no keys, for example for a tenant. The number is at most 1,000,000. */
+    /**
+     * Adds a group that owns no keys, for example for a tenant. Succeeds also if an earlier call has added it.
+     *
+     * @param group above {@link ClusterLayout#hashSlotGroups}, and at most 1,000,000
+     */
     public CompletableFuture<Void> createGroup(int group, Duration timeout) {
-        return plans.submit(planner -> planner.createGroup(group, silentHosts()), timeout);
+        return plans.submit(planner -> planner.createGroup(group), timeout);
     }
 
-    private Set<NodeId> silentHosts() {
-        Set<NodeId> silent = new TreeSet<>(runtime.placement().hosts().keySet());
-        silent.removeIf(this::isReachable);
-        return silent;
+    /**
+     * Like {@link #createGroup}, but the result is false if the group exists already. Of all calls with one number, at
+     * most one gets true. So two tenants that choose the same number do not share a group by mistake.
+     */
+    public CompletableFuture<Boolean> createGroupIfAbsent(int group, Duration timeout) {
+        return plans.change(planner -> planner.createGroup(group), timeout);
     }
 
     /** Deletes a group from {@link #createGroup}, with all its data. Its number is never used again. */

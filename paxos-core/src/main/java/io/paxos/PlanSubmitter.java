@@ -2,41 +2,46 @@
 package io.paxos;
 
 import io.paxos.host.PlacementMachine;
+import io.paxos.model.NodeId;
 import io.paxos.placement.PlacementCodec;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.Plan;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Stores an operator's command in the placement. Plans again if another plan came first. */
-record PlanSubmitter(PaxosNode node, PlacementMachine machine) {
+record PlanSubmitter(PaxosNode node, PlacementMachine machine, Predicate<NodeId> isReachable) {
     private static final int ATTEMPTS_MAX = 20;
 
     /** @param timeout bounds each read and each command */
     CompletableFuture<Void> submit(Function<PlacementPlanner, Plan> command, Duration timeout) {
+        return change(command, timeout).thenApply(hasChanged -> null);
+    }
+
+    /** Like {@link #submit}. The result is false if the goal was already stored. */
+    CompletableFuture<Boolean> change(Function<PlacementPlanner, Plan> command, Duration timeout) {
         NodeConfiguration.requireTimeout("timeout", timeout);
         return attempt(command, timeout, ATTEMPTS_MAX);
     }
 
-    private CompletableFuture<Void> attempt(Function<PlacementPlanner, Plan> command, Duration timeout, int left) {
+    private CompletableFuture<Boolean> attempt(Function<PlacementPlanner, Plan> command, Duration timeout, int left) {
         // An old placement could wrongly show the command as impossible, or as done.
-        return node.read(ReadLevel.LINEARIZABLE, machine::placement, timeout)
-                .thenCompose(read -> submitPlan(command.apply(new PlacementPlanner(read.value())), timeout))
-                .thenCompose(isAccepted -> {
-                    if (isAccepted) {
-                        return CompletableFuture.completedFuture(null);
-                    }
-                    if (left == 1) {
-                        throw new IllegalStateException("other commands keep changing the placement; try again");
-                    }
-                    return attempt(command, timeout, left - 1);
-                });
-    }
-
-    private CompletableFuture<Boolean> submitPlan(Plan plan, Duration timeout) {
-        return plan.isEmpty()
-                ? CompletableFuture.completedFuture(true)
-                : node.submit(PlacementCodec.encode(plan), timeout).thenApply(PlacementMachine::isAccepted);
+        return node.read(ReadLevel.LINEARIZABLE, machine::placement, timeout).thenCompose(read -> {
+            Plan plan = command.apply(new PlacementPlanner(read.value(), isReachable));
+            if (plan.isEmpty()) {
+                return CompletableFuture.completedFuture(false);
+            }
+            return node.submit(PlacementCodec.encode(plan), timeout).thenCompose(result -> {
+                if (PlacementMachine.isAccepted(result)) {
+                    return CompletableFuture.completedFuture(true);
+                }
+                if (left == 1) {
+                    throw new IllegalStateException("other commands keep changing the placement; try again");
+                }
+                return attempt(command, timeout, left - 1);
+            });
+        });
     }
 }

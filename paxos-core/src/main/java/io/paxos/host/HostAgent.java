@@ -11,7 +11,7 @@ import io.paxos.placement.Plan;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.storage.Storage;
 import java.io.IOException;
-import java.util.Map;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 public final class HostAgent {
     private static final int PLACEMENT_GROUP = 0;
 
-    /** The timeout of a membership change, in election timeouts. The agent then decides again. */
-    private static final int CHANGE_TIMEOUTS = 2;
-
     private final AgentSettings settings;
     private final Storage root;
     private final HostPorts ports;
@@ -42,15 +39,14 @@ public final class HostAgent {
     private final HostAbsences absences;
     private final StartupGuard guard;
     private final SortedMap<Integer, LocalReplica> replicas = new TreeMap<>();
-    private final Map<Integer, OpenChange> changes = new TreeMap<>();
+    private final ChangeRequests changes;
+    private final UsageMeter usage;
 
     private HostIdentity identity;
     private boolean isBound;
     private long knownRevision;
     private CompletableFuture<?> command = CompletableFuture.completedFuture(true);
     private SortedMap<String, String> services = new TreeMap<>();
-
-    private record OpenChange(HostedNode node, CompletableFuture<?> outcome) {}
 
     /**
      * Reads the directories of the replicas. Starts none.
@@ -75,6 +71,8 @@ public final class HostAgent {
         this.work = new ReplicaWork(new ReplicaDirectories(storage, identity.cluster(), self), ports);
         this.spreading = new LeaderSpreading(settings);
         this.absences = new HostAbsences(settings.electionTimeoutMillis());
+        this.changes = new ChangeRequests(settings.electionTimeoutMillis());
+        this.usage = new UsageMeter(self, ports.capacity(), settings.electionTimeoutMillis());
         work.directories().open().forEach((group, found) -> replicas.put(group, newReplica(group, found)));
         boolean mayLackDisk = !settings.mayLackReplicas() && work.directories().isEmpty();
         this.guard = new StartupGuard(self, settings.electionTimeoutMillis(), mayLackDisk);
@@ -107,8 +105,8 @@ public final class HostAgent {
         if (!guard.allowsReplicas(placementNode, placement, nowMillis)) {
             return;
         }
+        usage.observe(placement, nowMillis);
         advanceReplicas(placement, placementNode.ready(), nowMillis);
-        changes.values().removeIf(change -> change.outcome.isDone());
         spreading.observe(placement, ports::isReachable, nowMillis);
         absences.observe(placement.hosts().keySet(), host -> host.equals(self) || ports.isReachable(host), nowMillis);
         HostReports reports = new HostReports(placement, self, random);
@@ -116,13 +114,14 @@ public final class HostAgent {
             reports.addReplica(replica);
             leadGroup(replica, placement, reports, nowMillis);
         }
-        reports.addHost(placementNode, services);
+        reports.addHost(placementNode, services, usage);
         PlacementCommand next =
                 isBound && placement.settings() == null ? firstPlan(placementNode) : reports.toCommand();
         if (next != null && command.isDone() && placementNode.ready()) {
             command = ports.submit(next);
         }
         leadPlacement(placement, placementNode);
+        changes.forgetEnded();
     }
 
     /** A founding that is only adopted may never take effect, so it neither binds nor stops the host. */
@@ -150,7 +149,9 @@ public final class HostAgent {
         }
         for (LocalReplica replica : replicas.values()) {
             boolean wasIncoming = replica.isIncoming();
-            replica.advance(placement, nowMillis, isPlacementRecent, incoming < settings.incomingReplicasMax(), random);
+            boolean mayCatchUp = incoming < settings.incomingReplicasMax()
+                    && !(replica.isAbsent() && usage.mustWait(placement, replica.group()));
+            replica.advance(placement, nowMillis, isPlacementRecent, mayCatchUp, random);
             incoming += replica.isIncoming() && !wasIncoming ? 1 : 0;
         }
         replicas.values().removeIf(replica -> forgetIfUnused(replica, placement));
@@ -178,12 +179,11 @@ public final class HostAgent {
         if (!isQuiet) {
             absences.observeVoters(group, leader);
         }
-        if (isChanging(group.number(), node)) {
+        if (changes.isOpen(group.number(), node)) {
             return;
         }
-        MembershipEdits change = isQuiet ? null : MoveSteps.next(placement, group, leader, absences);
-        if (change != null) {
-            request(group.number(), node, change);
+        List<MembershipEdits> due = isQuiet ? List.of() : MoveSteps.due(placement, group, leader, absences);
+        if (changes.requestOneOf(due, group.number(), node)) {
             return;
         }
         NodeId successor = spreading.next(group, leader, nowMillis);
@@ -213,25 +213,12 @@ public final class HostAgent {
     private void leadPlacement(Placement placement, DriverStatus status) {
         LeaderView leader = viewOf(status);
         HostedNode node = ports.placementNode();
-        if (leader != null && placement.settings() != null && !isChanging(PLACEMENT_GROUP, node)) {
-            MembershipEdits change = PlacementMembers.next(placement, leader);
-            if (change != null) {
-                request(PLACEMENT_GROUP, node, change);
-            }
+        if (leader != null && placement.settings() != null && !changes.isOpen(PLACEMENT_GROUP, node)) {
+            changes.requestOneOf(PlacementMembers.due(placement, leader), PLACEMENT_GROUP, node);
         }
     }
 
     private @Nullable LeaderView viewOf(DriverStatus status) {
         return LeaderView.of(status, ports::isReachable, settings.electionTimeoutMillis());
-    }
-
-    private boolean isChanging(int group, HostedNode node) {
-        OpenChange change = changes.get(group);
-        return change != null && change.node.equals(node);
-    }
-
-    private void request(int group, HostedNode node, MembershipEdits change) {
-        long timeoutMillis = CHANGE_TIMEOUTS * settings.electionTimeoutMillis();
-        changes.put(group, new OpenChange(node, node.changeMembership(change, timeoutMillis)));
     }
 }

@@ -33,6 +33,10 @@ public interface HostPorts {
 
     boolean isReachable(NodeId host);
 
+    default HostCapacity capacity() {
+        return HostCapacity.UNLIMITED;
+    }
+
     /** Runs work that uses the disk on another thread. Runs the agent again afterwards. */
     <T> CompletableFuture<T> runInBackground(Supplier<T> work);
 

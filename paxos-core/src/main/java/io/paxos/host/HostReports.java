@@ -105,7 +105,7 @@ final class HostReports {
     }
 
     /** Adds the facts about the host itself. Call it after {@link #addReplica} for all replicas. */
-    void addHost(DriverStatus placementNode, SortedMap<String, String> services) {
+    void addHost(DriverStatus placementNode, SortedMap<String, String> addresses, UsageMeter usage) {
         HostRecord host = placement.hosts().get(self);
         MembersView members = placementNode.cluster().members();
         if (host == null || members == null) {
@@ -116,7 +116,9 @@ final class HostReports {
         if (host.isBeingReplaced() && holdsAllVotes && !lacksVote) {
             reports.add(new Report.Replaced(self, host.replaceOrder()));
         }
-        if (!services.isEmpty() && !host.services().equals(services)) {
+        SortedMap<String, String> services =
+                HostRecord.servicesOf(addresses.isEmpty() ? host.addresses() : addresses, usage.wantedIn(host));
+        if (!host.services().equals(services)) {
             reports.add(new Report.Advertised(self, services));
         }
     }

@@ -11,30 +11,29 @@ import io.paxos.model.QuorumSystem;
 import io.paxos.placement.HostRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlannedHost;
+import io.paxos.placement.Zones;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the members of group 0. Every host is a member. Five vote if the cluster has that many, and otherwise three
- * or one. A drained host leaves group 0 last, so that it learns that its replicas are dropped.
+ * Chooses the members of group 0. Every host is a member, and {@link Zones#placementVoters} gives the number and the
+ * spread of the voters. A drained host leaves group 0 last, so that it learns that its replicas are dropped.
  */
 public final class PlacementMembers {
     private PlacementMembers() {}
 
-    /** Returns the members with which a new cluster founds group 0. All hosts compute the same result. */
+    /**
+     * Returns the members with which a new cluster founds group 0. All hosts of all releases compute the same result,
+     * and compare it with the founding at each start. So it has five voters even where three are better.
+     */
     public static FoundingPlan foundingPlan(List<PlannedHost> hosts, int alpha) {
         List<PlannedHost> learners = new ArrayList<>(hosts);
         learners.sort(Comparator.comparing(PlannedHost::node));
-        List<PlannedHost> voters = new ArrayList<>();
-        while (voters.size() < votersFor(hosts.size())) {
-            PlannedHost next = inRarestZone(learners, voters);
-            learners.remove(next);
-            voters.add(next);
-        }
+        List<PlannedHost> voters = Zones.spread(learners, Zones.placementVotersMax(hosts.size()));
+        learners.removeAll(voters);
         return new FoundingPlan(nodesOf(voters), nodesOf(learners), new QuorumSystem.Majority(), alpha);
     }
 
@@ -42,79 +41,96 @@ public final class PlacementMembers {
         return hosts.stream().map(PlannedHost::node).toList();
     }
 
-    private static int votersFor(long hosts) {
-        return hosts >= 5 ? 5 : hosts >= 3 ? 3 : 1;
-    }
-
-    private static PlannedHost inRarestZone(List<PlannedHost> candidates, List<PlannedHost> voters) {
-        return Collections.min(candidates, Comparator.comparingLong(host -> voters.stream()
-                .filter(voter -> !host.zone().isEmpty() && voter.zone().equals(host.zone()))
-                .count()));
-    }
-
     /** Returns whether the membership has exactly the hosts of the placement, and the right voters. */
     public static boolean isSettled(Placement placement, MembershipHistory history) {
-        List<NodeId> voters = history.voterNodes();
+        List<PlannedHost> best = Zones.placementVoters(placement.servingHosts());
+        List<PlannedHost> staying = servingAmong(history.voterNodes(), placement);
         return history.isComplete()
                 && placement.hosts().keySet().equals(new TreeSet<>(MemberTable.nodesOf(history.current())))
-                && voters.size() == votersFor(servingHosts(placement).size())
-                && voters.stream().allMatch(placement::isServing);
+                && history.voterNodes().size() == best.size()
+                && staying.size() == best.size()
+                && Zones.crowding(staying) == Zones.crowding(best);
     }
 
-    private static List<PlannedHost> servingHosts(Placement placement) {
-        return placement.hosts().values().stream()
-                .map(HostRecord::plan)
-                .filter(PlannedHost::isServing)
+    private static List<PlannedHost> servingAmong(List<NodeId> nodes, Placement placement) {
+        return placement.servingHosts().stream()
+                .filter(host -> nodes.contains(host.node()))
                 .toList();
     }
 
-    /** Returns the next change of group 0, or null if none is due. */
-    static @Nullable MembershipEdits next(Placement placement, LeaderView leader) {
+    /** Returns the changes of group 0 that are due, the most urgent first. Each is an alternative to the others. */
+    static List<MembershipEdits> due(Placement placement, LeaderView leader) {
         if (!leader.history().isComplete()) {
-            return null;
+            return List.of();
         }
         Membership base = leader.history().current();
         MembershipEdits unchanged = MembershipEdits.basedOn(base.version()).forHosts();
         List<NodeId> members = MemberTable.nodesOf(base);
         for (NodeId learner : base.learners()) {
             if (!placement.hosts().containsKey(learner)) {
-                return unchanged.remove(learner);
+                return List.of(unchanged.remove(learner));
             }
         }
         for (HostRecord host : placement.hosts().values()) {
             if (!members.contains(host.node()) && members.size() < Membership.MEMBERS_MAX) {
-                return unchanged.addLearner(host.node(), host.plan().address());
+                return List.of(unchanged.addLearner(host.node(), host.plan().address()));
             }
         }
+        List<MembershipEdits> changes = new ArrayList<>(changesOfVoters(placement, leader, unchanged));
         for (NodeId wiped : leader.members().wipedVoters()) {
             if (placement.isBeingReplaced(wiped)) {
-                return unchanged.replace(wiped);
+                changes.add(placement.isServing(wiped) ? 0 : changes.size(), unchanged.replace(wiped));
             }
         }
-        MembershipEdits request = changeVoters(placement, leader, unchanged);
-        return request.edits().isEmpty() ? null : request;
+        return changes;
     }
 
     /** A leaving voter is demoted, not removed. So its directory can vote again if its drain is cancelled. */
-    private static MembershipEdits changeVoters(Placement placement, LeaderView leader, MembershipEdits unchanged) {
-        List<PlannedHost> serving = servingHosts(placement);
+    private static List<MembershipEdits> changesOfVoters(
+            Placement placement, LeaderView leader, MembershipEdits unchanged) {
         List<NodeId> voters = leader.history().voterNodes();
+        List<PlannedHost> staying = servingAmong(voters, placement);
         List<NodeId> leaving =
                 voters.stream().filter(voter -> !placement.isServing(voter)).toList();
-        int wanted = votersFor(serving.size());
+        int wanted = Zones.placementVoters(placement.servingHosts()).size();
         if (voters.size() > wanted) {
-            return unchanged.demote(leader.leastNeeded(leaving.isEmpty() ? voters : leaving));
+            return List.of(unchanged.demote(
+                    leaving.isEmpty() ? leastNeeded(staying, staying, leader).node() : leader.leastNeeded(leaving)));
         }
-        List<PlannedHost> candidates = serving.stream()
+        List<MembershipEdits> changes = new ArrayList<>();
+        for (PlannedHost learner : candidates(placement, staying, leader)) {
+            MembershipEdits promotion = unchanged.promote(learner.node());
+            if (!leaving.isEmpty()) {
+                changes.add(promotion.demote(leader.leastNeeded(leaving)));
+            } else if (voters.size() < wanted) {
+                changes.add(promotion);
+            } else {
+                List<PlannedHost> crowded = staying.stream()
+                        .filter(voter -> Zones.neighbours(voter, staying) > Zones.neighbours(learner, staying))
+                        .toList();
+                if (!crowded.isEmpty()) {
+                    changes.add(promotion.demote(
+                            leastNeeded(crowded, staying, leader).node()));
+                }
+            }
+        }
+        return changes;
+    }
+
+    /** Returns the learners that can get a vote, those in the rarest zones first. */
+    private static List<PlannedHost> candidates(Placement placement, List<PlannedHost> voters, LeaderView leader) {
+        return placement.servingHosts().stream()
                 .filter(host -> leader.history().current().isLearner(host.node()) && leader.followsLog(host.node()))
+                .sorted(Comparator.comparingLong(host -> Zones.neighbours(host, voters)))
                 .toList();
-        if (candidates.isEmpty() || (voters.size() == wanted && leaving.isEmpty())) {
-            return unchanged;
-        }
-        List<PlannedHost> staying =
-                serving.stream().filter(host -> voters.contains(host.node())).toList();
-        MembershipEdits promotion =
-                unchanged.promote(inRarestZone(candidates, staying).node());
-        return leaving.isEmpty() ? promotion : promotion.demote(leader.leastNeeded(leaving));
+    }
+
+    /** Returns a silent voter, or else one in the fullest zone. Among equal ones, the leader stays. */
+    private static PlannedHost leastNeeded(List<PlannedHost> choices, List<PlannedHost> voters, LeaderView leader) {
+        return Collections.min(
+                choices,
+                Comparator.<PlannedHost, Boolean>comparing(voter -> leader.answers(voter.node()))
+                        .thenComparingLong(voter -> -Zones.neighbours(voter, voters))
+                        .thenComparing(voter -> voter.node().equals(leader.self())));
     }
 }

@@ -12,7 +12,8 @@ import java.util.TreeMap;
  * A host in the placement.
  *
  * @param replaceOrder the revision in which an operator allowed the host's new directories to vote, or 0
- * @param services the addresses at which clients reach the host, by the name of the service
+ * @param services the addresses at which clients reach the host, by the name of the service. One service is
+ *     reserved for the {@link HostUsage}
  */
 public record HostRecord(PlannedHost plan, long replaceOrder, SortedMap<String, String> services) {
     /** Maximum number of services of one host. */
@@ -38,5 +39,25 @@ public record HostRecord(PlannedHost plan, long replaceOrder, SortedMap<String, 
 
     public boolean isBeingReplaced() {
         return replaceOrder != 0;
+    }
+
+    /** Returns the addresses for clients, without the reserved service. */
+    public SortedMap<String, String> addresses() {
+        SortedMap<String, String> addresses = new TreeMap<>(services);
+        addresses.remove(HostUsage.SERVICE);
+        return addresses;
+    }
+
+    public HostUsage usage() {
+        return HostUsage.parse(services.get(HostUsage.SERVICE));
+    }
+
+    /** Returns the services that store these addresses and this usage. The usage is omitted if no service is free. */
+    public static SortedMap<String, String> servicesOf(SortedMap<String, String> addresses, HostUsage usage) {
+        SortedMap<String, String> services = new TreeMap<>(addresses);
+        if (!usage.equals(HostUsage.UNKNOWN) && services.size() < SERVICES_MAX) {
+            services.put(HostUsage.SERVICE, usage.toText());
+        }
+        return services;
     }
 }

@@ -3,6 +3,7 @@ package io.paxos.placement;
 
 import io.paxos.model.NodeId;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -64,5 +65,13 @@ public record Placement(
     public boolean isBeingReplaced(NodeId host) {
         HostRecord found = hosts.get(host);
         return found != null && found.isBeingReplaced();
+    }
+
+    /** Returns the hosts that are not being drained, in ascending order. */
+    public List<PlannedHost> servingHosts() {
+        return hosts.values().stream()
+                .map(HostRecord::plan)
+                .filter(PlannedHost::isServing)
+                .toList();
     }
 }

@@ -10,10 +10,12 @@ import io.paxos.placement.PlannedHost.Goal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Turns an operator's command into a {@link Plan}. It runs outside the state machine, so a later release may plan
@@ -24,22 +26,30 @@ import java.util.function.Consumer;
 public final class PlacementPlanner {
     private final Placement placement;
     private final PlacementSettings settings;
+    private final Predicate<NodeId> isReachable;
 
-    /** Creates a planner for a placement after the first plan. */
+    /** Creates a planner that takes all hosts as running. */
     public PlacementPlanner(Placement placement) {
+        this(placement, host -> true);
+    }
+
+    /** Creates a planner for a placement after the first plan. Its plans avoid the hosts that cannot be reached. */
+    public PlacementPlanner(Placement placement, Predicate<NodeId> isReachable) {
         PlacementSettings fixed = placement.settings();
         if (fixed == null) {
             throw new IllegalArgumentException("the cluster has no groups yet; start all of its first hosts");
         }
         this.placement = placement;
         this.settings = fixed;
+        this.isReachable = isReachable;
     }
 
     /** Returns the plan that creates the groups. When restoring, they wait for a restore instead of starting empty. */
     public static Plan firstPlan(PlacementSettings settings, List<PlannedHost> hosts, boolean isRestoring) {
-        TargetBalancer balancer = new TargetBalancer(hosts, settings.replicas());
+        TargetBalancer balancer =
+                new TargetBalancer(hosts, settings.replicas(), new TreeSet<>(), new Capacities(Placement.EMPTY));
         for (int group = 1; group <= settings.groups(); group++) {
-            balancer.create(group, new TreeSet<>());
+            balancer.create(group);
         }
         balancer.balance();
         List<GroupEdit> edits = new ArrayList<>();
@@ -134,9 +144,13 @@ public final class PlacementPlanner {
                 : plan(List.of(), List.of());
     }
 
-    /** Adds a group. It avoids the silent hosts, because a new group waits for all of its hosts. */
-    public Plan createGroup(int group, Set<NodeId> silentHosts) {
+    /** Adds a group. It avoids even hosts that are still joining, because a new group waits for all of its hosts. */
+    public Plan createGroup(int group) {
         AllowedRange.require("group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
+        require(
+                group > settings.groups(),
+                "group " + group + " owns hash slots; the free numbers are " + (settings.groups() + 1) + " to "
+                        + PlacementSettings.GROUP_NUMBER_MAX);
         if (placement.groups().containsKey(group)) {
             return plan(List.of(), List.of());
         }
@@ -144,8 +158,8 @@ public final class PlacementPlanner {
         require(
                 placement.groups().size() < PlacementSettings.GROUPS_MAX,
                 "the cluster has " + PlacementSettings.GROUPS_MAX + " groups, which is the limit");
-        TargetBalancer balancer = balancerWith(List.of());
-        balancer.create(group, silentHosts);
+        TargetBalancer balancer = balancerWith(List.of(), unreachableHosts());
+        balancer.create(group);
         return plan(List.of(), editsOf(balancer));
     }
 
@@ -185,17 +199,36 @@ public final class PlacementPlanner {
                 .filter(host -> !placement.hosts().containsKey(host.node())
                         || !placement.hosts().get(host.node()).plan().equals(host))
                 .toList();
-        TargetBalancer balancer = balancerWith(changed);
+        Set<NodeId> silent = unreachableHosts();
+        silent.removeIf(this::isJoining);
+        changed.forEach(host -> silent.remove(host.node()));
+        TargetBalancer balancer = balancerWith(changed, silent);
         preparation.accept(balancer);
         balancer.balance();
         return plan(changed, editsOf(balancer));
     }
 
-    private TargetBalancer balancerWith(List<PlannedHost> changed) {
+    private Set<NodeId> unreachableHosts() {
+        Set<NodeId> hosts = new TreeSet<>(placement.hosts().keySet());
+        hosts.removeIf(isReachable);
+        return hosts;
+    }
+
+    /** A host that was just added has replicas, but has reported none. It may not be connected yet. */
+    private boolean isJoining(NodeId host) {
+        List<ReplicaRecord> replicas = placement.groups().values().stream()
+                .map(group -> group.replicas().get(host))
+                .filter(Objects::nonNull)
+                .toList();
+        return !replicas.isEmpty() && replicas.stream().noneMatch(ReplicaRecord::isReported);
+    }
+
+    private TargetBalancer balancerWith(List<PlannedHost> changed, Set<NodeId> silentHosts) {
         Map<NodeId, PlannedHost> hosts = new TreeMap<>();
         placement.hosts().forEach((node, host) -> hosts.put(node, host.plan()));
         changed.forEach(host -> hosts.put(host.node(), host));
-        TargetBalancer balancer = new TargetBalancer(hosts.values(), settings.replicas());
+        TargetBalancer balancer =
+                new TargetBalancer(hosts.values(), settings.replicas(), silentHosts, new Capacities(placement));
         placement.groups().values().forEach(balancer::add);
         return balancer;
     }

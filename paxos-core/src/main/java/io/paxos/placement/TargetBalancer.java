@@ -17,19 +17,29 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Computes the targets of all groups. Its goals, in this order: each group uses as many zones as possible, hosts hold
- * equal numbers of replicas, and few replicas move. {@link LeaderBalancer} then spreads the leaders.
+ * Computes the targets of all groups. Its goals, in this order: replicas go to hosts that run and have capacity, each
+ * group uses as many zones as possible, hosts hold equal numbers of replicas, and few replicas move.
+ * {@link LeaderBalancer} then spreads the leaders.
  */
 final class TargetBalancer {
     private static final class Host {
         private final NodeId node;
         private final String zone;
+        private final HostSpace space;
+        private final boolean isSilent;
         private int replicas;
         private int leaders;
 
-        Host(PlannedHost plan) {
+        Host(PlannedHost plan, HostUsage usage, boolean isSilent) {
             this.node = plan.node();
             this.zone = plan.zone();
+            this.space = new HostSpace(usage);
+            this.isSilent = isSilent;
+        }
+
+        /** Returns whether a move of the group to this host can complete. */
+        boolean canTake(Group group) {
+            return !isSilent && (group.voters.contains(node) || space.fits(group.bytes));
         }
     }
 
@@ -39,11 +49,13 @@ final class TargetBalancer {
         /** Hosts that already vote. A move to one of them copies no data. */
         private final List<NodeId> voters;
 
+        private final long bytes;
         private boolean isPinned;
 
-        Group(List<NodeId> target, List<NodeId> voters, boolean isPinned) {
+        Group(List<NodeId> target, List<NodeId> voters, long bytes, boolean isPinned) {
             this.target = new ArrayList<>(target);
             this.voters = voters;
+            this.bytes = bytes;
             this.isPinned = isPinned;
         }
     }
@@ -51,32 +63,41 @@ final class TargetBalancer {
     private final Map<NodeId, Host> hosts = new TreeMap<>();
     private final Map<Integer, Group> groups = new TreeMap<>();
     private final int replicas;
+    private final Capacities capacities;
 
-    TargetBalancer(Collection<PlannedHost> planned, int replicas) {
-        planned.stream().filter(PlannedHost::isServing).forEach(host -> hosts.put(host.node(), new Host(host)));
+    /** @param silentHosts the hosts that are probably down */
+    TargetBalancer(Collection<PlannedHost> planned, int replicas, Set<NodeId> silentHosts, Capacities capacities) {
+        for (PlannedHost host : planned) {
+            if (host.isServing()) {
+                NodeId node = host.node();
+                hosts.put(node, new Host(host, capacities.usageOf(node), silentHosts.contains(node)));
+            }
+        }
         if (hosts.size() < replicas) {
             throw new IllegalArgumentException(
                     "hosts: " + hosts.keySet() + " are too few for " + replicas + " replicas of each group");
         }
         this.replicas = replicas;
+        this.capacities = capacities;
     }
 
-    void add(GroupRecord group) {
-        groups.put(group.number(), new Group(group.target(), group.voters(), group.isPinned()));
-        group.target().forEach(node -> count(node, 1));
-        Host leader = hosts.get(group.target().get(0));
+    void add(GroupRecord known) {
+        Group group = new Group(known.target(), known.voters(), capacities.bytesOf(known), known.isPinned());
+        groups.put(known.number(), group);
+        group.target.forEach(node -> count(group, node, 1));
+        Host leader = hosts.get(group.target.get(0));
         if (leader != null) {
             leader.leaders++;
         }
     }
 
     /** Places a new group on the hosts with the fewest replicas. */
-    void create(int number, Set<NodeId> avoided) {
-        Group group = new Group(List.of(), List.of(), false);
+    void create(int number) {
+        Group group = new Group(List.of(), List.of(), 0, false);
         while (group.target.size() < replicas) {
-            NodeId chosen = bestAddition(group, group.target, avoided).node;
+            NodeId chosen = bestAddition(group, group.target).node;
             group.target.add(chosen);
-            count(chosen, 1);
+            count(group, chosen, 1);
         }
         Host leader = Collections.min(
                 group.target.stream().map(this::host).toList(), Comparator.comparingInt(host -> host.leaders));
@@ -111,6 +132,7 @@ final class TargetBalancer {
         groups.values().forEach(this::leaveDrainedHosts);
         List<Group> movable =
                 groups.values().stream().filter(group -> !group.isPinned).toList();
+        movable.forEach(this::redirectStuckMoves);
         movable.forEach(this::useMoreZones);
         boolean hasMoved = true;
         while (hasMoved) {
@@ -124,20 +146,40 @@ final class TargetBalancer {
     private void leaveDrainedHosts(Group group) {
         for (NodeId node : List.copyOf(group.target)) {
             if (!hosts.containsKey(node)) {
-                move(group, node, bestAddition(group, without(group, node), new TreeSet<>()).node);
+                move(group, node, bestAddition(group, without(group, node)).node);
+            }
+        }
+    }
+
+    /** Gives another target to a move that waits for a silent or full host. */
+    private void redirectStuckMoves(Group group) {
+        for (NodeId node : List.copyOf(group.target)) {
+            Host host = host(node);
+            if (!group.voters.isEmpty() && !group.voters.contains(node) && (host.isSilent || !host.space.fits(0))) {
+                count(group, node, -1);
+                Host best = bestAddition(group, without(group, node));
+                boolean isBetter = best.canTake(group);
+                count(group, node, 1);
+                if (isBetter) {
+                    move(group, node, best.node);
+                }
             }
         }
     }
 
     private void useMoreZones(Group group) {
-        List<NodeId> fullestFirst = new ArrayList<>(group.target);
-        fullestFirst.sort(Comparator.comparingInt(node -> -host(node).replicas));
-        for (NodeId node : fullestFirst) {
+        List<NodeId> leaving = new ArrayList<>(group.target);
+        leaving.sort(Comparator.<NodeId, Boolean>comparing(node -> !host(node).isSilent)
+                .thenComparingInt(node -> -host(node).replicas));
+        for (NodeId node : leaving) {
             List<NodeId> others = without(group, node);
-            if (sharesZone(host(node), others)) {
-                Host best = bestAddition(group, others, new TreeSet<>());
-                if (!sharesZone(best, others)) {
+            int neighbours = zoneNeighbours(host(node), others);
+            if (neighbours > 0) {
+                Host best = bestAddition(group, others);
+                if (best.canTake(group) && zoneNeighbours(best, others) < neighbours) {
                     move(group, node, best.node);
+                    useMoreZones(group);
+                    return;
                 }
             }
         }
@@ -159,11 +201,15 @@ final class TargetBalancer {
         return false;
     }
 
-    /** Moves one replica of the group from a host that has this many, if that improves the balance. */
+    /**
+     * Moves one replica of the group from a host that has this many, if that improves the balance. A group with a
+     * silent host moves only that replica, because it needs all the others for its majority.
+     */
     private boolean relieve(Group group, int level) {
+        boolean hasSilentHost = group.target.stream().anyMatch(node -> host(node).isSilent);
         for (NodeId node : group.target) {
             Host from = host(node);
-            if (from.replicas != level) {
+            if (from.replicas != level || from.isSilent != hasSilentHost) {
                 continue;
             }
             List<NodeId> others = without(group, node);
@@ -171,6 +217,7 @@ final class TargetBalancer {
             Optional<Host> to = hosts.values().stream()
                     .filter(host -> host.replicas <= level - 2
                             && !others.contains(host.node)
+                            && host.canTake(group)
                             && zoneNeighbours(host, others) <= neighboursMax)
                     .min(Comparator.comparingInt(host -> host.replicas));
             if (to.isPresent()) {
@@ -181,18 +228,15 @@ final class TargetBalancer {
         return false;
     }
 
-    private Host bestAddition(Group group, List<NodeId> others, Set<NodeId> avoided) {
+    private Host bestAddition(Group group, List<NodeId> others) {
         return hosts.values().stream()
                 .filter(host -> !others.contains(host.node))
-                .min(Comparator.<Host, Boolean>comparing(host -> avoided.contains(host.node))
+                .min(Comparator.<Host, Boolean>comparing(host -> host.isSilent)
+                        .thenComparing(host -> !host.canTake(group))
                         .thenComparingInt(host -> zoneNeighbours(host, others))
                         .thenComparing(host -> !group.voters.contains(host.node))
                         .thenComparingInt(host -> host.replicas))
                 .orElseThrow();
-    }
-
-    private boolean sharesZone(Host host, List<NodeId> others) {
-        return zoneNeighbours(host, others) > 0;
     }
 
     /** Counts the other hosts in the same zone. A host without a zone shares it with no other. */
@@ -213,14 +257,15 @@ final class TargetBalancer {
 
     private void move(Group group, NodeId from, NodeId to) {
         group.target.set(group.target.indexOf(from), to);
-        count(from, -1);
-        count(to, 1);
+        count(group, from, -1);
+        count(group, to, 1);
     }
 
-    private void count(NodeId node, int replicasAdded) {
+    private void count(Group group, NodeId node, int replicasAdded) {
         Host host = hosts.get(node);
         if (host != null) {
             host.replicas += replicasAdded;
+            host.space.add(replicasAdded * group.bytes, !group.voters.contains(node));
         }
     }
 

@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 final class HostCluster {
     private static final int HOSTS_MAX = 8;
     private static final int ALPHA_MAX = 8;
+    private static final int STALL_TIMEOUTS_MAX = 16;
 
     private final VirtualTimeScheduler scheduler;
     private final SimulationOptions options;
@@ -38,7 +39,12 @@ final class HostCluster {
     private final SimulatedCluster placementGroup;
     private final HostChecks checks;
     private final List<SimulatedHost> hosts = new ArrayList<>();
-    private final boolean hasZones;
+
+    /** The zone of each host, in the order of their numbers. Empty in a run without zones. */
+    private final List<String> zones = new ArrayList<>();
+
+    private final boolean hasLimits;
+    private final boolean hasSlowStateMachines;
     private final NodeId victim;
     private long lastOperation;
     private boolean hasFaults = true;
@@ -57,7 +63,12 @@ final class HostCluster {
         int firstHosts = Math.max(replicas, random.nextInt(3, 7));
         int allHosts = Math.min(HOSTS_MAX, firstHosts + random.nextInt(1, 3));
         this.settings = new PlacementSettings(random.nextInt(1, 3), replicas, Math.min(config.alpha(), ALPHA_MAX));
-        this.hasZones = random.nextInt(4) == 0;
+        SplittableRandom traits = scheduler.independentRandom("hosts");
+        if (random.nextInt(4) == 0) {
+            traits.ints(allHosts, 0, HostZones.ZONES).forEach(zone -> zones.add("zone-" + zone));
+        }
+        this.hasLimits = traits.nextInt(6) == 0;
+        this.hasSlowStateMachines = traits.nextInt(4) == 0;
         this.victim = replicas > 1 && random.nextBoolean() ? new NodeId(random.nextInt(1, allHosts + 1)) : NodeId.NONE;
         List<PlannedHost> planned = IntStream.rangeClosed(1, firstHosts)
                 .mapToObj(NodeId::new)
@@ -138,7 +149,21 @@ final class HostCluster {
     }
 
     String zoneOf(NodeId host) {
-        return hasZones ? "zone-" + host.number() % 3 : "";
+        return zones.isEmpty() ? "" : zones.get(host.number() - 1);
+    }
+
+    /** Returns whether the hosts have capacity for only a few replicas while the faults last. */
+    boolean hasLimits() {
+        return hasLimits;
+    }
+
+    /** Returns whether state machines sometimes hang while the faults last. */
+    boolean hasSlowStateMachines() {
+        return hasSlowStateMachines;
+    }
+
+    long drawStallMicros(SplittableRandom random) {
+        return random.nextLong(1_000 * STALL_TIMEOUTS_MAX * config.electionTimeoutMaxMillis());
     }
 
     /** Returns the victim, or {@link NodeId#NONE}. */
@@ -184,7 +209,9 @@ final class HostCluster {
 
     @Override
     public String toString() {
-        return hosts.size() + " hosts, " + settings + (hasZones ? ", zones" : "") + ", victim " + victim + ", "
+        return hosts.size() + " hosts, " + settings + (zones.isEmpty() ? "" : ", " + zones)
+                + (hasLimits ? ", limits" : "")
+                + (hasSlowStateMachines ? ", slow state machines" : "") + ", victim " + victim + ", "
                 + config;
     }
 }

@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -71,6 +70,9 @@ final class HostOperator {
         if (random.nextBoolean()) {
             cluster.checks().setPlacementListener(this::maybeCancelMove);
         }
+        if (cluster.hasSlowStateMachines()) {
+            faultScheduler.repeat(4 * timeoutMillis, this::stallSomeStateMachine);
+        }
         if (cluster.config().has(FaultClass.WIPED_DIRECTORY)) {
             faultScheduler.repeat(8 * timeoutMillis, this::wipeVictim);
         }
@@ -88,6 +90,16 @@ final class HostOperator {
         SimulatedHostProcess process = faultScheduler.oneOf(cluster.hosts()).process();
         if (process != null) {
             process.freezePlacement();
+        }
+    }
+
+    private void stallSomeStateMachine() {
+        for (SimulatedNode replica :
+                cluster.replicasOn(faultScheduler.oneOf(cluster.hosts()).id())) {
+            SimulatedProcess process = replica.process();
+            if (process != null && random.nextBoolean()) {
+                process.stallStateMachine(cluster.drawStallMicros(random));
+            }
         }
     }
 
@@ -140,7 +152,7 @@ final class HostOperator {
             case 7 ->
                 plan(planner -> latest().groups().containsKey(tenant)
                         ? planner.deleteGroup(tenant)
-                        : planner.createGroup(tenant, Set.of()));
+                        : planner.createGroup(tenant));
             case 8 -> plan(planner -> restores ? planner.stopGroup(group) : planner.unpinGroup(group));
             default -> move(group);
         }
@@ -189,7 +201,7 @@ final class HostOperator {
         Placement known = SimulatedPlacement.of(process.placementProcess());
         Plan plan;
         try {
-            plan = command.apply(new PlacementPlanner(known));
+            plan = command.apply(new PlacementPlanner(known, process::isReachable));
         } catch (IllegalArgumentException impossible) {
             return;
         }
@@ -209,6 +221,9 @@ final class HostOperator {
         continueRestores();
         if (!cluster.hasFaults()) {
             settleHolds();
+            if (!HostZones.exposedGroups(latest()).isEmpty()) {
+                add(faultScheduler.oneOf(servingHosts())); // An earlier plan may have avoided a silent host.
+            }
         }
         cluster.hosts().stream()
                 .map(SimulatedHost::placementNode)
@@ -336,6 +351,9 @@ final class HostOperator {
         if (placement.settings() == null || !PlacementMembers.isSettled(placement, members)) {
             return "group 0 has " + members + ", but the hosts are "
                     + placement.hosts().values();
+        }
+        if (!HostZones.exposedGroups(placement).isEmpty()) {
+            return "one zone has the majority of " + HostZones.exposedGroups(placement);
         }
         for (GroupRecord group : placement.groups().values()) {
             GroupRecord.Log log = group.log();

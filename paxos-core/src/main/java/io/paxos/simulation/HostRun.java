@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.model.NodeId;
 import io.paxos.simulation.check.Verdict;
 import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.Property;
@@ -112,12 +113,21 @@ final class HostRun<S, I, O> {
             restartHosts();
             runUntil(scheduler.nowMicros() + 1_000 * config.electionTimeoutMaxMillis());
             if (operator.unfinishedWork() == null && isQuiet()) {
+                checkZonesOfPlacement();
                 return;
             }
         }
         if (!hasViolation()) {
             String work = Objects.requireNonNullElse(operator.unfinishedWork(), "a voter does not run");
             cluster.checks().report("GroupsReachTheirTargets", work);
+        }
+    }
+
+    private void checkZonesOfPlacement() {
+        List<NodeId> voters = cluster.placementGroup().history().voterNodes();
+        if (HostZones.haveAvoidableMajority(
+                voters, HostZones.ZONES, cluster.checks().latest())) {
+            cluster.checks().report("NoZoneHasAMajority", "one zone has the majority of group 0: " + voters);
         }
     }
 

@@ -31,6 +31,7 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
     private final TracedApplication application;
     private final ArrayDeque<ApplyTask> queue = new ArrayDeque<>();
     private boolean applying;
+    private long stalledUntilMicros;
 
     SimulatedApplyWorker(
             SimulatedProcess process,
@@ -50,6 +51,11 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
         scheduleBatch();
     }
 
+    /** Lets the state machine hang for this long. */
+    void stall(long micros) {
+        stalledUntilMicros = cluster.nowMicros() + micros;
+    }
+
     /** Schedules the next batch, if work is waiting and none is in progress. */
     private void scheduleBatch() {
         if (!applying && !queue.isEmpty()) {
@@ -61,6 +67,10 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
 
     private void runBatch() {
         if (process.isDead()) {
+            return;
+        }
+        if (cluster.nowMicros() < stalledUntilMicros) {
+            cluster.scheduler().after(stalledUntilMicros - cluster.nowMicros(), this::runBatch);
             return;
         }
         if (crashesInInstall()) {

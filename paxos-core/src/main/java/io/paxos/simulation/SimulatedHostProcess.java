@@ -3,6 +3,7 @@ package io.paxos.simulation;
 
 import io.paxos.host.FrameRouter;
 import io.paxos.host.HostAgent;
+import io.paxos.host.HostCapacity;
 import io.paxos.host.HostIdentity;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
@@ -152,6 +153,11 @@ final class SimulatedHostProcess implements HostPorts {
     }
 
     @Override
+    public HostCapacity capacity() {
+        return cluster.hasLimits() ? new SimulatedCapacity(cluster, random.nextInt(1, 3)) : HostCapacity.UNLIMITED;
+    }
+
+    @Override
     public <T> CompletableFuture<T> runInBackground(Supplier<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         cluster.scheduler().after(random.nextLong(1, WORK_MICROS_MAX), () -> {
@@ -188,6 +194,9 @@ final class SimulatedHostProcess implements HostPorts {
         SimulatedProcess process = node.startReplica(directory, owner.member().incarnation(), start.contacts());
         if (process == null) {
             throw new IOException("the start was refused");
+        }
+        if (cluster.hasFaults() && cluster.hasSlowStateMachines() && random.nextBoolean()) {
+            process.stallStateMachine(cluster.drawStallMicros(random));
         }
         router.add(start.group(), start.founding(), node);
         return new SimulatedHostedNode(group.cluster(), node, process, () -> router.remove(start.group(), node));

@@ -289,6 +289,10 @@ final class SimulatedProcess implements WorkQueues {
         return workers.applier().state().applied();
     }
 
+    void stallStateMachine(long micros) {
+        applyWorker.stall(micros);
+    }
+
     /** Returns the commit index that this process found in its journal. */
     long chosenAtStart() {
         return workers.recovered().knownChosen();

@@ -74,7 +74,9 @@ class MoveStepsTest {
         DriverStatus status = HolderStatuses.of(BASE.voters().get(0), false);
         var leader = new LeaderView(status, members, answering::contains, TIMEOUT_MILLIS);
         absences.observeVoters(placement.groups().get(1), leader);
-        return MoveSteps.next(placement, placement.groups().get(1), leader, absences);
+        return MoveSteps.due(placement, placement.groups().get(1), leader, absences).stream()
+                .findFirst()
+                .orElse(null);
     }
 
     @Test

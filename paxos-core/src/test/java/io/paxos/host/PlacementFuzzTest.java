@@ -12,6 +12,7 @@ import io.paxos.build.GoldenFile;
 import io.paxos.model.ClusterId;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.GroupName;
+import io.paxos.placement.HostUsage;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCodec;
 import io.paxos.placement.PlacementCommand;
@@ -32,6 +33,7 @@ final class PlacementFuzzTest {
                 GoldenFile.read("placement", "identity-v2.hex"),
                 "orders.g7of12".getBytes(UTF_8),
                 "7-1234".getBytes(UTF_8),
+                "1000,2000,5,7=300".getBytes(UTF_8),
                 new byte[0]);
     }
 
@@ -81,6 +83,8 @@ final class PlacementFuzzTest {
     }
 
     private static void checkNames(String text) {
+        HostUsage usage = HostUsage.parse(text);
+        assertEquals(usage, HostUsage.parse(usage.toText()));
         ReplicaDirectory.named(text).ifPresent(directory -> assertEquals(text, directory.name()));
         if (text.matches("[A-Za-z0-9._-]{1,64}")) {
             GroupName.parse(new ClusterId(text)).ifPresent(name -> assertEquals(text, name.toString()));

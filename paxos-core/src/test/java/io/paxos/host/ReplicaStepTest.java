@@ -25,7 +25,6 @@ import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.placement.Placement;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A host deletes only with proof. Group 1 was founded on n1, n2 and n3, and n4 is a further host. */
@@ -70,7 +69,7 @@ class ReplicaStepTest {
     @Test
     void replicaOfAnUnknownGroupRunsUntilThatGroupIsDeleted() {
         assertEquals(RUN, step(placement, 1, 100, 2, founding));
-        Placement created = plan(placement, planner -> planner.createGroup(100, Set.of()));
+        Placement created = plan(placement, planner -> planner.createGroup(100));
         assertEquals(KEEP, step(created, 1, 100, 2, founding));
         assertEquals(DELETE, step(plan(created, planner -> planner.deleteGroup(100)), 1, 100, 2, founding));
     }

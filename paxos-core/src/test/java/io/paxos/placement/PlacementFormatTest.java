@@ -26,7 +26,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -65,8 +64,8 @@ class PlacementFormatTest {
                 reports(
                         new Report.Holds(assignment(RUNNING, 1, 3), new Incarnation(3), lost),
                         formatted(RUNNING, 1, 3, 33)));
-        placement = plan(placement, planner -> planner.createGroup(8, Set.of()));
-        placement = plan(placement, planner -> planner.createGroup(9, Set.of()));
+        placement = plan(placement, planner -> planner.createGroup(8));
+        placement = plan(placement, planner -> planner.createGroup(9));
         placement = plan(placement, planner -> planner.deleteGroup(8));
         placement = plan(placement, planner -> planner.stopGroup(2));
         placement = accepted(

@@ -5,6 +5,7 @@ import static io.paxos.placement.Placements.founded;
 import static io.paxos.placement.Placements.n;
 import static io.paxos.placement.Placements.nodes;
 import static io.paxos.placement.Placements.plan;
+import static io.paxos.placement.Placements.planWithout;
 import static io.paxos.placement.Placements.planned;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -143,8 +144,57 @@ class PlacementPlannerTest {
 
     @Test
     void aNewGroupAvoidsSilentHosts() {
-        Placement created = plan(planned(4, 0, 1, 3), planner -> planner.createGroup(50, Set.of(n(4))));
+        Placement created = planWithout(4, planned(4, 0, 1, 3), planner -> planner.createGroup(50));
         assertEquals(
                 Set.copyOf(nodes(1, 2, 3)), Set.copyOf(created.groups().get(50).target()));
+    }
+
+    @Test
+    void aGroupWithHashSlotsIsNotGivenToATenant() {
+        PlacementPlanner planner = new PlacementPlanner(planned(3, 0, 2, 3));
+        assertEquals(
+                "group 2 owns hash slots; the free numbers are 3 to 1000000",
+                assertThrows(IllegalArgumentException.class, () -> planner.createGroup(2))
+                        .getMessage());
+        assertEquals(1, planner.createGroup(3).edits().size());
+    }
+
+    private static long replicasOn(int host, Placement placement) {
+        return placement.groups().values().stream()
+                .filter(group -> group.target().contains(n(host)))
+                .count();
+    }
+
+    @Test
+    void noPlanSendsAReplicaToASilentHost() {
+        Placement first = founded(planned(4, 0, 8, 1));
+        assertEquals(2, replicasOn(1, planWithout(1, first, planner -> planner.drainHost(n(4), false))));
+        assertEquals(2, replicasOn(1, planWithout(1, first, planner -> planner.replaceHost(n(4), n(5), "", ""))));
+
+        Placement pinned = plan(first, planner -> planner.pinGroup(1, nodes(2)));
+        pinned = plan(pinned, planner -> planner.pinGroup(5, nodes(2)));
+        assertEquals(0, replicasOn(1, planWithout(1, pinned, planner -> planner.unpinGroup(1))));
+    }
+
+    @Test
+    void aGroupWithASilentVoterKeepsItsRunningOnes() {
+        Placement grown = planWithout(2, founded(planned(3, 0, 12, 3)), planner -> planner.addHost(n(4), "", ""));
+        assertEquals(
+                List.of(12L, 6L, 12L, 6L),
+                List.of(replicasOn(1, grown), replicasOn(2, grown), replicasOn(3, grown), replicasOn(4, grown)));
+    }
+
+    @Test
+    void aHostThatIsStillJoiningKeepsItsShare() {
+        Placement grown = planWithout(4, founded(planned(3, 0, 10, 3)), planner -> planner.addHost(n(4), "", ""));
+        assertBalanced(planWithout(4, grown, planner -> planner.addHost(n(5), "", "")));
+    }
+
+    @Test
+    void aRepeatedDrainAvoidsATargetThatHasDied() {
+        Placement draining = plan(founded(planned(4, 0, 4, 1)), planner -> planner.drainHost(n(4), false));
+        assertEquals(nodes(1), draining.groups().get(4).target());
+        Placement repeated = planWithout(1, draining, planner -> planner.drainHost(n(4), false));
+        assertEquals(nodes(2), repeated.groups().get(4).target());
     }
 }

@@ -12,6 +12,7 @@ import io.paxos.model.QuorumSystem;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -83,5 +84,24 @@ public final class Placements {
     public static Report settled(Placement placement, int group, Membership membership) {
         return new Report.Settled(
                 group, placement.groups().get(group).log().founding().id(), membership);
+    }
+
+    /** Returns a founded cluster whose hosts are in these zones. */
+    public static Placement inZones(int groups, int replicas, String... zones) {
+        List<PlannedHost> all = IntStream.range(0, zones.length)
+                .mapToObj(index -> new PlannedHost(n(index + 1), zones[index], "", PlannedHost.Goal.SERVE))
+                .toList();
+        return founded(accepted(
+                Placement.EMPTY, PlacementPlanner.firstPlan(new PlacementSettings(groups, replicas, 8), all, false)));
+    }
+
+    /** Plans while one host cannot be reached. */
+    public static Placement planWithout(int silent, Placement placement, Function<PlacementPlanner, Plan> command) {
+        return accepted(placement, command.apply(new PlacementPlanner(placement, host -> host.number() != silent)));
+    }
+
+    public static Placement withUsage(Placement placement, int host, HostUsage usage) {
+        return accepted(
+                placement, reports(new Report.Advertised(n(host), HostRecord.servicesOf(new TreeMap<>(), usage))));
     }
 }

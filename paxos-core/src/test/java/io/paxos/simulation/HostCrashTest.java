@@ -28,7 +28,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -177,7 +176,7 @@ class HostCrashTest {
         DriverStatus status = followerStatus();
         for (int seed = 0; seed < 12; seed++) {
             Host host = new Host(seed, status);
-            host.plan(planner -> planner.createGroup(GROUP, Set.of()));
+            host.plan(planner -> planner.createGroup(GROUP));
             host.run(0, false);
             host.plan(planner -> planner.stopGroup(GROUP));
             host.run(seed % 3, false);
@@ -197,7 +196,7 @@ class HostCrashTest {
             hasCrashed = false;
             for (long seed = 1; seed <= 4; seed++) {
                 Host host = new Host(100 * seed + call, status);
-                host.plan(planner -> planner.createGroup(GROUP, Set.of()));
+                host.plan(planner -> planner.createGroup(GROUP));
                 hasCrashed |= host.run(call, inDirectory);
                 assertFalse(host.run(0, inDirectory));
                 Founding founding = host.placement.groups().get(GROUP).log().founding();

@@ -16,6 +16,7 @@ final class HostMutants {
     static List<Mutant> all() {
         List<Mutant> all = new ArrayList<>(safetyRules());
         all.addAll(others());
+        all.addAll(PlanningMutants.all());
         return all.stream().map(Mutant::inRunsWithHosts).toList();
     }
 

@@ -81,6 +81,7 @@ final class HostBackend implements KvBackend {
                 .formatIfEmpty(settings.deployment().mayFormat())
                 .join(settings.join() || settings.rejoin())
                 .transport(transport)
+                .stateBytesMax(settings.storeBound().bytesMax(), KvStateMachine::storeBytes)
                 .eachReplica(settings::applyTo);
         groups.zones().forEach(builder::zone);
         PaxosHost<KvStateMachine> host = builder.start();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin.member;
 
+import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
 import io.paxos.MemberStatus;
@@ -10,6 +11,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.admin.report.LayoutReport;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -20,8 +22,11 @@ import java.util.stream.Collectors;
  * group that is stuck delays nothing.
  *
  * @param members the members of group 0 whose admission is complete
+ * @param capacityWaits why moves wait for capacity, by group
+ * @param zoneWarnings the zones whose loss would stop a log
  */
-record LayoutProgress(LayoutReport report, Set<NodeId> members) {
+record LayoutProgress(
+        LayoutReport report, Set<NodeId> members, Map<Integer, String> capacityWaits, List<String> zoneWarnings) {
     private static final int GROUPS_NAMED_MAX = 10;
 
     static LayoutProgress of(PaxosHost<?> host) {
@@ -29,7 +34,17 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
         Set<NodeId> members = membership.complete()
                 ? membership.members().stream().map(MemberStatus::node).collect(Collectors.toSet())
                 : Set.of();
-        return new LayoutProgress(LayoutReport.of(host), members);
+        LayoutReport report = LayoutReport.of(host);
+        ClusterLayout layout = host.layout();
+        return new LayoutProgress(report, members, layout.capacityWaits(), layout.zoneWarnings());
+    }
+
+    /** Returns the progress towards the goal. A reached goal also warns of each zone whose loss would stop a log. */
+    MemberReply towards(LayoutGoal.Stored goal) {
+        MemberReply reply = goal.progress(this);
+        return reply.kind() != MemberReply.Kind.DONE || zoneWarnings.isEmpty()
+                ? reply
+                : MemberReply.done(reply.text() + ". Warning: " + String.join(". Warning: ", zoneWarnings));
     }
 
     /** Returns {@code group 1} or {@code groups 1, 2, 3}. */
@@ -176,9 +191,20 @@ record LayoutProgress(LayoutReport report, Set<NodeId> members) {
                 .filter(group -> !group.voters().isEmpty() && !report.hasMajority(group))
                 .toList();
         return stuck.isEmpty()
-                ? Optional.empty()
+                ? lackOfCapacity(groups)
                 : Optional.of(MemberReply.blocked(
                         "no majority in " + nameAll(stuck) + "; start the missing voters, or run group restore"));
+    }
+
+    private Optional<MemberReply> lackOfCapacity(List<GroupLayout> groups) {
+        List<Integer> waiting = groups.stream()
+                .map(GroupLayout::number)
+                .filter(capacityWaits::containsKey)
+                .toList();
+        return waiting.isEmpty()
+                ? Optional.empty()
+                : Optional.of(MemberReply.blocked("no capacity for " + name(waiting) + ": "
+                        + capacityWaits.get(waiting.get(0)) + "; add a host, delete data, or raise the limit"));
     }
 
     private List<GroupLayout> groupsWhere(Predicate<GroupLayout> condition) {

@@ -103,7 +103,7 @@ public final class LayoutService {
     }
 
     private MemberReply progressOf(LayoutGoal.Stored goal) {
-        return isRemoved() ? unconfirmed(goal) : goal.progress(LayoutProgress.of(host));
+        return isRemoved() ? unconfirmed(goal) : LayoutProgress.of(host).towards(goal);
     }
 
     /** A removed host learns nothing more. It can only report the end of its own removal. */
@@ -115,7 +115,7 @@ public final class LayoutService {
         if (!removesSelf || !isRemoved()) {
             return unavailable();
         }
-        MemberReply last = goal.progress(LayoutProgress.of(host));
+        MemberReply last = LayoutProgress.of(host).towards(goal);
         return last.kind() == MemberReply.Kind.DONE ? last : unavailable();
     }
 

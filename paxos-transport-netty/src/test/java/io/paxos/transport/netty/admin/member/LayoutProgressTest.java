@@ -52,7 +52,7 @@ class LayoutProgressTest {
                 holds);
         LayoutReport report =
                 new LayoutReport(new NodeId(1), 5, hosts, List.of(group), Set.copyOf(nodes(down)), Map.of(), List.of());
-        return new LayoutProgress(report, Set.copyOf(nodes(1, 2, 3, 4)));
+        return new LayoutProgress(report, Set.copyOf(nodes(1, 2, 3, 4)), Map.of(), List.of());
     }
 
     @Test
@@ -173,5 +173,24 @@ class LayoutProgressTest {
                 "group=7 state=moving slots=- leader=n1 voters=n1,n2,n4 missing=- target=n1,n2,n3 pinned=yes"
                         + " holds=2_more_#01,audit waits_for=audit abandoned=cdc",
                 new LayoutListings(report, true).groups().lines().get(1));
+    }
+
+    @Test
+    void aDrainIsBlockedByALackOfCapacity() {
+        LayoutProgress moving = layout(HostLayout.State.DRAINING, nodes(1, 2, 4), nodes(1, 2, 3));
+        assertEquals(
+                "BLOCKED no capacity for group 7: n3 is full; add a host, delete data, or raise the limit",
+                new LayoutProgress(moving.report(), moving.members(), Map.of(7, "n3 is full"), List.of())
+                        .ofLeaving(N4)
+                        .text());
+    }
+
+    @Test
+    void aReachedGoalWarnsOfAZone() {
+        LayoutProgress done = layout(HostLayout.State.SERVING, nodes(1, 2, 4), nodes(1, 2, 4));
+        assertEquals(
+                MemberReply.done("n4 votes in 1 of 1 groups. Warning: zone a is crowded"),
+                new LayoutProgress(done.report(), done.members(), Map.of(), List.of("zone a is crowded"))
+                        .towards(new LayoutGoal.AddHost(N4, "", "a")));
     }
 }

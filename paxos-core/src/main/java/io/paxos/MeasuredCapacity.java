@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.driver.DriverStatus;
+import io.paxos.host.HostCapacity;
+import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Measures the replicas and the volume of a running host. Only the agent's thread uses it. */
+final class MeasuredCapacity<M extends StateMachine> implements HostCapacity {
+    private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
+
+    private final HostRuntime<M> host;
+    private boolean hasWarned;
+
+    MeasuredCapacity(HostRuntime<M> host) {
+        this.host = host;
+    }
+
+    @Override
+    public long stateBytesMax() {
+        return host.configuration.stateBytesMax;
+    }
+
+    @Override
+    public long diskFreeBytes() {
+        return host.placementNode.diskFreeBytes().orElse(Long.MAX_VALUE);
+    }
+
+    @Override
+    public OptionalLong stateBytes(int group) {
+        HostedGroup<M> replica = host.group(group).orElse(null);
+        DriverStatus status = replica == null ? null : replica.node().runtime().status();
+        if (replica == null || status == null || status.loading()) {
+            return OptionalLong.empty();
+        }
+        ToLongFunction<? super M> measure = host.configuration.stateBytes;
+        try {
+            return OptionalLong.of(
+                    measure == null ? status.snapshots().bytes() : measure.applyAsLong(replica.stateMachine()));
+        } catch (RuntimeException thrown) {
+            if (!hasWarned) {
+                hasWarned = true;
+                LOG.warn(
+                        "{}: the function of stateBytesMax failed for group {}",
+                        host.configuration.node,
+                        group,
+                        thrown);
+            }
+            return OptionalLong.empty();
+        }
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.model.NodeId;
+import io.paxos.placement.Capacities;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.HostRecord;
+import io.paxos.placement.HostUsage;
+import io.paxos.placement.Placement;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures the {@link HostUsage} of this host, and decides which usage the placement should hold. Each report is a
+ * command in group 0, so the host reports only large changes. A cluster whose states are all small reports nothing.
+ */
+final class UsageMeter {
+    /** The time between two measurements, in election timeouts. */
+    private static final int INTERVAL_TIMEOUTS = 2;
+
+    /** The smallest change of the states that is reported, unless the host's limit is very low. */
+    private static final long STEP_BYTES = 1 << 20;
+
+    /** The reported sizes may be wrong by 1/32 of their sum. */
+    private static final int SIZE_ERROR_DIVISOR = 32;
+
+    /** The reported disk space may be wrong by 1/8. */
+    private static final int DISK_ERROR_DIVISOR = 8;
+
+    private final NodeId self;
+    private final HostCapacity capacity;
+    private final long intervalMillis;
+    private long dueMillis = Long.MIN_VALUE;
+    private HostUsage measured = HostUsage.UNKNOWN;
+    private @Nullable HostUsage toReport;
+
+    /** The groups that wait for capacity, as of {@link #waitingRevision}. */
+    private Set<Integer> waiting = Set.of();
+
+    private long waitingRevision = -1;
+
+    UsageMeter(NodeId self, HostCapacity capacity, long electionTimeoutMillis) {
+        this.self = self;
+        this.capacity = capacity;
+        this.intervalMillis = INTERVAL_TIMEOUTS * electionTimeoutMillis;
+    }
+
+    /** Measures the host if that is due. */
+    void observe(Placement placement, long nowMillis) {
+        HostRecord host = placement.hosts().get(self);
+        if (host == null || nowMillis < dueMillis) {
+            return;
+        }
+        dueMillis = nowMillis + intervalMillis;
+        waitingRevision = -1;
+        HostUsage reported = host.usage();
+        SortedMap<Integer, Long> sizes = new TreeMap<>();
+        for (GroupRecord group : placement.groups().values()) {
+            if (group.voters().contains(self)) {
+                // A replica that is down or loading needs its old size again soon.
+                sizes.put(group.number(), capacity.stateBytes(group.number()).orElse(reported.bytesOf(group.number())));
+            }
+        }
+        measured = HostUsage.of(capacity.stateBytesMax(), capacity.diskFreeBytes(), sizes);
+        boolean isUsed = placement.hosts().values().stream()
+                .anyMatch(other -> other.services().containsKey(HostUsage.SERVICE));
+        toReport = hasOtherSizes(reported, sizes) || (isUsed && hasOtherLimits(reported)) ? measured : null;
+    }
+
+    private boolean hasOtherSizes(HostUsage reported, SortedMap<Integer, Long> sizes) {
+        long sum = sizes.values().stream().mapToLong(Long::longValue).sum();
+        long stepBytes = Math.min(STEP_BYTES, measured.stateBytesMax() / SIZE_ERROR_DIVISOR);
+        return errorOf(reported, sizes) - errorOf(measured, sizes) > Math.max(stepBytes, sum / SIZE_ERROR_DIVISOR);
+    }
+
+    private static long errorOf(HostUsage usage, SortedMap<Integer, Long> sizes) {
+        return sizes.entrySet().stream()
+                .mapToLong(size -> Math.abs(size.getValue() - usage.bytesOf(size.getKey())))
+                .sum();
+    }
+
+    private boolean hasOtherLimits(HostUsage reported) {
+        return reported.stateBytesMax() != measured.stateBytesMax()
+                || Math.abs(reported.diskFreeBytes() - measured.diskFreeBytes())
+                        > Math.max(STEP_BYTES, measured.diskFreeBytes() / DISK_ERROR_DIVISOR);
+    }
+
+    /** Returns the usage that the placement should hold for this host. */
+    HostUsage wantedIn(HostRecord host) {
+        return toReport != null ? toReport : host.usage();
+    }
+
+    /** Returns whether the host must not create its replica of the group yet. */
+    boolean mustWait(Placement placement, int group) {
+        if (waitingRevision != placement.revision()) {
+            waitingRevision = placement.revision();
+            waiting = new Capacities(placement, self, measured).waitingOn(self).keySet();
+            if (differsForOthers(placement)) {
+                toReport = measured;
+            }
+        }
+        return waiting.contains(group);
+    }
+
+    /** The other hosts explain a wait from the reported usage, so that must lead to the same result. */
+    private boolean differsForOthers(Placement placement) {
+        return !new Capacities(placement).waitingOn(self).keySet().equals(waiting);
+    }
+}

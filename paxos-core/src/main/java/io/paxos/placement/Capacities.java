@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.placement;
+
+import io.paxos.model.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Decides from the reported {@link HostUsage}s which new replicas must wait for capacity. The target host acts on the
+ * result, and every other host computes the same one to explain the wait.
+ */
+public final class Capacities {
+    private final Placement placement;
+    private final Map<NodeId, HostUsage> usages = new TreeMap<>();
+
+    public Capacities(Placement placement) {
+        this.placement = placement;
+        placement.hosts().forEach((node, host) -> usages.put(node, host.usage()));
+    }
+
+    /** Like {@link #Capacities(Placement)}, for a host that knows its own usage better than the placement does. */
+    public Capacities(Placement placement, NodeId self, HostUsage own) {
+        this(placement);
+        usages.put(self, own);
+    }
+
+    /** Returns the largest state size that a voter of the group has reported, or 0. */
+    long bytesOf(GroupRecord group) {
+        return group.voters().stream()
+                .mapToLong(voter -> usageOf(voter).bytesOf(group.number()))
+                .max()
+                .orElse(0);
+    }
+
+    HostUsage usageOf(NodeId host) {
+        return usages.getOrDefault(host, HostUsage.UNKNOWN);
+    }
+
+    /** Returns why the host must not create replicas yet, by group. Lower numbers get the free capacity first. */
+    public SortedMap<Integer, String> waitingOn(NodeId host) {
+        List<GroupRecord> awaited = new ArrayList<>();
+        HostSpace space = spaceWithout(host, awaited);
+        SortedMap<Integer, String> reasons = new TreeMap<>();
+        for (GroupRecord group : awaited) {
+            long bytes = bytesOf(group);
+            if (bytes == 0 || space.fits(bytes)) {
+                space.add(bytes, true);
+            } else {
+                reasons.put(group.number(), space.describeShortage(host, bytes));
+            }
+        }
+        return reasons;
+    }
+
+    /** Returns why a state of this size does not fit on the host in place of its replica of the group, or "". */
+    public String shortageFor(NodeId host, int group, long bytes) {
+        HostSpace space = spaceWithout(host, new ArrayList<>());
+        GroupRecord replaced = placement.groups().get(group);
+        if (replaced != null && replaced.voters().contains(host)) {
+            space.add(-bytesOf(replaced), false);
+        }
+        return space.fits(bytes) ? "" : space.describeShortage(host, bytes);
+    }
+
+    /** Counts the host's replicas, except those that may have to wait. It adds these to the list. */
+    private HostSpace spaceWithout(NodeId host, List<GroupRecord> awaited) {
+        HostSpace space = new HostSpace(usageOf(host));
+        for (GroupRecord group : placement.groups().values()) {
+            ReplicaRecord replica = group.replicas().get(host);
+            if (replica == null) {
+                continue;
+            }
+            boolean votes = group.voters().contains(host);
+            if (votes || replica.isReported() || isForced(group)) {
+                space.add(bytesOf(group), !votes);
+            } else if (group.target().contains(host)) {
+                awaited.add(group);
+            }
+        }
+        return space;
+    }
+
+    /** An operator who abandons a host wants its votes back at any cost. */
+    private boolean isForced(GroupRecord group) {
+        return group.voters().stream()
+                .map(voter -> placement.hosts().get(voter))
+                .anyMatch(host -> host != null && host.plan().goal() == PlannedHost.Goal.ABANDON);
+    }
+
+    /** Returns why moves wait for capacity, by group. */
+    public Map<Integer, String> waitingGroups() {
+        Map<Integer, String> reasons = new TreeMap<>();
+        usages.forEach((host, usage) -> {
+            if (!usage.equals(HostUsage.UNKNOWN)) {
+                waitingOn(host).forEach(reasons::putIfAbsent);
+            }
+        });
+        return reasons;
+    }
+}

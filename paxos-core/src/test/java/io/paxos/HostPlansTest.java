@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Eventually.eventually;
+import static io.paxos.TestHosts.TIMEOUT;
+import static io.paxos.TestHosts.nodes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.model.NodeId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Plans meet capacity, zones and tenants, on real hosts in one process. */
+@Timeout(120)
+class HostPlansTest {
+    @TempDir
+    Path root;
+
+    @Test
+    void drainWaitsForCapacityAndContinuesByItself() throws Exception {
+        AtomicLong stateBytes = new AtomicLong(900);
+        try (TestHosts hosts = new TestHosts(root, 2, 2)) {
+            for (int host = 1; host <= 2; host++) {
+                hosts.start(hosts.builder(host).replicas(1).stateBytesMax(1_000, counter -> stateBytes.get()));
+            }
+            PaxosHost<?> first = hosts.host(1);
+            hosts.all().forEach(host -> host.awaitReady(TIMEOUT));
+            assertEquals(1, hosts.increment(2));
+            eventually("both hosts have reported", () -> first.placement().hosts().values().stream()
+                    .allMatch(host -> host.usage().bytesOf(host.node().number()) == 900));
+            assertEquals(
+                    Map.of(), first.layout().host(new NodeId(2)).orElseThrow().addresses());
+
+            first.drainHost(new NodeId(2), TIMEOUT).join();
+            String reason =
+                    "n1 would hold 1,800 bytes of state, but its limit is 1,000 (stateBytesMax, --store-bytes-max)";
+            assertEquals(Map.of(2, reason), first.layout().capacityWaits());
+            eventually(
+                    "n1 is a learner of group 2",
+                    () -> hosts.replicaOf(2)
+                                    .node()
+                                    .status()
+                                    .membership()
+                                    .members()
+                                    .size()
+                            == 2);
+            assertEquals(1, hosts.replicaDirectories(1).size());
+
+            stateBytes.set(400);
+            hosts.awaitSettled(1);
+            assertEquals(nodes(1), first.layout().group(2).orElseThrow().voters());
+            hosts.stop(2);
+            assertEquals(2, hosts.increment(2));
+        }
+    }
+
+    @Test
+    void placementSpreadsToANewZone() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 3, 1)) {
+            for (int host = 1; host <= 3; host++) {
+                hosts.start(hosts.builder(host)
+                        .zone(new NodeId(1), "a")
+                        .zone(new NodeId(2), "a")
+                        .zone(new NodeId(3), "b"));
+            }
+            PaxosHost<?> first = hosts.host(1);
+            first.awaitReady(TIMEOUT);
+            assertEquals(2, first.layout().zoneWarnings().size());
+
+            hosts.start(hosts.builder(4).join(true));
+            first.addHost(new NodeId(4), "", "c", TIMEOUT).join();
+            hosts.awaitSettled(1);
+            assertEquals(
+                    List.of("a", "b", "c"),
+                    first.layout().hosts().stream()
+                            .filter(HostLayout::votesOnPlacement)
+                            .map(HostLayout::zone)
+                            .toList());
+            assertEquals(List.of(), first.layout().zoneWarnings());
+        }
+    }
+
+    @Test
+    void onlyOneTenantGetsANumber() {
+        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
+            List<CompletableFuture<Boolean>> calls = IntStream.rangeClosed(1, 3)
+                    .mapToObj(host -> hosts.host(host).createGroupIfAbsent(7, TIMEOUT))
+                    .toList();
+            assertEquals(
+                    List.of(false, false, true),
+                    calls.stream().map(CompletableFuture::join).sorted().toList());
+            assertTrue(hosts.host(1).layout().group(7).isPresent());
+        }
+    }
+}
