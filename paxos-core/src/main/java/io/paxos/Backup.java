@@ -6,6 +6,7 @@ import io.paxos.backup.BackupObserver;
 import io.paxos.backup.BackupWriter;
 import io.paxos.backup.RestoreWriter;
 import io.paxos.backup.RestoredSlots;
+import io.paxos.host.HostIdentity;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
@@ -64,7 +65,8 @@ public final class Backup {
      * PaxosNode#snapshot()}. Votes with an unknown result are left out, with a warning.
      *
      * @throws IOException if the directory holds no data or lacks a slot, or the target cannot be written, holds a
-     *     newer backup, or holds a backup of another cluster. The target then stays as it was
+     *     newer backup, or holds a backup of another cluster. The target then stays as it was. A backup from
+     *     before the restore of a group is renamed to {@code FILE.SLOT.kept}
      */
     public static BackupInfo copy(Path nodeDirectory, Path target) throws IOException {
         return copy(nodeDirectory, target, LOGGING);
@@ -178,6 +180,7 @@ public final class Backup {
             writer.restoreAsGroup(groupCheck);
         }
         if (Files.isDirectory(PathCheck.resolve(source))) {
+            requireOneLog(source, "Name the directory of one replica, which is in its subdirectory groups");
             DirectoryTree stores = DirectoryProbes.hasStore(source) ? DirectoryProbes.storesIn(source) : null;
             return finishRestore(target, writer.restoreDirectory(new FileStorage(source), stores));
         }
@@ -186,6 +189,26 @@ public final class Backup {
         } catch (SnapshotException unusable) {
             throw BackupFile.explain(source, unusable);
         }
+    }
+
+    /** Throws if a group cannot be restored from this directory, whose node may be running. */
+    static void checkDirectory(Path source, ClusterId cluster, NodeId node, Consumer<ClusterId> groupCheck)
+            throws IOException {
+        FileStorage files = new FileStorage(source);
+        var writer = new RestoreWriter(files, cluster, node, new SecureRandom(), 0, new ListenerObserver(LOGGING));
+        writer.restoreAsGroup(groupCheck);
+        writer.checkDirectory(files, DirectoryProbes.hasStore(source));
+    }
+
+    private static void requireOneLog(Path directory, String advice) throws IOException {
+        try {
+            if (HostIdentity.read(new FileStorage(directory)) == null) {
+                return;
+            }
+        } catch (IOException notOfAHost) {
+            return;
+        }
+        throw new IOException(directory + " is the directory of a host with groups. " + advice);
     }
 
     /** Creates the empty directory for a store, from which an application can see which state machine it needs. */
@@ -204,6 +227,7 @@ public final class Backup {
         if (!Files.isDirectory(PathCheck.resolve(nodeDirectory))) {
             throw new IOException(nodeDirectory + " is not a directory");
         }
+        requireOneLog(nodeDirectory, "Copy each replica, whose directory is group.node().configuration().directory()");
         return new BackupWriter(
                 new FileStorage(nodeDirectory),
                 new ListenerObserver(listener),

@@ -2,22 +2,28 @@
 package io.paxos;
 
 import io.paxos.host.ReplicaDirectories;
-import io.paxos.host.ReplicaDirectory;
 import io.paxos.host.RestoredDirectory;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Founding;
 import io.paxos.model.GroupName;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
+import io.paxos.placement.HostRecord;
+import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.Plan;
+import io.paxos.placement.PlannedHost;
 import io.paxos.placement.ReplicaRecord;
 import io.paxos.runtime.FileHostStorage;
+import io.paxos.storage.DirectoryTree;
+import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -33,18 +39,18 @@ import org.jspecify.annotations.Nullable;
 record GroupRestore(
         HostRuntime<?> host, PlanSubmitter plans, int group, long attempt, Duration timeout, BackupListener listener) {
 
+    private static final String ADVICE_FOR_SILENT_HOSTS =
+            " Start them, or run host drain --force for each that never starts again. Then repeat the restore";
+
     RestoreReport run(Path source) throws IOException, InterruptedException {
         await(planner -> planner.checkRestore(group, self()));
         boolean isOffered = false;
         try {
-            RestoreReport report;
-            if (isOwnReplica(source)) {
-                stopReplicas();
-                report = stage(keptPathOf(source));
-            } else {
-                report = stage(source); // A bad source must not stop the group.
-                stopReplicas();
-            }
+            // A bad source must not stop the group. A finished restore must not be repeated from the kept replica.
+            OwnReplica own = OwnReplica.at(source, host, group);
+            RestoreReport report = own != null && (Files.isDirectory(own.path()) || isStopped())
+                    ? stopAndStage(own)
+                    : stageAndStop(source);
             Founding founding = Objects.requireNonNull(
                     SurvivingLog.ownerOf(replicas().directory(stagedName())).founding());
             deleteEarlierAttempts();
@@ -56,6 +62,52 @@ record GroupRestore(
             if (!isOffered) { // Otherwise the agent may be renaming it.
                 replicas().delete(stagedName());
             }
+        }
+    }
+
+    private RestoreReport stageAndStop(Path source) throws IOException, InterruptedException {
+        RestoreReport report = stage(source);
+        stopReplicas();
+        return report;
+    }
+
+    private RestoreReport stopAndStage(OwnReplica own) throws IOException, InterruptedException {
+        MemberId member = null;
+        if (Files.isDirectory(own.path())) {
+            GroupRecord.Log log = log();
+            if (log != null) {
+                Backup.checkDirectory(own.path(), nameOfGroup().toClusterId(), self(), this::checkSource);
+                requireStateMachine(DirectoryProbes.hasStore(own.path()));
+                own.requireComplete(log, timeout);
+                own.requireSpace();
+            }
+            member = own.member();
+        }
+        stopReplicas();
+        Path kept = own.keptPath(member);
+        try {
+            return stage(kept);
+        } catch (IOException failed) {
+            throw new IOException(
+                    IoFailures.describe(failed) + ". Group " + group + " stays stopped; repeat the restore from " + kept
+                            + ", from another host or from a backup",
+                    failed);
+        }
+    }
+
+    /** The restored replica is the only voter at first, so the group would stay down if it could not start. */
+    private void requireStateMachine(boolean needsStore) throws IOException {
+        StateMachine machine;
+        try {
+            machine = host.group(group)
+                    .<StateMachine>map(HostedGroup::stateMachine)
+                    .orElseGet(() -> host.configuration.stateMachines.apply(group));
+        } catch (RuntimeException | AssertionError | LinkageError thrown) {
+            throw new IOException(self() + " cannot create a state machine for group " + group + ": " + thrown, thrown);
+        }
+        if (needsStore && !(machine instanceof DiskStateMachine)) {
+            throw new IllegalArgumentException("the source holds a store, but " + self() + " keeps its state in memory;"
+                    + " start the hosts with --store disk, or with a DiskStateMachine");
         }
     }
 
@@ -80,39 +132,30 @@ record GroupRestore(
         return host.configuration.node;
     }
 
-    private boolean isOwnReplica(Path source) throws IOException {
-        Path absolute = source.toAbsolutePath().normalize();
-        String name = String.valueOf(absolute.getFileName());
-        Path parent = absolute.getParent();
-        Path replicas = replicas().pathOf("");
-        return ReplicaDirectory.named(name)
-                        .filter(found -> found.group() == group)
-                        .isPresent()
-                && (Files.isDirectory(absolute) || (isStopped() && Files.isDirectory(keptPathOf(absolute))))
-                && parent != null
-                && Files.isDirectory(replicas)
-                && Files.isSameFile(parent, replicas);
-    }
-
-    /** An interrupted restore has already renamed its source. A finished one must not be repeated by mistake. */
-    private boolean isStopped() {
+    private GroupRecord.@Nullable Log log() {
         GroupRecord known = host.placement().groups().get(group);
-        return known != null && known.log() == null;
+        return known == null ? null : known.log();
     }
 
-    private static Path keptPathOf(Path replica) {
-        Path absolute = replica.toAbsolutePath().normalize();
-        return absolute.resolveSibling(absolute.getFileName() + ReplicaDirectories.KEPT_SUFFIX);
+    private boolean isStopped() {
+        return host.placement().groups().containsKey(group) && log() == null;
+    }
+
+    private GroupName nameOfGroup() {
+        int hashSlotGroups = Objects.requireNonNull(host.placement().settings()).groups();
+        return new GroupName(host.configuration.cluster, group, hashSlotGroups);
     }
 
     private RestoreReport stage(Path source) throws IOException {
         Path staged = replicas().pathOf(stagedName());
-        int hashSlotGroups = Objects.requireNonNull(host.placement().settings()).groups();
-        GroupName name = new GroupName(host.configuration.cluster, group, hashSlotGroups);
-        return Backup.restore(source, staged, name.toClusterId(), self(), listener, old -> checkSource(old, name));
+        RestoreReport report =
+                Backup.restore(source, staged, nameOfGroup().toClusterId(), self(), listener, this::checkSource);
+        requireStateMachine(DirectoryProbes.storesIn(staged).exists(DirectoryTree.ROOT));
+        return report;
     }
 
-    private void checkSource(ClusterId source, GroupName target) {
+    private void checkSource(ClusterId source) {
+        GroupName target = nameOfGroup();
         GroupName old = GroupName.parse(source)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "the source holds the cluster " + source + ", which has one log and no groups"));
@@ -126,15 +169,28 @@ record GroupRestore(
     }
 
     private void stopReplicas() throws IOException, InterruptedException {
+        if (!isStopped() && !host.thread.await(() -> silentHosts().isEmpty(), timeout.toMillis())) {
+            throw new IOException("group " + group + " is unchanged, because " + silentHosts() + " cannot be reached"
+                    + " to stop it." + ADVICE_FOR_SILENT_HOSTS);
+        }
         await(planner -> planner.stopGroup(group));
         if (!awaitGroup(known ->
                 known.phase() != GroupRecord.Phase.STOPPED || known.replicas().isEmpty())) {
             GroupRecord known = host.placement().groups().get(group);
             throw new IOException("group " + group + " is stopped, but "
                     + (known == null ? Set.of() : known.replicas().keySet())
-                    + " did not confirm it within " + timeout.toMillis() + " ms. Start them, or run host drain --force"
-                    + " for each that never starts again. Then repeat the restore");
+                    + " did not confirm it within " + timeout.toMillis() + " ms." + ADVICE_FOR_SILENT_HOSTS);
         }
+    }
+
+    /** Returns the hosts that would have to confirm a stop, but cannot. */
+    private List<NodeId> silentHosts() {
+        Placement placement = host.placement();
+        return placement.hosts().values().stream()
+                .filter(other -> other.plan().goal() != PlannedHost.Goal.ABANDON)
+                .map(HostRecord::node)
+                .filter(node -> placement.replicaOf(group, node) != null && !host.isReachable(node))
+                .toList();
     }
 
     private boolean offer() {

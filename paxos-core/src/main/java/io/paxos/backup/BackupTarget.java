@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
+import io.paxos.model.ClusterId;
+import io.paxos.model.GroupName;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotSource;
@@ -11,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The file that a backup creates or replaces. An intact backup stays if it is newer, or of another cluster. */
 final class BackupTarget {
@@ -43,14 +46,22 @@ final class BackupTarget {
         return directory;
     }
 
-    /** Throws if the present file belongs to another cluster, is newer than the replacement, or is unreadable. */
-    void requireReplaceable(SnapshotMeta replacement, BackupObserver observer) throws IOException {
+    /**
+     * Throws if the present file belongs to another cluster, is newer than the replacement, or is unreadable.
+     *
+     * @return the name under which the present file must be kept, or null if the replacement covers it
+     */
+    @Nullable
+    Path requireReplaceable(SnapshotMeta replacement, BackupObserver observer) throws IOException {
         if (Files.notExists(file)) {
-            return;
+            return null;
         }
         try (SnapshotSource present = BackupFile.openUnchecked(file)) {
             SnapshotMeta old = present.meta();
-            if (!old.founding().equals(replacement.founding())) {
+            if (isOfRestoredGroup(replacement, old)) {
+                return file.resolveSibling(file.getFileName() + "." + old.slot() + ".kept");
+            }
+            if (!old.founding().equals(replacement.founding()) && !isOfRestoredGroup(old, replacement)) {
                 present.verify(bytes -> {});
                 throw new IOException(name + " holds a backup of " + describeOtherCluster(old, replacement)
                         + "; choose another file, or delete this one");
@@ -70,6 +81,17 @@ final class BackupTarget {
                 observer.warning("replacing " + name + ", which holds no intact backup");
             }
         }
+        return null;
+    }
+
+    /** A restored group keeps its name, and continues at a slot that no log reaches without a restore. */
+    private static boolean isOfRestoredGroup(SnapshotMeta later, SnapshotMeta earlier) {
+        ClusterId cluster = later.cluster();
+        return cluster != null
+                && cluster.equals(earlier.cluster())
+                && GroupName.parse(cluster).isPresent()
+                && !later.founding().equals(earlier.founding())
+                && later.slot() > Math.max(earlier.slot(), RestoreWriter.FALLBACK_GAP_SLOTS - 1);
     }
 
     private static String describeOtherCluster(SnapshotMeta old, SnapshotMeta replacement) {
@@ -84,7 +106,11 @@ final class BackupTarget {
 
     /** Checks again, because another job may have written the file meanwhile. Then replaces it atomically. */
     void replaceWith(Path temporary, SnapshotMeta replacement, BackupObserver observer) throws IOException {
-        requireReplaceable(replacement, observer);
+        Path kept = requireReplaceable(replacement, observer);
+        if (kept != null) { // It may hold commands that the restore has discarded.
+            Files.move(file, kept, StandardCopyOption.ATOMIC_MOVE);
+            observer.warning("the group was restored since the last backup, which is now " + kept);
+        }
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         new FileStorage(directory).force();
     }

@@ -44,7 +44,7 @@ public final class RestoreWriter {
      * The number of slots to skip after the old log if the clock is unusable. At 20,000 slots per second, it covers 21
      * months.
      */
-    private static final long FALLBACK_GAP_SLOTS = 1L << 40;
+    static final long FALLBACK_GAP_SLOTS = 1L << 40;
 
     private final Storage target;
     private final ClusterId cluster;
@@ -115,10 +115,7 @@ public final class RestoreWriter {
                 break; // only a snapshot that the node has not installed yet can be newer than its store and log
             }
             try (SnapshotSource snapshot = SnapshotSource.open(source, SnapshotSource.fileOf(slot))) {
-                if (!snapshot.meta().founding().equals(oldFounding.id())) {
-                    throw new IOException("the snapshot of slot " + slot + " in " + source
-                            + " belongs to another cluster than the log; move it away");
-                }
+                requireFounding(snapshot, oldFounding, source);
                 return write(oldFounding.membership(), OldState.of(snapshot), log, progress);
             } catch (SnapshotException failed) {
                 if (failed.kind() != SnapshotException.Kind.DAMAGED) {
@@ -132,12 +129,44 @@ public final class RestoreWriter {
             return write(
                     oldFounding.membership(), OldState.ofStore(stores, oldFounding.id(), log.floor()), log, progress);
         }
+        requireStartOfLog(log, source);
+        return write(oldFounding.membership(), OldState.NONE, log, progress);
+    }
+
+    /** Throws if {@link #restoreDirectory} would refuse the source. Its node may be running. Writes nothing. */
+    public void checkDirectory(Storage source, boolean hasStore) throws IOException {
+        Founding oldFounding = foundingOf(source);
+        DivergenceMarker.requireAbsent(source);
+        if (hasStore) {
+            return;
+        }
+        for (long slot : SnapshotSource.slotsIn(source)) {
+            try (SnapshotSource snapshot = SnapshotSource.open(source, SnapshotSource.fileOf(slot))) {
+                requireFounding(snapshot, oldFounding, source);
+                snapshot.verify(bytes -> observer.progress(bytes, snapshot.bytes()));
+                return;
+            } catch (SnapshotException failed) {
+                if (failed.kind() != SnapshotException.Kind.DAMAGED) {
+                    throw failed;
+                }
+            }
+        }
+        requireStartOfLog(new SurvivingLog(source, bytes -> {}), source);
+    }
+
+    private static void requireFounding(SnapshotSource snapshot, Founding founding, Storage source) throws IOException {
+        if (!snapshot.meta().founding().equals(founding.id())) {
+            throw new IOException("the snapshot of slot " + snapshot.meta().slot() + " in " + source
+                    + " belongs to another cluster than the log; move it away");
+        }
+    }
+
+    private static void requireStartOfLog(SurvivingLog log, Storage source) throws IOException {
         if (log.chosenFrom(1).isEmpty() && log.voteIn(1) == null) {
             throw new IOException(source
                     + " holds neither an intact snapshot nor the start of the log; mount its store if it has"
                     + " one, or use another survivor or a backup");
         }
-        return write(oldFounding.membership(), OldState.NONE, log, progress);
     }
 
     private Founding foundingOf(Storage source) throws IOException {
