@@ -152,9 +152,10 @@ public final class HostBuilder<M extends StateMachine> {
 
     /**
      * Adjusts the settings of each replica before its start. The host sets its identity, members, directory, transport
-     * and state machine. Replicas default to α 128 and a snapshot every 16 MiB.
+     * and state machine. Replicas default to α 128 and a snapshot every 16 MiB. Several adjustments run in order.
      */
     public HostBuilder<M> eachReplica(Consumer<NodeBuilder> settings) {
+        Objects.requireNonNull(settings, "eachReplica");
         return eachReplica((replica, group) -> settings.accept(replica));
     }
 
@@ -163,7 +164,12 @@ public final class HostBuilder<M extends StateMachine> {
      * settings, and uses their timing for the placement. The α of all groups also comes from that call.
      */
     public HostBuilder<M> eachReplica(ObjIntConsumer<NodeBuilder> settings) {
-        this.eachReplica = Objects.requireNonNull(settings, "eachReplica");
+        Objects.requireNonNull(settings, "eachReplica");
+        ObjIntConsumer<NodeBuilder> earlier = eachReplica;
+        eachReplica = (replica, group) -> {
+            earlier.accept(replica, group);
+            settings.accept(replica, group);
+        };
         return this;
     }
 

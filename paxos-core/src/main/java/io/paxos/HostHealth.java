@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Judges the health of a host. A failed group adds a reason, but leaves the host ready for its other groups. */
@@ -20,12 +19,8 @@ final class HostHealth {
     /** The most groups that one reason names, and the most reasons about groups. */
     private static final int NAMED_MAX = 20;
 
-    /** A state machine that has not returned for this long no longer keeps the host from being ready. */
-    private static final long HANG_MILLIS_MIN = 2_000;
-
     private final HostRuntime<?> host;
     private final NodeId self;
-    private volatile boolean hasLoaded;
 
     HostHealth(HostRuntime<?> host) {
         this.host = host;
@@ -40,9 +35,13 @@ final class HostHealth {
         Placement placement = host.placement();
         List<String> reasons = new ArrayList<>();
         boolean isDrained = isDrained(placement);
+        boolean isReady = host.readiness.servesSomeCommands();
         if (isDrained) {
             reasons.add(self + " is drained. Stop it, and " + disposal());
         } else {
+            if (!isReady && host.readiness.hasLoaded()) {
+                reasons.add("no group can serve commands on this host");
+            }
             host.placementNode.health().reasons().forEach(reason -> reasons.add("placement: " + forHosts(reason)));
             addHosts(placement, reasons);
         }
@@ -53,18 +52,7 @@ final class HostHealth {
         if (ofGroups.size() > NAMED_MAX) {
             reasons.add((ofGroups.size() - NAMED_MAX) + " further reasons concern groups");
         }
-        return new NodeHealth(true, hasLoaded() && !isDrained, reasons);
-    }
-
-    private boolean hasLoaded() {
-        if (!hasLoaded && allReplicas(host.placement(), status -> !status.loading())) {
-            hasLoaded = true;
-        }
-        return hasLoaded;
-    }
-
-    private static boolean hangs(HostedGroup<?> replica) {
-        return replica.node().status().applyStalledMillis() >= HANG_MILLIS_MIN;
+        return new NodeHealth(true, isReady && !isDrained, reasons);
     }
 
     private boolean isDrained(Placement placement) {
@@ -112,7 +100,7 @@ final class HostHealth {
             List<String> reasons = new ArrayList<>(reasonsInPlacement(placement, group));
             boolean votes = group.voters().contains(self) && !group.hasLostVote(self);
             HostedGroup<?> local = host.group(group.number()).orElse(null);
-            if (local != null && (votes || hangs(local))) {
+            if (local != null && (votes || HostReadiness.hangs(local))) {
                 reasons.addAll(NodeHealth.of(local.node().status()).reasons());
                 reasons.addAll(local.node().runtime().leaderTasks().problems());
             } else if (votes && !failed.contains(group.number())) {
@@ -145,50 +133,5 @@ final class HostHealth {
         String named = groups.stream().limit(NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "));
         String more = groups.size() > NAMED_MAX ? " and " + (groups.size() - NAMED_MAX) + " more" : "";
         return (groups.size() == 1 ? "group " : "groups ") + named + more;
-    }
-
-    /** Returns whether the replicas have replayed their logs, and at least one log has a leader. */
-    boolean servesSomeCommands() {
-        return hasLoaded()
-                && (placementStatus().ready()
-                        || host.groups().stream()
-                                .anyMatch(
-                                        local -> local.node().runtime().status().ready()));
-    }
-
-    /** Returns whether a command is likely to succeed in every group that has not failed. */
-    boolean servesAllCommands() {
-        Placement placement = host.placement();
-        return allReplicas(placement, DriverStatus::ready)
-                && placement.groups().values().stream().allMatch(HostHealth::hasHadLeader);
-    }
-
-    private static boolean hasHadLeader(GroupRecord group) {
-        GroupRecord.Log log = group.log();
-        return log == null ? !isAwaited(group) : !log.leader().isNone();
-    }
-
-    /** A group from {@code createGroup} is not awaited, because it may wait for a dead host indefinitely. */
-    private static boolean isAwaited(GroupRecord group) {
-        return group.phase() == GroupRecord.Phase.FOUNDING && group.hashSlots().count() > 0;
-    }
-
-    /** Returns whether each replica that should vote here has failed, hangs, or meets the condition. */
-    private boolean allReplicas(Placement placement, Predicate<DriverStatus> condition) {
-        if (!placement.hosts().containsKey(self) || placementStatus().loading()) {
-            return false;
-        }
-        Set<Integer> failed = host.problems().keySet();
-        for (GroupRecord group : placement.groups().values()) {
-            boolean isNeeded = group.voters().contains(self)
-                    || (isAwaited(group) && group.target().contains(self));
-            if (isNeeded && !failed.contains(group.number())) {
-                HostedGroup<?> local = host.group(group.number()).orElse(null);
-                if (local == null || !(condition.test(local.node().runtime().status()) || hangs(local))) {
-                    return false;
-                }
-            }
-        }
-        return true;
     }
 }

@@ -7,7 +7,9 @@ import io.paxos.host.HostCapacity;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
 import io.paxos.host.PlacementMachine;
+import io.paxos.instance.UsedMachines;
 import io.paxos.journal.JournalException;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCodec;
@@ -28,7 +30,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -43,15 +47,20 @@ import org.slf4j.LoggerFactory;
 final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThread.Host {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
 
+    /** A state machine that has not returned for this long may be filling the heap. */
+    private static final long BUSY_MILLIS_MIN = 10;
+
     final HostConfiguration<M> configuration;
     final HostDirectory directory;
     final AgentThread thread;
     final PlacementMachine machine;
     final PaxosNode placementNode;
+    final HostReadiness readiness;
 
     private final GroupMultiplexer multiplexer;
     private final HostResources resources;
     private final NodeHandle placementHandle;
+    private final MemoryFailures memory;
     private final Map<Integer, HostedGroup<M>> running = new ConcurrentHashMap<>();
     private final Map<Integer, String> problems = new ConcurrentHashMap<>();
     private final Map<String, String> unlisted = new ConcurrentSkipListMap<>();
@@ -65,10 +74,13 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     private final AbandonedHoldWarnings holdWarnings = new AbandonedHoldWarnings();
     private boolean hasCheckedSettings;
 
-    private HostRuntime(HostConfiguration<M> configuration, HostDirectory directory, GroupMultiplexer multiplexer) {
+    private HostRuntime(HostConfiguration<M> configuration, HostDirectory directory, GroupMultiplexer multiplexer)
+            throws IOException {
         this.configuration = configuration;
         this.directory = directory;
         this.multiplexer = multiplexer;
+        this.memory = new MemoryFailures(directory.root());
+        this.readiness = new HostReadiness(this);
         String name = configuration.node.toString();
         this.thread = new AgentThread(name, 2 * configuration.heartbeatMillis());
         this.machine = new PlacementMachine(thread::wake);
@@ -84,7 +96,7 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
                 multiplexer,
                 placementNode::diskFreeBytes,
                 this::onFailure);
-        this.placementHandle = new NodeHandle(placementNode, () -> {});
+        this.placementHandle = new NodeHandle(placementNode, () -> false, () -> {});
     }
 
     static <M extends StateMachine> HostRuntime<M> start(HostConfiguration<M> configuration) {
@@ -217,6 +229,10 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
 
     @Override
     public HostedNode start(ReplicaStart start) {
+        if (memory.hasStoppedHost(start.group())) {
+            throw new StartRefusedException(
+                    "its state machine was applying a command when the host last ran out of memory");
+        }
         M stateMachine = newStateMachine(start.group());
         PaxosNode node = PaxosNode.start(configuration
                 .replica(start, resources)
@@ -228,7 +244,12 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
         running.put(group.number(), group);
         startListener.accept(group);
         node.runtime().runAtEnd(() -> onReplicaEnded(group));
-        NodeHandle handle = new NodeHandle(node, () -> running.remove(group.number(), group));
+        NodeHandle handle = new NodeHandle(
+                node,
+                () -> node.runtime().hasApplyLackedMemory()
+                        && memory.repeats(
+                                group.number(), node.runtime().status().applied()),
+                () -> running.remove(group.number(), group));
         if (thread.isStopping()) {
             handle.close(); // The shutdown may have missed it.
         }
@@ -237,21 +258,20 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
 
     private M newStateMachine(int group) {
         try {
-            return Objects.requireNonNull(configuration.stateMachines.apply(group), "the result is null");
-        } catch (RuntimeException | AssertionError | LinkageError thrown) {
+            M machine = Objects.requireNonNull(configuration.stateMachines.apply(group), "the result is null");
+            String user = "group " + group + " in " + configuration.directory;
+            UsedMachines.claim(machine, user, machine instanceof DiskStateMachine);
+            return machine;
+        } catch (Throwable thrown) {
             throw new NodeStartException("its state machine cannot be created: " + thrown, thrown);
         }
     }
 
-    /** A copy or a lack of memory concerns the whole host. */
+    /** Only a copy concerns the whole host, because its other directories may be copies too. */
     private void onReplicaEnded(HostedGroup<M> group) {
         NodeRuntime runtime = group.node().runtime();
-        if (runtime.stopOutcome() instanceof CommandOutcome.Failed failed) {
-            if (runtime.isMarkedAsCopy()) {
-                placementNode.runtime().stopAsCopy("group " + group.number() + ": " + failed.reason());
-            } else if (failed.cause() instanceof OutOfMemoryError noMemory) {
-                onFailure(noMemory);
-            }
+        if (runtime.stopOutcome() instanceof CommandOutcome.Failed failed && runtime.isMarkedAsCopy()) {
+            placementNode.runtime().stopAsCopy("group " + group.number() + ": " + failed.reason());
         }
         thread.wake();
     }
@@ -281,7 +301,10 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     // ---- the agent's thread ----
 
     @Override
-    public boolean afterStep() {
+    public boolean afterStep(HostAgent agent, long nowMillis) {
+        if (!readiness.hasLoaded()) {
+            readiness.observe(agent.isWorking(), nowMillis);
+        }
         PlacementSettings founded = placement().settings();
         if (founded != null && !hasCheckedSettings) {
             hasCheckedSettings = true;
@@ -290,6 +313,7 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
         }
         holdWarnings.poll(placement()).forEach(warning -> LOG.warn("{}: {}", configuration.node, warning));
         if (placementNode.runtime().stopOutcome() instanceof CommandOutcome.Failed failed) {
+            memory.releaseReserve();
             needsOperator = placementNode.needsOperator();
             fail(failed.reason(), failed.cause());
         }
@@ -309,15 +333,45 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
 
     @Override
     public void onFailure(Throwable thrown) {
+        memory.releaseReserve();
         needsOperator = thrown instanceof JournalException;
         fail(thrown instanceof IOException io ? IoFailures.describe(io) : thrown.toString(), thrown);
     }
 
     private void fail(String reason, @Nullable Throwable cause) {
-        NodeEnd end = new NodeEnd(true, "the host stopped permanently: " + reason, Optional.ofNullable(cause));
+        SortedSet<Integer> suspects = cause instanceof OutOfMemoryError ? applyingGroups() : new TreeSet<>();
+        String hint = suspects.isEmpty()
+                ? ""
+                : ". Groups " + suspects + " were applying commands, so the next start leaves them stopped";
+        NodeEnd end = new NodeEnd(true, "the host stopped permanently: " + reason + hint, Optional.ofNullable(cause));
         if (failure.compareAndSet(null, end)) {
+            storeSuspects(suspects);
             thread.requestStop();
             LOG.error("{}: {}", configuration.node, end.reason(), cause);
+        }
+    }
+
+    /** Returns the groups whose {@code apply} has run out of memory, or else those whose state machine is busy. */
+    private SortedSet<Integer> applyingGroups() {
+        SortedSet<Integer> failed = new TreeSet<>();
+        SortedSet<Integer> busy = new TreeSet<>();
+        running.forEach((number, group) -> {
+            if (group.node().runtime().hasApplyLackedMemory()) {
+                failed.add(number);
+            } else if (group.node().status().applyStalledMillis() >= BUSY_MILLIS_MIN) {
+                busy.add(number);
+            }
+        });
+        return failed.isEmpty() ? busy : failed;
+    }
+
+    private void storeSuspects(SortedSet<Integer> groups) {
+        try {
+            if (!groups.isEmpty()) {
+                memory.store(groups);
+            }
+        } catch (IOException failed) {
+            LOG.warn("{}: cannot record the groups {}: {}", configuration.node, groups, IoFailures.describe(failed));
         }
     }
 
@@ -342,14 +396,21 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
         CompletableFuture<?> transfers = CompletableFuture.allOf(groups.stream()
                 .map(group -> group.node().runtime())
                 .filter(node ->
-                        node.status().fencingToken() != 0 && node.leaderTasks().isEmpty())
-                .map(node -> node.transferLeadership(null))
+                        node.status().fencingToken() != 0 && node.leaderTasks().isEmpty() && reachesOtherVoter(node))
+                .map(NodeRuntime::transferBeforeClose)
                 .toArray(CompletableFuture<?>[]::new));
         try {
             var unused = thread.await(transfers::isDone, configuration.agentSettings.electionTimeoutMillis());
         } catch (InterruptedException ignored) {
             // The shutdown must continue, and an interrupt would close its files.
         }
+    }
+
+    private boolean reachesOtherVoter(NodeRuntime node) {
+        Membership members = node.status().cluster().membership();
+        return members != null
+                && members.voters().stream()
+                        .anyMatch(voter -> !voter.node().equals(configuration.node) && isReachable(voter.node()));
     }
 
     private void unlock() {

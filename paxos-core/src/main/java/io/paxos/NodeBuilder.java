@@ -58,7 +58,7 @@ public final class NodeBuilder {
     boolean rejoin;
     boolean join;
     String clientAddress = "";
-    NodeListener listener = new NodeListener() {};
+    NodeListener listener = ListenerPair.NONE;
     Duration submitTimeout = Duration.ofSeconds(10);
     Duration heartbeat = Duration.ofMillis(Timing.DEFAULT.heartbeatMillis());
     Duration electionTimeoutMin = Duration.ofMillis(Timing.DEFAULT.electionTimeoutMinMillis());
@@ -347,9 +347,9 @@ public final class NodeBuilder {
         return completionExecutor(CallbackDispatcher.INLINE);
     }
 
-    /** Sets the listener for rare events, such as a change of leader. Default: none. */
+    /** Adds a listener for rare events, such as a change of leader. Listeners are called in this order. */
     public NodeBuilder listener(NodeListener listener) {
-        this.listener = listener;
+        this.listener = ListenerPair.of(this.listener, Objects.requireNonNull(listener, "listener"));
         return this;
     }
 

@@ -7,10 +7,15 @@ import io.paxos.host.HostedNode;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.CommandOutcome;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Presents a node to the host's agent. */
-record NodeHandle(PaxosNode node, Runnable beforeClose) implements HostedNode {
+/**
+ * Presents a node to the host's agent.
+ *
+ * @param repeatsFailure called once after the node has stopped. Returns whether a restart has already failed alike
+ */
+record NodeHandle(PaxosNode node, BooleanSupplier repeatsFailure, Runnable beforeClose) implements HostedNode {
 
     @Override
     public DriverStatus status() {
@@ -24,7 +29,7 @@ record NodeHandle(PaxosNode node, Runnable beforeClose) implements HostedNode {
             return null;
         }
         String reason = stopOutcome instanceof CommandOutcome.Failed failed ? failed.reason() : "it was closed";
-        return new Failure(reason, node.needsOperator());
+        return new Failure(reason, node.needsOperator() || repeatsFailure.getAsBoolean());
     }
 
     @Override

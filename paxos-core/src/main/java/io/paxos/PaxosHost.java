@@ -73,7 +73,7 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
      * Returns a builder.
      *
      * @param stateMachines creates an empty state machine for the group with this number. It is called for each start
-     *     of a replica, on several threads at once
+     *     of a replica, on several threads at once. If it returns an instance again, that replica fails
      */
     public static <M extends StateMachine> HostBuilder<M> builder(IntFunction<M> stateMachines) {
         return new HostBuilder<>(stateMachines);
@@ -291,7 +291,8 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
      *
      * @param source a {@link Backup} of the group, or the directory of a replica. That may be this host's running one
      * @param timeout bounds each wait for the other hosts
-     * @throws IllegalArgumentException if the source holds another group. Nothing has changed then
+     * @throws IllegalArgumentException if the source holds another group, or holds a store while this host keeps its
+     *     state in memory. Nothing has changed then
      * @throws IOException if the source is unusable, or a host did not answer. The message states what to do
      */
     public RestoreReport restoreGroup(int group, Path source, BackupListener listener, Duration timeout)
@@ -321,17 +322,17 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
 
     /**
      * Waits until the replicas have replayed their logs, and commands are likely to succeed. A group that has failed,
-     * hangs or finds no leader delays this by at most ten election timeouts.
+     * hangs or finds no leader delays this by at most 15 election timeouts, if another group on this host serves.
      *
      * @throws NoLeaderException after the timeout or an interrupt. The message states what is missing
      */
     public void awaitReady(Duration timeout) {
         try {
-            if (await(() -> runtime.end() == null && health.servesSomeCommands(), timeout)) {
+            if (await(() -> runtime.end() == null && runtime.readiness.servesSomeCommands(), timeout)) {
                 long electionsMillis =
                         READY_ELECTIONS_MAX * runtime.configuration.agentSettings.electionTimeoutMillis();
-                var unused =
-                        runtime.thread.await(health::servesAllCommands, Math.min(electionsMillis, timeout.toMillis()));
+                var unused = runtime.thread.await(
+                        runtime.readiness::servesAllCommands, Math.min(electionsMillis, timeout.toMillis()));
                 return;
             }
         } catch (InterruptedException interrupted) {
@@ -346,7 +347,10 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
         throw new NoLeaderException("not ready within " + timeout + ": " + health());
     }
 
-    /** Returns the health. A host is ready once its replicas have replayed their logs. A failed group adds a reason. */
+    /**
+     * Returns the health. A host is ready once its replicas have replayed their logs, while one of them can serve
+     * commands. A host without a replica is ready while the placement has a leader. A failed group adds a reason.
+     */
     public NodeHealth health() {
         return health.judge();
     }

@@ -155,7 +155,8 @@ class HostFailuresTest {
             Path replica = hosts.replicaDirectory(1, 1);
             hosts.stop(1);
             Closeable otherProcess = new FileStorage(replica).lock("lock");
-            PaxosHost<?> host = startAlone(hosts);
+            PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1));
+            eventually("the replica has failed", () -> host.failedGroups().containsKey(1));
             try (otherProcess) {
                 String message = assertThrows(
                                 IOException.class, () -> host.restoreGroup(1, backup, LISTENER, Duration.ofSeconds(1)))

@@ -28,6 +28,7 @@ final class TestHosts implements AutoCloseable {
     static final byte[] INCREMENT = {0};
     static final byte[] THROW = {1};
     static final byte[] HANG = {2};
+    static final byte[] EXHAUST = {3};
 
     /** Counts the increments. Other commands make it throw or hang. */
     final class Counter implements StateMachine {
@@ -37,6 +38,9 @@ final class TestHosts implements AutoCloseable {
         public byte[] apply(Entry entry) {
             if (Arrays.equals(entry.command(), THROW)) {
                 throw new IllegalStateException("planted");
+            }
+            if (Arrays.equals(entry.command(), EXHAUST)) {
+                throw new OutOfMemoryError("planted");
             }
             if (Arrays.equals(entry.command(), HANG)) {
                 release.join();

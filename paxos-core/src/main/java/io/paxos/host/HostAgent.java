@@ -93,6 +93,11 @@ public final class HostAgent {
                 .offer(restored);
     }
 
+    /** Returns whether the host is creating, starting or closing a replica that has not failed. */
+    public boolean isWorking() {
+        return replicas.values().stream().anyMatch(LocalReplica::isWorking);
+    }
+
     /**
      * Begins all work that is due.
      *

@@ -23,6 +23,15 @@ public interface HostPorts {
      */
     record ReplicaStart(int group, String directory, ClusterId cluster, FoundingId founding, FoundingPlan contacts) {}
 
+    /** The replica must not start before the host has restarted. */
+    final class StartRefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        public StartRefusedException(String reason) {
+            super(reason);
+        }
+    }
+
     /** Returns the placement as far as this host has applied it. It never goes back within one process. */
     Placement placement();
 

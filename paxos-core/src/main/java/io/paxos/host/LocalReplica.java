@@ -107,6 +107,11 @@ final class LocalReplica {
         return directory == null && pending == null;
     }
 
+    /** Returns whether a step is queued or in progress, and neither it nor the previous one has a problem. */
+    boolean isWorking() {
+        return pending != null && problem.isEmpty();
+    }
+
     /** Returns whether this is a new replica of a running group that is still catching up. */
     boolean isIncoming() {
         return isIncoming;
@@ -149,7 +154,7 @@ final class LocalReplica {
         startedMillis = nowMillis;
         startBegun = null;
         startOverdueMillis = Long.MAX_VALUE;
-        needsOperator &= directory != null;
+        needsOperator = (needsOperator || result.needsOperator()) && directory != null;
         if (!result.problem().isEmpty()) {
             retryPauseMillis = needsOperator
                     ? timeoutMillis
@@ -314,7 +319,11 @@ final class LocalReplica {
     }
 
     private void begin(Supplier<ReplicaWork.Result> step) {
+        ReplicaDirectory before = directory;
         node = null;
-        pending = work.ports().runInBackground(step);
+        pending = work.ports()
+                .runInBackground(step)
+                .exceptionally(thrown -> new ReplicaWork.Result(
+                        before, null, ReplicaWork.describe(Objects.requireNonNullElse(thrown.getCause(), thrown))));
     }
 }

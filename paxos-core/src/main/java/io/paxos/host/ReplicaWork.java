@@ -23,9 +23,14 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
      * The state after a step.
      *
      * @param problem why the step failed, or the empty string
+     * @param needsOperator whether the step must not be repeated
      */
     record Result(
-            @Nullable ReplicaDirectory directory, @Nullable HostedNode node, String problem) {}
+            @Nullable ReplicaDirectory directory, @Nullable HostedNode node, String problem, boolean needsOperator) {
+        Result(@Nullable ReplicaDirectory directory, @Nullable HostedNode node, String problem) {
+            this(directory, node, problem, false);
+        }
+    }
 
     private interface DiskOperation {
         void run() throws IOException;
@@ -105,7 +110,9 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
             var start = new HostPorts.ReplicaStart(
                     directory.group(), directory.name(), owner.cluster(), founding.id(), contacts);
             return new Result(directory, ports.start(start), "");
-        } catch (IOException | RuntimeException | AssertionError | LinkageError | StackOverflowError failed) {
+        } catch (HostPorts.StartRefusedException refused) {
+            return new Result(directory, null, describe(refused), true);
+        } catch (Throwable failed) { // The application may throw anything, also an OutOfMemoryError.
             return close(directory, null, describe(failed));
         }
     }

@@ -30,7 +30,7 @@ public final class AgentThread {
     /** The parts of the host that the thread calls. */
     public interface Host {
         /** Runs after each step. Returns false if the host must stop. */
-        boolean afterStep();
+        boolean afterStep(HostAgent agent, long nowMillis);
 
         void onFailure(Throwable thrown);
 
@@ -68,7 +68,7 @@ public final class AgentThread {
                 }
                 inputs.poll().forEach(input -> input.accept(agent));
                 agent.step(clock.nowMillis());
-                if (!host.afterStep()) {
+                if (!host.afterStep(agent, clock.nowMillis())) {
                     break;
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);

@@ -387,6 +387,12 @@ public final class NodeRuntime {
         return transfers.request(target, inbox, stop);
     }
 
+    /** Transfers leadership because the node is about to close. A missing successor then causes no warning. */
+    public CompletableFuture<NodeId> transferBeforeClose() {
+        inbox.put(driver -> reporter.onClosing());
+        return transferLeadership(null);
+    }
+
     /**
      * Looks up a command whose outcome was unknown.
      *
@@ -481,6 +487,14 @@ public final class NodeRuntime {
     public boolean needsOperator(boolean isStateOnDisk) {
         StopSignal.Stop reason = stop.reason();
         return reason != null && reason.needsOperator(isStateOnDisk);
+    }
+
+    /** Returns whether the node has stopped because {@code apply} ran out of memory. */
+    public boolean hasApplyLackedMemory() {
+        StopSignal.Stop reason = stop.reason();
+        return reason != null
+                && reason.kind() == StopSignal.Kind.APPLY_FAILED
+                && reason.cause() instanceof OutOfMemoryError;
     }
 
     /** Waits until the shutdown is complete, and returns {@link #stopOutcome()}. */

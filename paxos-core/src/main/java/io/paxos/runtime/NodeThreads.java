@@ -46,7 +46,7 @@ final class NodeThreads {
                 role,
                 shared == null
                         ? new DedicatedThread("paxos-" + node + "-" + name, activity, task, stop)
-                        : shared.runnerFor(activity, task, stop, role != ThreadRole.CORE));
+                        : shared.runnerFor(activity, task, stop, role));
     }
 
     TaskRunner get(ThreadRole role) {

@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that all replicas of a host share: one per processor for the cores, a {@link WorkerPool} for everything
- * that may block, and one timer.
+ * The threads that all replicas of a host share: one per processor for the cores, a {@link WorkerPool} for the
+ * journals, another for everything that calls the application, and one timer. An application may interrupt a thread
+ * after its call has returned. In a common pool, that would close the journal of another group.
  *
  * <p>All cores get their tick together, and the frames of one pass leave with one flush. So the heartbeats of many idle
  * groups share few system calls. An idle core skips ticks, see {@link IdleDetector}.
@@ -26,7 +27,7 @@ final class SharedThreads {
     /** The most cores that one thread runs between two flushes. */
     private static final int PASS_CORES_MAX = 64;
 
-    /** The size of the worker pool while no task blocks. It is also the depth of the disk's queue. */
+    /** The size of each worker pool while no task blocks. It is also the depth of the disk's queue. */
     private static final int WORKERS = 16;
 
     private final long tickNanos;
@@ -34,6 +35,7 @@ final class SharedThreads {
     private final Runnable onTick;
     private final Consumer<Throwable> onFailure;
     private final ThreadPoolExecutor cores;
+    private final WorkerPool journals;
     private final WorkerPool workers;
     private final Thread timer;
     private final Queue<PooledTask> newTimedTasks = new ConcurrentLinkedQueue<>();
@@ -57,6 +59,7 @@ final class SharedThreads {
         this.onTick = onTick;
         this.onFailure = onFailure;
         this.cores = newCorePool("paxos-" + host + "-cores-");
+        this.journals = new WorkerPool("paxos-" + host + "-journals", WORKERS);
         this.workers = new WorkerPool("paxos-" + host + "-workers", WORKERS);
         this.timer = new LibraryThread(this::runTimer, "paxos-" + host + "-timer");
     }
@@ -88,8 +91,14 @@ final class SharedThreads {
         timer.start();
     }
 
-    TaskRunner runnerFor(String activity, SerialTask task, StopSignal stop, boolean mayBlock) {
-        return new PooledTask(activity, task, stop, this, mayBlock ? workers : cores);
+    TaskRunner runnerFor(String activity, SerialTask task, StopSignal stop, NodeThreads.ThreadRole role) {
+        Executor pool =
+                switch (role) {
+                    case CORE -> cores;
+                    case JOURNAL, READ, VERIFY -> journals;
+                    case APPLY, SNAPSHOT, STOP -> workers;
+                };
+        return new PooledTask(activity, task, stop, this, pool);
     }
 
     Executor workers() {
@@ -143,6 +152,7 @@ final class SharedThreads {
             List<PooledTask> part = pass.subList(from, Math.min(pass.size(), from + PASS_CORES_MAX));
             cores.execute(() -> part.forEach(PooledTask::run));
         }
+        journals.onTick();
         workers.onTick();
         onTick.run();
     }
@@ -151,6 +161,7 @@ final class SharedThreads {
     void close() {
         isClosed = true;
         cores.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        journals.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
         workers.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.simulation;
 
 import io.paxos.StateMachine;
+import io.paxos.instance.UsedMachines;
 import io.paxos.simulation.check.Model;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -11,9 +12,12 @@ record AdaptedWorkload<S, I, O>(Workload<S, I, O> workload, TemporaryStores stor
 
     @Override
     public StateMachine newStateMachine() {
-        return workload instanceof CheckedWorkload<?, ?, ?> checked
-                ? checked.newStateMachine(stores)
-                : stores.adapt(workload.newStateMachine());
+        if (workload instanceof CheckedWorkload<?, ?, ?> checked) {
+            return checked.newStateMachine(stores);
+        }
+        StateMachine machine = workload.newStateMachine();
+        UsedMachines.claim(machine, "a simulated node", false);
+        return stores.adapt(machine);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.paxos.simulation;
 
 import io.paxos.DiskStateMachine;
 import io.paxos.StateMachine;
+import io.paxos.instance.UsedMachines;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -46,8 +47,10 @@ record CheckSubject<M extends StateMachine>(
         return new DiskInstance(guard(machine, machine), new GuardedStore((DiskStateMachine) machine, stores));
     }
 
-    private M create() {
-        return Objects.requireNonNull(machines.get(), "the supplier of state machines returned null");
+    M create() {
+        M machine = Objects.requireNonNull(machines.get(), "the supplier of state machines returned null");
+        UsedMachines.claim(machine, "a check", false);
+        return machine;
     }
 
     private GuardedMachine guard(M machine, StateMachine adapted) {

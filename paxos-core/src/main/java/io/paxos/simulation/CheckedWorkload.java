@@ -76,7 +76,7 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
     }
 
     StateMachine newStateMachine(TemporaryStores stores) {
-        return new ObservedMachine(stores.adapt(subject.machines().get()));
+        return new ObservedMachine(stores.adapt(subject.create()));
     }
 
     @Override

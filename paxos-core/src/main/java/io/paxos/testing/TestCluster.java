@@ -12,6 +12,7 @@ import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.StateMachine;
+import io.paxos.instance.UsedMachines;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import java.nio.file.Path;
@@ -396,12 +397,8 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
     }
 
     private M newMachine(NodeId id) {
-        M machine = releases.getOrDefault(id, machines).get();
-        if (started.values().stream().anyMatch(each -> each.machine == machine)
-                && !machine.getClass().isHidden()
-                && machine != StateMachine.NONE) {
-            throw new IllegalArgumentException("the supplier must create a new state machine at each call");
-        }
+        M machine = Objects.requireNonNull(releases.getOrDefault(id, machines).get(), "the supplier returned null");
+        UsedMachines.claim(machine, id + " of a test cluster", false);
         return machine;
     }
 

@@ -47,6 +47,7 @@ final class LayerTable {
         MAY_USE.put("placement", Set.of("model"));
         MAY_USE.put(
                 "host", Set.of("model", "message", "protocol", "storage", "journal", "apply", "driver", "placement"));
+        MAY_USE.put("instance", Set.of());
         Set<String> simulated = new HashSet<>(MAY_USE.keySet());
         simulated.add(HOST);
         MAY_USE.put("callback", Set.of());
@@ -57,7 +58,7 @@ final class LayerTable {
         simulated.add("wallclock");
         MAY_USE.put("typed", Set.of(HOST, "model"));
         simulated.add("typed");
-        MAY_USE.put("testing", Set.of(HOST, "model", "transport"));
+        MAY_USE.put("testing", Set.of(HOST, "model", "transport", "instance"));
         MAY_USE.put("simulation", Set.copyOf(simulated));
         // No layer may use this one, because Micrometer can be absent at run time.
         MAY_USE.put("micrometer", Set.of(HOST, "model"));

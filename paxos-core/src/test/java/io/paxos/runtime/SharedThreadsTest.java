@@ -76,7 +76,8 @@ class SharedThreadsTest {
     }
 
     private TaskRunner start(Task task, boolean mayBlock) {
-        TaskRunner runner = threads.runnerFor("test", task, stop, mayBlock);
+        TaskRunner runner = threads.runnerFor(
+                "test", task, stop, mayBlock ? NodeThreads.ThreadRole.APPLY : NodeThreads.ThreadRole.CORE);
         runner.start();
         return runner;
     }

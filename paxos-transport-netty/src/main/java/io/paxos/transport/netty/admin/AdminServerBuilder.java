@@ -6,6 +6,7 @@ import io.paxos.PaxosNode;
 import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -90,17 +91,28 @@ public final class AdminServerBuilder {
         return this;
     }
 
-    /** Sets further fields of {@code /status} and {@code /info}. They replace the node's fields of the same name. */
+    /** Adds fields to {@code /status} and {@code /info}. They replace earlier fields of the same name. */
     public AdminServerBuilder fields(Supplier<Map<String, ?>> more) {
-        fields = Objects.requireNonNull(more, "fields");
+        Objects.requireNonNull(more, "fields");
+        Supplier<Map<String, ?>> earlier = fields;
+        fields = () -> {
+            Map<String, Object> all = new LinkedHashMap<>(earlier.get());
+            all.putAll(more.get());
+            return all;
+        };
         return this;
     }
 
     /**
      * Serves the application's own Prometheus text as {@code /metrics}, such as {@code registry::scrape} of Micrometer.
      * Bind {@code PaxosMetrics} to that registry. Default: the node's metrics, which need no library.
+     *
+     * @throws IllegalStateException at a second call, because two texts could define the same metric
      */
     public AdminServerBuilder metrics(Supplier<String> prometheusText) {
+        if (metrics != null) {
+            throw new IllegalStateException("metrics: a text is already set; join the texts in one supplier");
+        }
         metrics = Objects.requireNonNull(prometheusText, "metrics");
         return this;
     }

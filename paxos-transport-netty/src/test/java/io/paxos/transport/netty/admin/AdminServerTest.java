@@ -60,6 +60,7 @@ class AdminServerTest {
                     onInfo.run();
                     return fields;
                 })
+                .fields(() -> Map.of("second_supplier", 2))
                 .start();
     }
 
@@ -105,6 +106,18 @@ class AdminServerTest {
     private static void assertReply(Socket socket, int code, String end) throws IOException {
         String reply = new String(socket.getInputStream().readAllBytes(), UTF_8);
         assertTrue(reply.startsWith("HTTP/1.1 " + code) && reply.endsWith(end), reply);
+    }
+
+    @Test
+    void allSuppliersOfFieldsAppearAndASecondOneOfMetricsIsRefused() {
+        fields = Map.of("first_supplier", 1);
+        await("/info", 200, "first_supplier:1");
+        await("/info", 200, "second_supplier:2");
+        AdminServerBuilder builder = AdminServer.on("127.0.0.1", port).metrics(() -> "");
+        assertEquals(
+                "metrics: a text is already set; join the texts in one supplier",
+                assertThrows(IllegalStateException.class, () -> builder.metrics(() -> ""))
+                        .getMessage());
     }
 
     @Test
