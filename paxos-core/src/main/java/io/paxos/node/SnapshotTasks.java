@@ -48,6 +48,9 @@ public final class SnapshotTasks {
             return WriteThrottle.NONE;
         }
 
+        /** The write or copy has made progress. */
+        default void onWriteStep() {}
+
         default void afterWrite(SnapshotId id) {}
 
         /** A checkpoint of the store is ready for another member. Follows {@link #beforeWrite}. */
@@ -133,6 +136,15 @@ public final class SnapshotTasks {
     /** Marks the store and the snapshots as wrong. Any thread may call this. */
     void markAsDiverged() {
         DivergenceMarker.create(directory);
+    }
+
+    /** Returns how the task may write this node's state, or null if it does not. */
+    public @Nullable StateWrite writeOf(SnapshotTask task) {
+        if (task instanceof SnapshotTask.Flush flush) {
+            return flush.flush().request().copy() == ApplyTask.Flush.Copy.NONE ? StateWrite.FLUSH : StateWrite.COPY;
+        }
+        boolean writes = task instanceof SnapshotTask.Write || task instanceof SnapshotTask.ResumeWrite;
+        return writes && store == null ? StateWrite.SNAPSHOT : null;
     }
 
     /**
@@ -232,7 +244,7 @@ public final class SnapshotTasks {
             if (isLogTheState) {
                 pinSampledSnapshots(capture.logIndex());
             }
-            SnapshotId id = files.write(founding, capture, host.beforeWrite());
+            SnapshotId id = files.write(founding, capture, host.beforeWrite().observedBy(host::onWriteStep));
             LogIndex index = isLogTheState ? withSamplesAtSnapshots(capture.logIndex()) : capture.logIndex();
             long floor = files.store().floor();
             host.afterWrite(id);

@@ -4,7 +4,6 @@ package io.paxos.runtime;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.LogVolume;
 import java.util.OptionalLong;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -13,7 +12,7 @@ public final class HostResources {
     private final SharedThreads threads;
     private final CallbackDispatcher callbacks;
     private final BacklogBudget backlog;
-    private final Semaphore snapshotWriters;
+    private final WritePermits snapshotWriters;
     private final Supplier<OptionalLong> diskFreeBytes;
     private final LogVolume.Usage volumeUsage = new LogVolume.Usage();
 
@@ -31,7 +30,7 @@ public final class HostResources {
         this.threads = new SharedThreads(
                 host, NodeRuntime.tickMillisFor(heartbeatMillis), multiplexer, backlog::measure, onFailure);
         this.callbacks = new CallbackDispatcher("paxos-" + host + "-groups", null, onFailure);
-        this.snapshotWriters = new Semaphore(snapshotWritersMax, true);
+        this.snapshotWriters = new WritePermits(snapshotWritersMax);
     }
 
     public void start() {
@@ -59,7 +58,7 @@ public final class HostResources {
         return backlog;
     }
 
-    Semaphore snapshotWriters() {
+    WritePermits snapshotWriters() {
         return snapshotWriters;
     }
 

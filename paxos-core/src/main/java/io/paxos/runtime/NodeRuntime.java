@@ -32,7 +32,6 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -143,7 +142,7 @@ public final class NodeRuntime {
                 workers.tasks().applier().diskState());
         shutdown.runAtEnd(volume::close);
         this.journalTasks = workers.tasks().journal();
-        workers.addTo(threads, stop, host == null ? new Semaphore(1) : host.snapshotWriters());
+        workers.addTo(threads, stop, host == null ? new WritePermits(1) : host.snapshotWriters());
         threads.add(ThreadRole.CORE, loop);
         threads.add(ThreadRole.STOP, newWatchdog(loop, workers.reader(), leaderReporter));
         if (host != null) {

@@ -4,28 +4,22 @@ package io.paxos.runtime;
 import io.paxos.apply.ApplyTask;
 import io.paxos.node.SnapshotTask;
 import io.paxos.node.SnapshotTasks;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import io.paxos.node.StateWrite;
 import java.util.function.Consumer;
 
-/** Runs the tasks that a {@link SnapshotWorker} has queued. On a host, only a few replicas write snapshots at once. */
+/** Runs the tasks of a {@link SnapshotWorker}. Only a few replicas of a host write their state at once. */
 final class SnapshotRunner implements SerialTask {
-    /** After this wait, a write begins without a permit. Otherwise hanging writes would let all other logs grow. */
-    private static final long PERMIT_WAIT_MILLIS_MAX = 60_000;
-
-    private static final long PERMIT_POLL_MILLIS = 100;
-
     private final SnapshotWorker worker;
     private final SnapshotTasks tasks;
     private final Consumer<ApplyTask> applyQueue;
-    private final Semaphore writers;
+    private final WritePermits writers;
     private final StopSignal stop;
 
     SnapshotRunner(
             SnapshotWorker worker,
             SnapshotTasks tasks,
             Consumer<ApplyTask> applyQueue,
-            Semaphore writers,
+            WritePermits writers,
             StopSignal stop) {
         this.worker = worker;
         this.tasks = tasks;
@@ -42,34 +36,32 @@ final class SnapshotRunner implements SerialTask {
     @Override
     public long runOnce() {
         for (SnapshotTask task : worker.waitingTasks().poll()) {
-            boolean hasPermit = task instanceof SnapshotTask.Write && awaitPermit();
-            try {
-                if (stop.isRequested()) {
-                    break;
-                }
-                NodeThreads.clearInterrupt();
-                worker.beforeTask(task);
-                tasks.run(task, applyQueue);
-            } finally {
-                if (hasPermit) {
-                    writers.release();
-                }
+            StateWrite write = tasks.writeOf(task);
+            if (write == null) {
+                run(task);
+            } else {
+                runWithPermit(task, writers.request(write));
             }
         }
         return UNTIL_WOKEN;
     }
 
-    private boolean awaitPermit() {
-        for (long waited = 0; waited < PERMIT_WAIT_MILLIS_MAX && !stop.isRequested(); waited += PERMIT_POLL_MILLIS) {
-            try {
-                if (writers.tryAcquire(PERMIT_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                    return true;
-                }
-            } catch (InterruptedException ignored) {
-                // An interrupt would close the snapshot's file.
-            }
+    private void runWithPermit(SnapshotTask task, WritePermits.Permit permit) {
+        try {
+            writers.await(permit, stop::isRequested);
+            worker.setStepListener(permit::onStep);
+            run(task);
+        } finally {
+            writers.release(permit);
         }
-        return false;
+    }
+
+    private void run(SnapshotTask task) {
+        if (!stop.isRequested()) {
+            NodeThreads.clearInterrupt();
+            worker.beforeTask(task);
+            tasks.run(task, applyQueue);
+        }
     }
 
     @Override

@@ -45,6 +45,7 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     // The write in progress. Only the snapshot thread uses these fields.
     private long writeStartNanos;
     private FlightEvents.@Nullable SnapshotEvent writeEvent;
+    private Runnable stepListener = () -> {};
 
     /** @param throttle slows the writing of this node's own snapshots. Received ones have a separate rate limit */
     SnapshotWorker(
@@ -138,6 +139,16 @@ final class SnapshotWorker implements SnapshotTasks.Host {
         writeEvent = instruments.events().beginSnapshot();
         throttle.begin();
         return throttle;
+    }
+
+    /** Sets what runs after each step of the next write. */
+    void setStepListener(Runnable listener) {
+        stepListener = listener;
+    }
+
+    @Override
+    public void onWriteStep() {
+        stepListener.run();
     }
 
     @Override

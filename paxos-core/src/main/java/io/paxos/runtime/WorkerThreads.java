@@ -9,7 +9,6 @@ import io.paxos.node.NodeWorkers;
 import io.paxos.runtime.NodeThreads.ThreadRole;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 
 /** Gives each of a node's {@link NodeWorkers} a queue and a thread. */
 record WorkerThreads(
@@ -58,7 +57,7 @@ record WorkerThreads(
     }
 
     /** Adds the tasks without starting them. */
-    void addTo(NodeThreads threads, StopSignal stop, Semaphore snapshotWriters) {
+    void addTo(NodeThreads threads, StopSignal stop, WritePermits snapshotWriters) {
         threads.add(ThreadRole.JOURNAL, journal);
         threads.add(ThreadRole.APPLY, apply);
         threads.add(ThreadRole.READ, reader);

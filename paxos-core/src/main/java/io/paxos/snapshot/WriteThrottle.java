@@ -21,4 +21,21 @@ public interface WriteThrottle {
     default boolean isIdle() {
         return false;
     }
+
+    /** Returns a throttle that also notifies the listener of each step. */
+    default WriteThrottle observedBy(Runnable listener) {
+        WriteThrottle observed = this;
+        return new WriteThrottle() {
+            @Override
+            public void stepDone() {
+                observed.stepDone();
+                listener.run();
+            }
+
+            @Override
+            public boolean isIdle() {
+                return observed.isIdle();
+            }
+        };
+    }
 }

@@ -27,7 +27,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,7 +78,7 @@ class CaptureReleaseTest {
         FutureTask<Boolean> running = new FutureTask<>(() -> {
             var tasks = new SnapshotTasks(store, new MemoryStorage(), LogRetention.DEFAULT, report -> {}, worker);
             DedicatedThread.run(
-                    "snapshot", new SnapshotRunner(worker, tasks, install -> {}, new Semaphore(1), stop), stop);
+                    "snapshot", new SnapshotRunner(worker, tasks, install -> {}, new WritePermits(1), stop), stop);
             return true;
         });
         new Thread(running).start();

@@ -17,7 +17,6 @@ import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,7 +53,7 @@ class SnapshotWorkerTest {
         Thread thread = new Thread(() -> {
             var tasks = new SnapshotTasks(store, new MemoryStorage(), LogRetention.DEFAULT, inbox, snapshotWorker);
             DedicatedThread.run(
-                    "snapshot", new SnapshotRunner(snapshotWorker, tasks, install -> {}, new Semaphore(1), stop), stop);
+                    "snapshot", new SnapshotRunner(snapshotWorker, tasks, install -> {}, new WritePermits(1), stop), stop);
         });
         thread.start();
         int answers = 0;

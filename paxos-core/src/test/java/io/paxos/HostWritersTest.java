@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Eventually.TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.model.Entry;
+import io.paxos.model.NodeId;
+import io.paxos.transport.InProcessNetwork;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The limit {@code snapshotWritersMax} on a real host whose groups all write at once. */
+class HostWritersTest {
+    private static final int GROUPS = 3;
+
+    /** How long a write waits for a second one to overlap it. */
+    private static final long OVERLAP_MILLIS = 40;
+
+    @TempDir
+    Path directory;
+
+    private final AtomicInteger running = new AtomicInteger();
+    private final AtomicInteger finished = new AtomicInteger();
+    private final CompletableFuture<Boolean> overlap = new CompletableFuture<>();
+
+    private void write() {
+        if (running.incrementAndGet() > 1) {
+            overlap.complete(true);
+        }
+        overlap.copy().completeOnTimeout(false, OVERLAP_MILLIS, TimeUnit.MILLISECONDS).join();
+        running.decrementAndGet();
+        finished.incrementAndGet();
+    }
+
+    private void assertWritesOneAtATime(Supplier<StateMachine> machines, int writesPerGroup) {
+        NodeId node = new NodeId(1);
+        try (PaxosHost<StateMachine> host = PaxosHost.<StateMachine>builder(group -> machines.get())
+                .cluster("test")
+                .node(node)
+                .hosts(List.of(node))
+                .groups(GROUPS)
+                .replicas(1)
+                .directory(directory)
+                .formatIfEmpty(true)
+                .transport(new InProcessNetwork().transport(node))
+                .snapshotWritersMax(1)
+                .eachReplica(replica -> replica.logRetainedBytes(1 << 20))
+                .start()) {
+            host.awaitReady(TIMEOUT);
+            host.groups().forEach(group -> group.node().submitAndWait(new byte[1], TIMEOUT));
+            finished.set(0);
+            host.groups().stream().map(group -> group.node().snapshot()).toList().forEach(CompletableFuture::join);
+            assertEquals(List.of(false, GROUPS * writesPerGroup), List.of(overlap.isDone(), finished.get()));
+        }
+    }
+
+    @Test
+    void limitCoversSnapshotsThatWaitForTheRetainedLog() {
+        assertWritesOneAtATime(
+                () -> new StateMachine() {
+                    @Override
+                    public byte[] apply(Entry entry) {
+                        return new byte[0];
+                    }
+
+                    @Override
+                    public Snapshot snapshot() {
+                        return out -> write();
+                    }
+                },
+                1);
+    }
+
+    @Test
+    void limitCoversFlushesAndCopiesOfStores() {
+        assertWritesOneAtATime(
+                () -> new SumStore() {
+                    @Override
+                    public synchronized void flush() throws IOException {
+                        if (sum() > 0) {
+                            write();
+                        }
+                        super.flush();
+                    }
+
+                    @Override
+                    public synchronized void checkpoint(Path emptyDirectory) throws IOException {
+                        write();
+                        super.checkpoint(emptyDirectory);
+                    }
+                },
+                2);
+    }
+}
