@@ -39,6 +39,7 @@ final class NodeStarter {
                 checkMembers(configuration, journal.recovered());
             }
             runtime = assembleOrFail(configuration, journal);
+            recordStoreVolume(configuration);
             DirectoryProbes.newestSnapshotMillis(configuration.directory())
                     .ifPresent(runtime.instruments()::onSnapshotFound);
             runtime.clients().advertise(new NodeAddress("", configuration.clientAddress()));
@@ -51,6 +52,18 @@ final class NodeStarter {
         } finally {
             if (runtime == null) {
                 closeQuietly(journal);
+            }
+        }
+    }
+
+    /** A replica has no volume of its own. A failure must not stop a node whose disk is full. */
+    private static void recordStoreVolume(NodeConfiguration configuration) {
+        if (configuration.stateMachine() instanceof DiskStateMachine && !Hosting.isReplica(configuration.hosting())) {
+            try {
+                StoreVolume.record(configuration.directory());
+            } catch (IOException failed) {
+                LoggerFactory.getLogger(PaxosNode.class)
+                        .warn("{}: cannot record the store's volume: {}", configuration.node(), messageOf(failed));
             }
         }
     }
@@ -125,6 +138,8 @@ final class NodeStarter {
             }
             if (!formatted) {
                 requireNoStore(directory);
+            } else if (!hasStore) {
+                StoreVolume.requireMounted(directory, configuration.formatIfEmpty());
             }
             boolean withoutVote = (configuration.settings().joining() || configuration.rejoin())
                     && !Hosting.isReplica(configuration.hosting());

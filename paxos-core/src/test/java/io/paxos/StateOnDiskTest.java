@@ -199,6 +199,26 @@ class StateOnDiskTest {
         }
     }
 
+    @Test
+    void startWithoutTheVolumeOfTheStoreIsRefused() throws IOException {
+        try (TestCluster<StateMachine> cluster = TestCluster.of(1, SumStore::new)) {
+            add(cluster.node(1), 1);
+            cluster.stop(cluster.node(1));
+            Path stores = cluster.directory(1).resolve("store");
+            Files.move(stores, stores.resolveSibling("unmounted"));
+            assertThrows(
+                    NodeStartException.class,
+                    () -> cluster.start(1, new SumStore(), builder -> builder.formatIfEmpty(false)));
+            Files.createDirectory(stores);
+            assertRefused("mount the store's disk", cluster, new SumStore());
+            assertRefused("mount the store's disk", cluster, new SumStore.InMemory());
+            assertFalse(Files.exists(stores.resolve("current")));
+
+            Files.delete(cluster.directory(1).resolve("has-store"));
+            assertEquals(2, add(cluster.start(1, new SumStore(), builder -> {}), 1));
+        }
+    }
+
     private static void assertRefused(String text, TestCluster<StateMachine> cluster, StateMachine machine) {
         var refusal = assertThrows(NodeStartException.class, () -> cluster.start(1, machine, builder -> {}));
         assertTrue(refusal.getMessage().contains(text), refusal.getMessage());

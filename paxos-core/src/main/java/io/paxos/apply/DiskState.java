@@ -346,7 +346,7 @@ public final class DiskState {
 
     private static void requireSpace(long usableBytes, String directory, long bytes) throws IOException {
         long neededBytes = StoreArchive.withReserve(bytes);
-        if (usableBytes > 0 && usableBytes < neededBytes) {
+        if (usableBytes != Storage.UNKNOWN_BYTES && usableBytes < neededBytes) {
             throw new IOException("a copy of the store needs " + neededBytes + " free bytes in " + directory
                     + ", which has " + usableBytes);
         }

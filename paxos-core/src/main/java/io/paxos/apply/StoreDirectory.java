@@ -9,6 +9,7 @@ import io.paxos.snapshot.StoreArchive;
 import io.paxos.snapshot.WriteThrottle;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.IoFailures;
+import io.paxos.storage.Storage;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -183,7 +184,7 @@ final class StoreDirectory {
         tree.createDirectory(NEW);
         if (archive != null) {
             long usableBytes = tree.usableBytes();
-            if (usableBytes > 0 && usableBytes < neededBytes) {
+            if (usableBytes != Storage.UNKNOWN_BYTES && usableBytes < neededBytes) {
                 deleteCurrent();
             }
             StoreArchive.unpack(archive, tree, NEW);

@@ -28,9 +28,9 @@ public interface DirectoryTree {
     /** Returns the names of the directories directly below the tree's own directory, sorted. */
     List<String> directories() throws IOException;
 
-    /** Returns the free space of the tree's file system, or 0 if unknown. */
+    /** Returns the free space of the tree's file system, or {@link Storage#UNKNOWN_BYTES}. */
     default long usableBytes() throws IOException {
-        return 0;
+        return Storage.UNKNOWN_BYTES;
     }
 
     /** Returns the approximate size of the files below a directory, or 0 if unknown. They may change meanwhile. */

@@ -117,7 +117,8 @@ public class FileStorage implements Storage {
     @Override
     public long usableBytes() throws IOException {
         FileStore store = fileStore();
-        return store == null ? 0 : store.getUsableSpace();
+        long bytes = store == null ? UNKNOWN_BYTES : store.getUsableSpace();
+        return store != null && bytes == 0 && store.getTotalSpace() == 0 ? UNKNOWN_BYTES : bytes;
     }
 
     @Override

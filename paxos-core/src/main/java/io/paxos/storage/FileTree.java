@@ -80,9 +80,9 @@ public final class FileTree implements DirectoryTree {
 
     @Override
     public long usableBytes() {
-        return root.getFileSystem().equals(FileSystems.getDefault())
+        return root.getFileSystem().equals(FileSystems.getDefault()) && root.toFile().getTotalSpace() > 0
                 ? root.toFile().getUsableSpace()
-                : 0;
+                : Storage.UNKNOWN_BYTES;
     }
 
     /** Opens no file, because closing it would release the store's POSIX locks. */

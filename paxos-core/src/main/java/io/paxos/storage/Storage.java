@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Storage {
 
+    /** The free space of a file system that does not report it. A full one reports 0. */
+    long UNKNOWN_BYTES = -1;
+
     /** Returns all file names in ascending order, or none if the directory does not exist. */
     List<String> list() throws IOException;
 
@@ -98,9 +101,9 @@ public interface Storage {
         return false;
     }
 
-    /** Returns the free space of the file system in bytes, or 0 if it is unknown. */
+    /** Returns the free space of the file system in bytes, or {@link #UNKNOWN_BYTES}. */
     default long usableBytes() throws IOException {
-        return 0;
+        return UNKNOWN_BYTES;
     }
 
     /** Returns the size of the file system in bytes, or 0 if it is unknown. */

@@ -37,6 +37,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node with a store, in virtual time, whose copies another member orders and reads. */
 class StoreServingTest {
@@ -226,9 +228,10 @@ class StoreServingTest {
     }
 
     /** A checkpoint that copies would fill the disk, and the next commit would stop the node. */
-    @Test
-    void checkpointDoesNotBeginWithoutSpaceForACopy() throws IOException {
-        usableBytes = 100;
+    @ParameterizedTest
+    @ValueSource(longs = {0, 100})
+    void checkpointDoesNotBeginWithoutSpaceForACopy(long freeBytes) throws IOException {
+        usableBytes = freeBytes;
         assertEquals(SnapshotId.NONE, order(1));
         backUp();
         assertEquals(0, checkpoints());

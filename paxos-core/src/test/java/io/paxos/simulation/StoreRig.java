@@ -77,8 +77,8 @@ final class StoreRig {
     /** The store directory whose opening fails. */
     String unopenable = "";
 
-    /** The free space that the store's directory reports; 0 if unknown. */
-    long usableBytes;
+    /** The free space that the store's directory reports. */
+    long usableBytes = Storage.UNKNOWN_BYTES;
 
     StoreRig(long seed) {
         this.disk = new SimulatedDisk("disk", new SplittableRandom(seed));
@@ -201,7 +201,7 @@ final class StoreRig {
     /** Like {@link #receive}, while the store's volume is full. An archive then arrives as a snapshot file. */
     void receivePacked(StoreRig source, SnapshotId id) throws IOException {
         long before = usableBytes;
-        usableBytes = 1;
+        usableBytes = 0;
         receive(source, id);
         usableBytes = before;
     }

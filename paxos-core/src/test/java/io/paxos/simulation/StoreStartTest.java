@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a start decides from its store, its snapshots and its log. */
 class StoreStartTest {
@@ -87,10 +89,11 @@ class StoreStartTest {
         rig.assertContinuesTo(10);
     }
 
-    @Test
-    void outdatedStoreIsDeletedFirstIfTheArchiveNeedsItsSpace() throws IOException {
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1})
+    void outdatedStoreIsDeletedFirstIfTheArchiveNeedsItsSpace(long usableBytes) throws IOException {
         StoreRig rig = withReceivedCopyOf(20);
-        rig.usableBytes = 1;
+        rig.usableBytes = usableBytes;
         rig.unopenable = "new";
         assertThrows(IOException.class, () -> rig.start(3, 9));
         assertEquals(List.of("new"), rig.storeDirectories());
@@ -98,6 +101,20 @@ class StoreStartTest {
         rig.unopenable = "";
 
         assertEquals(20, rig.start(3, 9).slot());
+    }
+
+    @Test
+    void archiveArrivesPackedOnlyIfTheVolumeOfTheStoreIsFull() throws IOException {
+        StoreRig source = StoreRig.withSlots(1, 20, 20);
+        SnapshotId copy = source.pack(source.capture());
+        StoreRig unknown = StoreRig.withSlots(2, 3, 9);
+        unknown.receive(source, copy);
+        StoreRig full = StoreRig.withSlots(2, 3, 9);
+        full.usableBytes = 0;
+        full.receive(source, copy);
+
+        assertEquals(List.of(), unknown.files.store().kept());
+        assertEquals(List.of(copy), full.files.store().kept());
     }
 
     @Test
