@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Inherited methods.</b> The node never calls {@link #snapshot}, and ignores {@link #appliesQuickly}.
  * {@link #restore} is optional. It imports the snapshot of a member that holds its state in memory, into the open
- * transaction of an empty store. A {@link #digest} must include the open transaction, and be stored with it.
+ * transaction of an empty store. It should commit a large state in steps, because the node discards the store after a
+ * crash during the import. A {@link #digest} must include the open transaction, and be stored with it.
  */
 public interface DiskStateMachine extends StateMachine {
     /**

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any number of keys can expire in one command, and deleting them all would need an unbounded transaction. So expiry
  * only updates the counters, and all reads skip the expired rows. Later commits <em>reclaim</em> those rows, a few at a
- * time. Members reclaim at different times, which no reply reveals.
+ * time, also on an idle store. Members reclaim at different times, which no reply reveals.
  */
 @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
 final class DiskKeyspace implements Keyspace {
@@ -35,6 +35,9 @@ final class DiskKeyspace implements Keyspace {
 
     /** Bounds the search for the next deadline, because deleted index entries remain until a compaction. */
     private static final long LOOKAHEAD_MILLIS = ExpiryTicker.IDLE_MILLIS_MAX;
+
+    /** An import commits in steps of this size, because a transaction stays in native memory. */
+    private static final int IMPORT_STEP_BYTES = 4 << 20;
 
     private final RocksStore store;
     private final KeyRows rows;
@@ -86,6 +89,15 @@ final class DiskKeyspace implements Keyspace {
         }
         header.lastTicket = watchedKeys.lastTicket();
         store.put(RowKind.HEADER.first(), header.encode());
+    }
+
+    boolean hasExpiredRows() {
+        return header.expiredKeys > 0;
+    }
+
+    /** See {@link KeyRows#freedBytes}. */
+    long freedBytes() {
+        return rows.freedBytes();
     }
 
     /** Resumes after the last reclaimed key, because the rows before it are tombstones. */
@@ -304,14 +316,17 @@ final class DiskKeyspace implements Keyspace {
         throw new UnsupportedOperationException("a store on disk is copied through a checkpoint");
     }
 
-    /** Imports a snapshot of {@link MemoryKeyspace} into the open transaction of a new store. */
+    /**
+     * Imports a snapshot of {@link MemoryKeyspace} into a new store. A crash between its commits is safe, because the
+     * node uses the store only after its own commit.
+     */
     @Override
     public void restore(DataInput in) throws IOException {
         if (header.keys != 0 || header.nowMillis != 0 || header.extended) {
             throw new IllegalStateException("a snapshot can be imported only into a new store");
         }
         header.extended = MemoryKeyspace.readIsExtended(in);
-        MapCodec.visit(in, 0, KvCommand.VALUE_BYTES_LIMIT, this::put);
+        MapCodec.visit(in, 0, KvCommand.VALUE_BYTES_LIMIT, this::importValue);
         if (header.extended) {
             long nowMillis = in.readLong();
             if (nowMillis < 0) {
@@ -323,11 +338,23 @@ final class DiskKeyspace implements Keyspace {
         }
     }
 
+    private void importValue(byte[] key, byte[] value) throws IOException {
+        put(key, value);
+        commitImportIfDue();
+    }
+
+    private void commitImportIfDue() throws IOException {
+        if (store.transactionBytes() >= IMPORT_STEP_BYTES) {
+            store.commit();
+        }
+    }
+
     private void importDeadline(byte[] key, byte[] encoded) throws IOException {
         long deadline = KvCommand.numberOf(encoded);
         if (select(key) == null || hasPassed(deadline) || deadline == NEVER) {
             throw new IOException("deadline " + deadline + " is impossible, or its key is missing");
         }
         setDeadline(key, deadline);
+        commitImportIfDue();
     }
 }

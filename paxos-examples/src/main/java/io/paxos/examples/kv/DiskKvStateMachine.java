@@ -2,16 +2,27 @@
 package io.paxos.examples.kv;
 
 import io.paxos.DiskStateMachine;
+import io.paxos.model.Entry;
+import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The state machine of {@code --store disk}. It executes the same commands on a {@link DiskKeyspace}. */
+/**
+ * The state machine of {@code --store disk}. It executes the same commands on a {@link DiskKeyspace}. Its lock lets the
+ * {@link SpaceReclaimer} use the keyspace between two transactions.
+ */
 final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachine {
 
     private final RocksStore store;
     private final DiskKeyspace keyspace;
+    private final @Nullable SpaceReclaimer reclaimer;
+
+    /** Whether the store is open, and has committed all commands. */
+    private boolean isBetweenTransactions;
+
+    private @Nullable Exception reclaimFailure;
 
     /** Creates a closed state machine. Load {@link RocksLibrary} before opening it. */
     DiskKvStateMachine(long cacheBytes) {
@@ -19,22 +30,59 @@ final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachin
     }
 
     DiskKvStateMachine(RocksStore store) {
-        this(store, new DiskKeyspace(store));
+        this(store, null);
     }
 
-    private DiskKvStateMachine(RocksStore store, DiskKeyspace keyspace) {
+    /** @param reclaimer null if only later commits free disk space */
+    DiskKvStateMachine(RocksStore store, @Nullable SpaceReclaimer reclaimer) {
+        this(store, new DiskKeyspace(store), reclaimer);
+    }
+
+    private DiskKvStateMachine(RocksStore store, DiskKeyspace keyspace, @Nullable SpaceReclaimer reclaimer) {
         super(keyspace);
         this.store = store;
         this.keyspace = keyspace;
+        this.reclaimer = reclaimer;
     }
 
     @Override
-    public void open(Path directory) throws IOException {
+    public synchronized void open(Path directory) throws IOException {
         keyspace.open(directory);
+        isBetweenTransactions = true;
+        reclaimFailure = null;
+        if (reclaimer != null) {
+            reclaimer.add(this);
+        }
     }
 
     @Override
-    public void commit(Map<Long, byte[]> metadata) throws IOException {
+    public synchronized byte[] apply(Entry entry) {
+        isBetweenTransactions = false;
+        return super.apply(entry);
+    }
+
+    @Override
+    synchronized byte[] read(KvCommand command, long estimatedMillis) {
+        return super.read(command, estimatedMillis);
+    }
+
+    @Override
+    public synchronized byte[] query(byte[] query) {
+        return super.query(query);
+    }
+
+    @Override
+    public synchronized void restore(DataInput in) throws IOException {
+        isBetweenTransactions = false;
+        super.restore(in);
+    }
+
+    @Override
+    public synchronized void commit(Map<Long, byte[]> metadata) throws IOException {
+        if (reclaimFailure != null) {
+            throw new IOException("the deletion of expired keys has failed: " + reclaimFailure, reclaimFailure);
+        }
+        isBetweenTransactions = false;
         keyspace.prepareCommit();
         metadata.forEach((key, value) -> {
             if (value.length == 0) {
@@ -44,10 +92,34 @@ final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachin
             }
         });
         store.commit();
+        isBetweenTransactions = true;
+    }
+
+    /** Deletes some expired rows, which changes no reply. Returns false if there are none, or a transaction is open. */
+    synchronized boolean reclaimExpired() throws IOException {
+        if (!isBetweenTransactions || !keyspace.hasExpiredRows()) {
+            return false;
+        }
+        try {
+            commit(Map.of());
+            return true;
+        } catch (IOException | RuntimeException failed) {
+            reclaimFailure = failed;
+            throw failed;
+        }
+    }
+
+    synchronized CompactionSchedule.Sizes sizes() throws IOException {
+        return new CompactionSchedule.Sizes(keyspace.bytes(), keyspace.freedBytes(), store.fileBytes(), store.usableBytes());
+    }
+
+    /** Commands continue meanwhile. */
+    void compact() throws IOException {
+        store.compact();
     }
 
     @Override
-    public byte @Nullable [] metadata(long key) {
+    public synchronized byte @Nullable [] metadata(long key) {
         return store.get(RowKind.METADATA.row(key));
     }
 
@@ -62,7 +134,11 @@ final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachin
     }
 
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
+        isBetweenTransactions = false;
+        if (reclaimer != null) {
+            reclaimer.remove(this);
+        }
         store.close();
     }
 

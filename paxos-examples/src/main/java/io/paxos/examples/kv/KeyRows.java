@@ -26,6 +26,7 @@ final class KeyRows {
     private @Nullable KeyRecord stored;
     private @Nullable KeyRecord current;
     private boolean changed;
+    private long freedBytes;
 
     KeyRows(RocksStore store, LongSupplier newValueId) {
         this.store = store;
@@ -154,12 +155,23 @@ final class KeyRows {
             store.delete(RowKind.KEY.row(key));
             store.delete(RowKind.SCAN.row(ScanPage.hash(key), key));
         }
+        freedBytes += Math.max(0, entryBytes(key, before) - entryBytes(key, after));
         stored = after;
         changed = false;
     }
 
+    private static long entryBytes(byte[] key, @Nullable KeyRecord record) {
+        return Keyspace.entryBytes(key, record == null ? Keyspace.ABSENT : record.length());
+    }
+
+    /** Returns the total size that deleted keys and shortened values have lost since {@link #forget}. */
+    long freedBytes() {
+        return freedBytes;
+    }
+
     /** Drops the selection with its unwritten changes. */
     void forget() {
+        freedBytes = 0;
         selectedKey = null;
         changed = false;
     }

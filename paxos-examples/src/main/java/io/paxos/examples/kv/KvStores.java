@@ -9,6 +9,7 @@ final class KvStores implements AutoCloseable {
     static final KvStores IN_MEMORY = new KvStores(null);
 
     private final @Nullable RocksMemory rocksMemory;
+    private final SpaceReclaimer reclaimer = new SpaceReclaimer(/* hasThread= */ true);
 
     /** @param rocksMemory null for stores on the heap */
     KvStores(@Nullable RocksMemory rocksMemory) {
@@ -20,7 +21,7 @@ final class KvStores implements AutoCloseable {
     }
 
     KvStateMachine create() {
-        return rocksMemory == null ? new KvStateMachine() : new DiskKvStateMachine(new RocksStore(rocksMemory));
+        return rocksMemory == null ? new KvStateMachine() : new DiskKvStateMachine(new RocksStore(rocksMemory), reclaimer);
     }
 
     @Override

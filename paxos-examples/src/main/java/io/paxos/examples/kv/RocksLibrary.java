@@ -9,7 +9,9 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
@@ -36,6 +38,7 @@ final class RocksLibrary {
 
     /** Loads the library unless it is loaded. Call this before the node locks its directory. */
     static synchronized void load(Path dataDirectory) throws OperatorException {
+        requireUsablePath(PathCheck.locate(dataDirectory).toString(), System.getProperty("sun.jnu.encoding", "UTF-8"));
         if (loaded) {
             return;
         }
@@ -76,6 +79,24 @@ final class RocksLibrary {
         boolean mayPass = Stream.of(inData, inTemporary)
                 .anyMatch(cause -> cause instanceof IOException failed && !LastingFailure.isLasting(failed));
         return mayPass ? new OperatorException(message) : new LastingFailure(message);
+    }
+
+    /**
+     * RocksDB receives a path in modified UTF-8. If the system encodes it differently, RocksDB uses another directory.
+     *
+     * @param encoding the encoding of file names
+     */
+    static void requireUsablePath(String path, String encoding) throws OperatorException {
+        int codePointMax = encoding.equals("UTF-8") || File.separatorChar != '/' ? 0xFFFF : 0x7F;
+        OptionalInt unusable = path.codePoints().filter(each -> each > codePointMax).findFirst();
+        if (unusable.isPresent()) {
+            throw new LastingFailure(String.format(
+                    Locale.ROOT,
+                    "--store disk: RocksDB cannot use the character U+%04X in the path %s. Rename the directory, or"
+                            + " pass a symbolic link to it as --data",
+                    unusable.getAsInt(),
+                    path));
+        }
     }
 
     private static void requireJar() throws OperatorException {

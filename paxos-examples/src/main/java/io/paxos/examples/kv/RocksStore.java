@@ -10,13 +10,14 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
-import org.rocksdb.Status;
 import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
@@ -28,6 +29,7 @@ import org.rocksdb.WriteOptions;
  * single column family, RocksDB writes whole commits to disk, in order. So a crash leaves the state of one commit.
  *
  * <p>{@link #flush} and {@link #checkpoint} may run on a second thread, but not during {@link #open} or {@link #close}.
+ * Any thread may call {@link #compact} at any time.
  */
 final class RocksStore {
 
@@ -37,11 +39,14 @@ final class RocksStore {
     private static final long VERIFICATION_CACHE_BYTES = 8 << 20;
 
     /** The native objects of an open store. Using a closed one would crash the process. */
-    private record Handles(RocksSettings settings, RocksDB db, ReadOptions reads, WriteOptions writes) {}
+    private record Handles(RocksSettings settings, RocksDB db, ReadOptions reads, WriteOptions writes, CompactRangeOptions compaction, Path directory, RocksDamage damage) {}
 
     private final RocksMemory memory;
+
+    /** Keeps the native objects alive during a compaction. */
+    private final Object compactionLock = new Object();
+
     private volatile @Nullable Handles handles;
-    private volatile @Nullable RocksDBException damage;
     private @Nullable WriteBatchWithIndex transaction;
     private long transactionBytes;
 
@@ -87,12 +92,25 @@ final class RocksStore {
         }
         RocksSettings settings = new RocksSettings(memory);
         try {
+            RocksDamage damage = new RocksDamage(directory);
+            damage.verifyIfMarked(settings);
             RocksDB db = RocksDB.open(settings.options(), directory.toString());
-            handles = new Handles(settings, db, new ReadOptions(), new WriteOptions().setDisableWAL(true));
+            WriteOptions writes = new WriteOptions().setDisableWAL(true);
+            handles = new Handles(settings, db, new ReadOptions(), writes, newCompactionOptions(), directory, damage);
         } catch (RocksDBException failed) {
-            settings.close();
             throw failure(failed);
+        } finally {
+            if (handles == null) {
+                settings.close();
+            }
         }
+    }
+
+    private static CompactRangeOptions newCompactionOptions() {
+        return new CompactRangeOptions()
+                .setExclusiveManualCompaction(false)
+                .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
+                .setCanceled(false);
     }
 
     private Handles handles() {
@@ -170,11 +188,8 @@ final class RocksStore {
 
     /** Applies the open transaction atomically, without making it durable. */
     void commit() throws IOException {
-        RocksDBException found = damage;
-        if (found != null) {
-            throw new IOException("the store is damaged, so replace it. RocksDB: " + found.getMessage(), found);
-        }
         Handles open = handles();
+        open.damage.requireNone();
         try {
             open.db.write(open.writes, transaction());
         } catch (RocksDBException failed) {
@@ -221,12 +236,40 @@ final class RocksStore {
                 copy.verifyChecksum();
             }
         } catch (RocksDBException failed) {
-            throw readFailure(failed);
+            throw failure(failed);
         }
         for (Path file : filesIn(staging)) {
             Files.move(file, emptyDirectory.resolve(staging.relativize(file)));
         }
         Files.delete(staging);
+    }
+
+    /** Returns the size of the files that hold the flushed rows. */
+    long fileBytes() throws IOException {
+        try {
+            return handles().db.getLongProperty("rocksdb.live-sst-files-size");
+        } catch (RocksDBException failed) {
+            throw failure(failed);
+        }
+    }
+
+    /** Returns the free space of the store's volume. */
+    long usableBytes() {
+        return handles().directory.toFile().getUsableSpace();
+    }
+
+    /** Flushes the store, and rewrites its files without the deleted rows. {@link #close} ends this early. */
+    void compact() throws IOException {
+        synchronized (compactionLock) {
+            Handles open = handles;
+            try {
+                if (open != null) {
+                    open.db.compactRange(open.db.getDefaultColumnFamily(), null, null, open.compaction);
+                }
+            } catch (RocksDBException failed) {
+                throw failure(failed);
+            }
+        }
     }
 
     /** Discards the open transaction. Has no effect on a closed store. */
@@ -236,13 +279,16 @@ final class RocksStore {
             return;
         }
         handles = null;
-        damage = null;
         releaseTransaction();
+        open.compaction.setCanceled(true);
         try {
-            open.db.closeE();
+            synchronized (compactionLock) {
+                open.db.closeE();
+            }
         } catch (RocksDBException failed) {
             throw failure(failed);
         } finally {
+            open.compaction.close();
             open.reads.close();
             open.writes.close();
             open.settings.close();
@@ -255,20 +301,16 @@ final class RocksStore {
         }
     }
 
-    private static IOException failure(RocksDBException cause) {
+    private IOException failure(RocksDBException cause) {
+        Handles open = handles;
+        if (open != null) {
+            open.damage.onFailure(cause);
+        }
         return new IOException("RocksDB: " + cause.getMessage(), cause);
     }
 
-    /** Remembers damage, because the node survives a failed query or checkpoint, but stops at a failed commit. */
-    private IOException readFailure(RocksDBException cause) {
-        if (cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption) {
-            damage = cause;
-        }
-        return failure(cause);
-    }
-
     private UncheckedIOException uncheckedFailure(RocksDBException cause) {
-        IOException failure = readFailure(cause);
+        IOException failure = failure(cause);
         return new UncheckedIOException(failure.getMessage(), failure);
     }
 }

@@ -9,6 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.KvCommand.Operation;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -174,7 +178,8 @@ class DiskKvStateMachineTest {
         assertEquals(files, StorePair.filesIn(pair.directory));
     }
 
-    private void corruptBlocks() throws IOException {
+    /** Returns the earlier content of the file. */
+    private byte[] corruptBlocks() throws IOException {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 100; i < 200; i++) {
             byte[] value = new byte[4_000];
@@ -184,10 +189,12 @@ class DiskKvStateMachineTest {
         pair.commit();
         pair.disk.close();
         Path table = lastFile(pair.directory, ".sst");
-        byte[] content = Files.readAllBytes(table);
+        byte[] intact = Files.readAllBytes(table);
+        byte[] content = intact.clone();
         Arrays.fill(content, 100_000, 300_000, (byte) 0);
         Files.write(table, content);
         pair.disk.open(pair.directory);
+        return intact;
     }
 
     @Test
@@ -205,6 +212,45 @@ class DiskKvStateMachineTest {
                 UncheckedIOException.class,
                 () -> pair.disk.query(parse("GET k150").encode()));
         assertThrows(IOException.class, () -> pair.disk.commit(Map.of()));
+    }
+
+    @Test
+    void knownDamageRefusesEachStartUntilTheBlocksAreIntact() throws IOException {
+        byte[] intact = corruptBlocks();
+        assertThrows(UncheckedIOException.class, () -> pair.disk.query(parse("GET k150").encode()));
+        pair.disk.close();
+        assertRefused("the store is damaged, so replace it");
+        assertRefused("the store is damaged, so replace it");
+
+        Files.write(lastFile(pair.directory, ".sst"), intact);
+        pair.disk.open(pair.directory);
+        pair.assertSameState();
+    }
+
+    @Test
+    void importCommitsInSteps() throws IOException {
+        for (int i = 0; i < 100; i++) {
+            pair.apply("SET k" + i + " " + "x".repeat(100_000) + " PX 5000");
+        }
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        pair.memory.snapshot().writeTo(new DataOutputStream(snapshot));
+        pair.switchTo(pair.newDirectory());
+
+        pair.disk.restore(new DataInputStream(new ByteArrayInputStream(snapshot.toByteArray())));
+
+        assertTrue(pair.rows.transactionBytes() < 4 << 20, pair.rows.transactionBytes() + " bytes");
+        assertNull(pair.disk.metadata(0), "a node would accept the incomplete store");
+        pair.commit();
+        pair.switchTo(pair.directory);
+        pair.assertSameState();
+    }
+
+    @Test
+    void pathThatRocksDbCannotUseIsRefusedWithItsCharacter() throws Exception {
+        RocksLibrary.requireUsablePath("/data/\u65e5", "UTF-8");
+        var refusal = assertThrows(
+                LastingFailure.class, () -> RocksLibrary.requireUsablePath("/data/" + Character.toString(0x1F4BE), "UTF-8"));
+        assertTrue(refusal.getMessage().contains("cannot use the character U+1F4BE"), refusal.getMessage());
     }
 
     @Test

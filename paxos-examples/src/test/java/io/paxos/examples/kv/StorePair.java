@@ -27,7 +27,8 @@ final class StorePair implements AutoCloseable {
 
     final KvStateMachine memory = new KvStateMachine();
     final RocksStore rows = new RocksStore(8 << 20);
-    final DiskKvStateMachine disk = new DiskKvStateMachine(rows);
+    final SpaceReclaimer reclaimer = new SpaceReclaimer(/* hasThread= */ false);
+    final DiskKvStateMachine disk = new DiskKvStateMachine(rows, reclaimer);
     Path directory;
     long nowMillis;
 

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.kv.CompactionSchedule.Sizes;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Frees the disk space of deleted, expired and shortened values, for all open stores of a server. Without it, only
+ * later writes would do that. It uses one thread, and nothing enters the log.
+ */
+final class SpaceReclaimer {
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
+
+    /** The pause between two rounds, and the longest time that a round deletes the expired rows of one store. */
+    private static final long ROUND_MILLIS = 2_000;
+
+    /** The pause between two deletions, in which commands get the store. */
+    private static final long STEP_PAUSE_NANOS = 1_000_000;
+
+    private final Map<DiskKvStateMachine, CompactionSchedule> stores = new ConcurrentHashMap<>();
+    private final boolean hasThread;
+
+    /** Null while no store is open. */
+    private @Nullable ScheduledExecutorService timer;
+
+    /** @param hasThread false if the caller runs the rounds */
+    SpaceReclaimer(boolean hasThread) {
+        this.hasThread = hasThread;
+    }
+
+    synchronized void add(DiskKvStateMachine store) {
+        if (hasThread && timer == null) {
+            timer = Executors.newSingleThreadScheduledExecutor(SpaceReclaimer::newThread);
+            var unused = timer.scheduleWithFixedDelay(this::runRound, ROUND_MILLIS, ROUND_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        stores.put(store, new CompactionSchedule());
+    }
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "kv-reclaimer");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    synchronized void remove(DiskKvStateMachine store) {
+        stores.remove(store);
+        if (stores.isEmpty() && timer != null) {
+            timer.shutdown();
+            timer = null;
+        }
+    }
+
+    void runRound() {
+        stores.forEach((store, schedule) -> {
+            try {
+                reclaim(store, schedule);
+            } catch (IOException | RuntimeException failed) {
+                if (stores.remove(store, schedule)) { // otherwise the store was closed meanwhile
+                    LOG.warn("a store no longer frees its disk space, until a restart: {}", failed.toString());
+                }
+            }
+        });
+    }
+
+    private static void reclaim(DiskKvStateMachine store, CompactionSchedule schedule) throws IOException {
+        long endMillis = nowMillis() + ROUND_MILLIS;
+        while (store.reclaimExpired() && nowMillis() < endMillis) {
+            LockSupport.parkNanos(STEP_PAUSE_NANOS);
+        }
+        Sizes before = store.sizes();
+        if (schedule.isDue(before, nowMillis())) {
+            store.compact();
+            schedule.onCompacted(before, store.sizes(), nowMillis());
+        }
+    }
+
+    private static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+}
