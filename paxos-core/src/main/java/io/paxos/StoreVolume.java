@@ -33,7 +33,7 @@ final class StoreVolume {
             return;
         }
         if (new FileStorage(volume).status(VOLUME_FILE) == null) {
-            throw new NodeStartException(volume + " is not the directory that held this node's store; mount the store's"
+            throw new IOException(volume + " is not the directory that held this node's store; mount the store's"
                     + " disk. If the store is lost, delete " + volume.resolveSibling(LOG_FILE)
                     + ", and the node fetches the state");
         }

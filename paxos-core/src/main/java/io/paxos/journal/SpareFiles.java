@@ -172,8 +172,8 @@ final class SpareFiles implements Closeable {
     /** Deletes all complete files except the next one, if the volume is nearly full. */
     void deleteSurplusIfShort() {
         try {
-            long usableBytes = completeNames.size() > 1 ? storage.usableBytes() : 0;
-            while (completeNames.size() > 1 && usableBytes > 0 && usableBytes < SURPLUS_FREE_BYTES_MIN) {
+            long usableBytes = completeNames.size() > 1 ? storage.usableBytes() : Storage.UNKNOWN_BYTES;
+            while (completeNames.size() > 1 && usableBytes != Storage.UNKNOWN_BYTES && usableBytes < SURPLUS_FREE_BYTES_MIN) {
                 storage.delete(completeNames.removeLast());
             }
         } catch (IOException failed) {
