@@ -196,7 +196,12 @@ public final class HostBuilder<M extends StateMachine> {
         return this;
     }
 
-    /** Sets how many replicas write a snapshot at once, 1 to 64. The default is 2. */
+    /**
+     * Sets how many replicas write a snapshot, or flush or copy their store, at once: 1 to 64. The default is 2.
+     *
+     * <p>A write stops counting while it hangs: after 10 s without another MiB of a snapshot, or after 60 s in a store.
+     * A flush that has waited for 60 s counts only other flushes.
+     */
     public HostBuilder<M> snapshotWritersMax(int writers) {
         this.snapshotWritersMax = writers;
         return this;

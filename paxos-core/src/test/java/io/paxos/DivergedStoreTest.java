@@ -12,10 +12,13 @@ import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.testing.TestCluster;
+import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +88,38 @@ class DivergedStoreTest {
             assertEquals(2, SumStore.sumOf(cluster.start(3).submitAndWait(new byte[1], TIMEOUT)));
             assertTrue(Files.exists(directory.resolve(snapshot + ".diverged")));
             assertFalse(Files.exists(directory.resolve("stopped-as-diverged")));
+        }
+    }
+
+    private PaxosHost<Store> startHost() {
+        NodeId node = new NodeId(1);
+        return PaxosHost.builder(group -> new Store(1))
+                .cluster("test")
+                .node(node)
+                .hosts(List.of(node))
+                .groups(1)
+                .replicas(1)
+                .directory(scratch)
+                .formatIfEmpty(true)
+                .transport(new InProcessNetwork().transport(node))
+                .start();
+    }
+
+    @Test
+    void restartOfAHostDoesNotStartAMarkedReplica() throws IOException {
+        try (PaxosHost<Store> host = startHost()) {
+            host.awaitReady(TIMEOUT);
+        }
+        try (Stream<Path> replicas = Files.list(scratch.resolve("groups"))) {
+            Files.createFile(replicas.filter(Files::isDirectory)
+                    .findFirst()
+                    .orElseThrow()
+                    .resolve("stopped-as-diverged"));
+        }
+        try (PaxosHost<Store> host = startHost()) {
+            Eventually.eventually(
+                    "the reason", () -> host.health().reasons().toString().contains("stopped-as-diverged"));
+            assertTrue(host.group(1).isEmpty());
         }
     }
 

@@ -35,7 +35,9 @@ class HostWritersTest {
         if (running.incrementAndGet() > 1) {
             overlap.complete(true);
         }
-        overlap.copy().completeOnTimeout(false, OVERLAP_MILLIS, TimeUnit.MILLISECONDS).join();
+        overlap.copy()
+                .completeOnTimeout(false, OVERLAP_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
         running.decrementAndGet();
         finished.incrementAndGet();
     }
@@ -57,7 +59,10 @@ class HostWritersTest {
             host.awaitReady(TIMEOUT);
             host.groups().forEach(group -> group.node().submitAndWait(new byte[1], TIMEOUT));
             finished.set(0);
-            host.groups().stream().map(group -> group.node().snapshot()).toList().forEach(CompletableFuture::join);
+            host.groups().stream()
+                    .map(group -> group.node().snapshot())
+                    .toList()
+                    .forEach(CompletableFuture::join);
             assertEquals(List.of(false, GROUPS * writesPerGroup), List.of(overlap.isDone(), finished.get()));
         }
     }

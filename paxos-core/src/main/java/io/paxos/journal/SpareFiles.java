@@ -173,7 +173,9 @@ final class SpareFiles implements Closeable {
     void deleteSurplusIfShort() {
         try {
             long usableBytes = completeNames.size() > 1 ? storage.usableBytes() : Storage.UNKNOWN_BYTES;
-            while (completeNames.size() > 1 && usableBytes != Storage.UNKNOWN_BYTES && usableBytes < SURPLUS_FREE_BYTES_MIN) {
+            while (completeNames.size() > 1
+                    && usableBytes != Storage.UNKNOWN_BYTES
+                    && usableBytes < SURPLUS_FREE_BYTES_MIN) {
                 storage.delete(completeNames.removeLast());
             }
         } catch (IOException failed) {

@@ -147,7 +147,8 @@ final class StoreTasks {
             }
         }
         WriteThrottle pauses = host.beforeWrite();
-        WriteThrottle throttle = activity.whileBusy(request.isThrottled() ? pauses : WriteThrottle.NONE).observedBy(host::onWriteStep);
+        WriteThrottle throttle = activity.whileBusy(request.isThrottled() ? pauses : WriteThrottle.NONE)
+                .observedBy(host::onWriteStep);
         if (request.copy() == Copy.ORDERED) {
             SnapshotId offered = state.offer(flush, slotMin, throttle);
             host.afterOffer(offered);

@@ -97,7 +97,8 @@ final class WritePermits {
     private boolean mayOvertake(Permit permit) {
         return permit.isFlush()
                 && permit.isStalled()
-                && permit.equals(waiting.stream().filter(Permit::isFlush).findFirst().orElseThrow())
+                && permit.equals(
+                        waiting.stream().filter(Permit::isFlush).findFirst().orElseThrow())
                 && hasCapacity(running.stream().filter(Permit::isFlush));
     }
 

@@ -53,7 +53,9 @@ public final class ReceivedStores {
             long usableBytes = tree.usableBytes();
             // If the files cannot fit at all, the log's volume must do without a reserve.
             long neededBytes = usableBytes < id.bytes() ? id.bytes() : StoreArchive.withReserve(id.bytes());
-            return usableBytes != Storage.UNKNOWN_BYTES && usableBytes < neededBytes && logDirectory.usableBytes() >= neededBytes;
+            return usableBytes != Storage.UNKNOWN_BYTES
+                    && usableBytes < neededBytes
+                    && logDirectory.usableBytes() >= neededBytes;
         } catch (IOException unknown) {
             return false;
         }

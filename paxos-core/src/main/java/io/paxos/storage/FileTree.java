@@ -80,7 +80,8 @@ public final class FileTree implements DirectoryTree {
 
     @Override
     public long usableBytes() {
-        return root.getFileSystem().equals(FileSystems.getDefault()) && root.toFile().getTotalSpace() > 0
+        return root.getFileSystem().equals(FileSystems.getDefault())
+                        && root.toFile().getTotalSpace() > 0
                 ? root.toFile().getUsableSpace()
                 : Storage.UNKNOWN_BYTES;
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.SumStore;
 import io.paxos.apply.DiskApplication;
+import io.paxos.apply.LogIndex;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.journal.MemoryStorage;
@@ -29,6 +30,7 @@ import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -44,8 +46,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoreServingTest {
     private static final MemberId MEMBER = new MemberId(new NodeId(2), new Incarnation(22));
     private static final long KEPT_MILLIS = 20_000;
+    private static final int PADDING_BYTES = 12_000;
 
-    private final SumStore store = new SumStore();
+    private final SumStore store = new SumStore() {
+        @Override
+        public synchronized void checkpoint(Path emptyDirectory) throws IOException {
+            super.checkpoint(emptyDirectory);
+            Files.write(emptyDirectory.resolve("zeros"), new byte[PADDING_BYTES]);
+        }
+    };
     private final MemoryStorage files = new MemoryStorage();
     private long usableBytes = 1L << 40;
     private boolean isJournalStalled;
@@ -53,7 +62,7 @@ class StoreServingTest {
     private SoleVoter node;
     private FileTree stores;
 
-    /** Only the size of a copy bounds the log after it. That is at least 60 commands. */
+    /** Only the size of a copy bounds the log after it. That is at least 50 commands. */
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         DiskApplication application = (DiskApplication) store.asApplicationIn(directory);
@@ -144,7 +153,7 @@ class StoreServingTest {
         SnapshotId copy = order(1);
         submit(30);
         assertEquals(copy.slot(), status().floor());
-        submit((int) copy.bytes() / 60);
+        submit((int) copy.bytes() / (60 + LogIndex.SLOT_OVERHEAD_BYTES));
         assertTrue(status().floor() > copy.slot());
     }
 
@@ -210,7 +219,7 @@ class StoreServingTest {
     @Test
     void orderDoesNotReuseACopyBelowTheFloor() throws IOException {
         SnapshotId copy = order(1);
-        submit(30 + (int) copy.bytes() / 60);
+        submit(30 + (int) copy.bytes() / (60 + LogIndex.SLOT_OVERHEAD_BYTES));
         assertOffers(copy);
         assertEquals(status().applied(), order(1).slot());
     }

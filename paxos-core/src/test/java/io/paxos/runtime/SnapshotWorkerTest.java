@@ -53,7 +53,9 @@ class SnapshotWorkerTest {
         Thread thread = new Thread(() -> {
             var tasks = new SnapshotTasks(store, new MemoryStorage(), LogRetention.DEFAULT, inbox, snapshotWorker);
             DedicatedThread.run(
-                    "snapshot", new SnapshotRunner(snapshotWorker, tasks, install -> {}, new WritePermits(1), stop), stop);
+                    "snapshot",
+                    new SnapshotRunner(snapshotWorker, tasks, install -> {}, new WritePermits(1), stop),
+                    stop);
         });
         thread.start();
         int answers = 0;

@@ -4,6 +4,7 @@ package io.paxos.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.apply.StateDigest;
 import io.paxos.apply.StoreBase;
@@ -66,6 +67,7 @@ class StoreReplayTest {
         assertEquals(
                 "the store applied another value in slot 4 than the log holds; keep both for diagnosis",
                 stop.getMessage());
+        assertTrue(stop.isDivergence());
     }
 
     @Test

@@ -110,7 +110,8 @@ final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachin
     }
 
     synchronized CompactionSchedule.Sizes sizes() throws IOException {
-        return new CompactionSchedule.Sizes(keyspace.bytes(), keyspace.freedBytes(), store.fileBytes(), store.usableBytes());
+        return new CompactionSchedule.Sizes(
+                keyspace.bytes(), keyspace.freedBytes(), store.fileBytes(), store.usableBytes());
     }
 
     /** Commands continue meanwhile. */

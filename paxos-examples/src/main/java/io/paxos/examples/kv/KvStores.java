@@ -21,7 +21,9 @@ final class KvStores implements AutoCloseable {
     }
 
     KvStateMachine create() {
-        return rocksMemory == null ? new KvStateMachine() : new DiskKvStateMachine(new RocksStore(rocksMemory), reclaimer);
+        return rocksMemory == null
+                ? new KvStateMachine()
+                : new DiskKvStateMachine(new RocksStore(rocksMemory), reclaimer);
     }
 
     @Override

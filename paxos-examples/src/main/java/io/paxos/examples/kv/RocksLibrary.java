@@ -88,7 +88,8 @@ final class RocksLibrary {
      */
     static void requireUsablePath(String path, String encoding) throws OperatorException {
         int codePointMax = encoding.equals("UTF-8") || File.separatorChar != '/' ? 0xFFFF : 0x7F;
-        OptionalInt unusable = path.codePoints().filter(each -> each > codePointMax).findFirst();
+        OptionalInt unusable =
+                path.codePoints().filter(each -> each > codePointMax).findFirst();
         if (unusable.isPresent()) {
             throw new LastingFailure(String.format(
                     Locale.ROOT,

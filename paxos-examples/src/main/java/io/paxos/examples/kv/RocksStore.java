@@ -39,7 +39,14 @@ final class RocksStore {
     private static final long VERIFICATION_CACHE_BYTES = 8 << 20;
 
     /** The native objects of an open store. Using a closed one would crash the process. */
-    private record Handles(RocksSettings settings, RocksDB db, ReadOptions reads, WriteOptions writes, CompactRangeOptions compaction, Path directory, RocksDamage damage) {}
+    private record Handles(
+            RocksSettings settings,
+            RocksDB db,
+            ReadOptions reads,
+            WriteOptions writes,
+            CompactRangeOptions compaction,
+            Path directory,
+            RocksDamage damage) {}
 
     private final RocksMemory memory;
 

@@ -40,7 +40,8 @@ final class SpaceReclaimer {
     synchronized void add(DiskKvStateMachine store) {
         if (hasThread && timer == null) {
             timer = Executors.newSingleThreadScheduledExecutor(SpaceReclaimer::newThread);
-            var unused = timer.scheduleWithFixedDelay(this::runRound, ROUND_MILLIS, ROUND_MILLIS, TimeUnit.MILLISECONDS);
+            var unused =
+                    timer.scheduleWithFixedDelay(this::runRound, ROUND_MILLIS, ROUND_MILLIS, TimeUnit.MILLISECONDS);
         }
         stores.put(store, new CompactionSchedule());
     }

@@ -217,7 +217,9 @@ class DiskKvStateMachineTest {
     @Test
     void knownDamageRefusesEachStartUntilTheBlocksAreIntact() throws IOException {
         byte[] intact = corruptBlocks();
-        assertThrows(UncheckedIOException.class, () -> pair.disk.query(parse("GET k150").encode()));
+        assertThrows(
+                UncheckedIOException.class,
+                () -> pair.disk.query(parse("GET k150").encode()));
         pair.disk.close();
         assertRefused("the store is damaged, so replace it");
         assertRefused("the store is damaged, so replace it");
@@ -249,7 +251,8 @@ class DiskKvStateMachineTest {
     void pathThatRocksDbCannotUseIsRefusedWithItsCharacter() throws Exception {
         RocksLibrary.requireUsablePath("/data/\u65e5", "UTF-8");
         var refusal = assertThrows(
-                LastingFailure.class, () -> RocksLibrary.requireUsablePath("/data/" + Character.toString(0x1F4BE), "UTF-8"));
+                LastingFailure.class,
+                () -> RocksLibrary.requireUsablePath("/data/" + Character.toString(0x1F4BE), "UTF-8"));
         assertTrue(refusal.getMessage().contains("cannot use the character U+1F4BE"), refusal.getMessage());
     }
 

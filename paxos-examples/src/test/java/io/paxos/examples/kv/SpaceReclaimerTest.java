@@ -46,7 +46,13 @@ class SpaceReclaimerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"DEL KEY, false", "DEL KEY, true", "SET KEY short, false", "PEXPIRE KEY 10, false", "PEXPIRE KEY 10, true"})
+    @CsvSource({
+        "DEL KEY, false",
+        "DEL KEY, true",
+        "SET KEY short, false",
+        "PEXPIRE KEY 10, false",
+        "PEXPIRE KEY 10, true"
+    })
     void oneRoundFreesTheSpace(String command, boolean restarts) throws Exception {
         try (StorePair pair = new StorePair(home)) {
             fill(pair);
