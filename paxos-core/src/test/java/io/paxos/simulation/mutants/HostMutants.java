@@ -8,6 +8,11 @@ import java.util.List;
 final class HostMutants {
     private static final String UPDATE = "placement/PlacementUpdate";
     private static final String STEP = "host/ReplicaStep";
+
+    /** The demand for proof is a second defence, which hides the removal of some rules. Their bugs remove it too. */
+    private static final String PROOF = "return stepIfUnlisted(placement, directory);";
+
+    private static final String NO_PROOF = "return DELETE;";
     private static final String ROUTER = "host/FrameRouter";
     private static final String ROUTER_TEST = "io.paxos.host.FrameRouterTest#";
 
@@ -33,7 +38,8 @@ final class HostMutants {
                         .in(
                                 "host/MoveSteps",
                                 "Objects.requireNonNull(group.log()).settled()",
-                                "leader.history().current()"),
+                                "leader.history().current()")
+                        .in(STEP, PROOF, NO_PROOF),
                 Mutant.of("plan-drops-a-learner", "M10", "a cancelled move drops a replica whose promotion is open")
                         .in(
                                 UPDATE,
@@ -51,16 +57,27 @@ final class HostMutants {
                                 STEP,
                                 "group == null || !directory.isListedIn(group, self)",
                                 "group == null || !group.replicas().containsKey(self)"
-                                        + " || (!directory.isListedIn(group, self) && group.isAtTarget())"));
+                                        + " || (!directory.isListedIn(group, self) && group.isAtTarget())")
+                        .in(STEP, PROOF, NO_PROOF));
     }
 
     private static List<Mutant> others() {
         return List.of(
                 Mutant.of("deletion-without-proof", "M10", "a host deletes every replica that its placement lacks")
-                        .in(STEP, "return stepIfUnlisted(placement, directory);", "return DELETE;")
+                        .in(STEP, PROOF, NO_PROOF)
                         .caughtBy(
                                 "io.paxos.simulation.HostMistakesTest#abandonedHostThatStillRunsKeepsItsReplicaOfARestoredGroup",
                                 "drawn operators abandon no running host, so a simulated scene does"),
+                Mutant.of("unmounted-replicas-replaced", "S18", "a host takes an empty mount point for its disk")
+                        .in("host/StartupGuard", "replica != null && replica.isReported()", "replica == null")
+                        .caughtBy(
+                                "io.paxos.host.StartupGuardTest#hostThatHasReportedDirectoriesIsRefused",
+                                "simulated hosts announce the loss of a disk"),
+                Mutant.of("state-machine-shared", "C1", "two groups change one state machine")
+                        .in("instance/UsedMachines", "mayReopen && first.equals(user)", "mayReopen")
+                        .caughtBy(
+                                "io.paxos.UsedMachinesTest#onlyItsOwnUserMayReopenAStore",
+                                "the supplied workloads create new state machines"),
                 Mutant.of("newer-replica-deleted", "M10", "an older placement deletes a replica that has since joined")
                         .in(
                                 STEP,

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import static io.paxos.placement.Placements.founded;
+import static io.paxos.placement.Placements.n;
+import static io.paxos.placement.Placements.planned;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.driver.DriverStatus;
+import io.paxos.journal.JournalException;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.placement.Placement;
+import org.junit.jupiter.api.Test;
+
+/** The host n1 starts without any directory of a replica. */
+class StartupGuardTest {
+    private final DriverStatus ready = HolderStatuses.of(new MemberId(n(1), new Incarnation(1)), false);
+    private final Placement planned = planned(3, 0, 3, 3);
+    private final StartupGuard guard = new StartupGuard(n(1), 100, true);
+
+    @Test
+    void hostThatHasReportedDirectoriesIsRefused() {
+        assertEquals(
+                "its subdirectory groups is empty, but held group 1 and 2 more. Mount it, or start with --rejoin or"
+                        + " join(true), and run host replace n1",
+                assertThrows(JournalException.class, () -> guard.allowsReplicas(ready, founded(planned), 0))
+                        .getMessage());
+    }
+
+    @Test
+    void newHostMayCreateAndReportItsDirectories() throws JournalException {
+        assertTrue(guard.allowsReplicas(ready, planned, 0));
+        assertTrue(guard.allowsReplicas(ready, founded(planned), 1_000));
+    }
+}
