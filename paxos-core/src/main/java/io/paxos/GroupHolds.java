@@ -13,8 +13,8 @@ import java.util.TreeMap;
  *
  * @param reported the holds that each replica has reported
  * @param blocking the holds for which a move waits, because no majority could serve them without a leaving voter. The
- *     wait ends when their readers catch up, after a release, or when that voter is dead. While another voter
- *     is down, the move can also wait for further reported holds
+ *     wait ends when their readers catch up, after a release, or when their last holder is dead. While another
+ *     voter is down, the move can also wait for further reported holds
  * @param abandoned the holds whose last voter has left or lost its directory. Their readers may lose entries. The
  *     group's next move clears this map
  */

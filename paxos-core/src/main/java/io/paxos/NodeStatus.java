@@ -201,6 +201,14 @@ public final class NodeStatus {
         return status.log().holds().keySet().stream().map(HoldName::text).toList();
     }
 
+    /**
+     * Returns whether this node retains log that a new member does not fetch. That is the case if a node with a state
+     * machine has {@link NodeBuilder#logRetainedBytes} or {@link NodeBuilder#logRetainedAge} set.
+     */
+    public boolean isRetentionLocal() {
+        return status.log().isRetentionLocal();
+    }
+
     /** Returns the slot of this node's newest snapshot, or 0. A node with a store keeps one only after a request. */
     public long snapshotSlot() {
         return status.snapshots().slot();

@@ -222,6 +222,22 @@ class LogRetentionTest {
     }
 
     @Test
+    void onlyAConfiguredRetentionWithAStateMachineIsLocal() {
+        try (var retaining = start(1, builder -> builder.logRetainedAge(Duration.ofDays(1)));
+                var standard = start(1, builder -> {});
+                var plain = TestCluster.builder(() -> StateMachine.NONE)
+                        .voters(1)
+                        .configure(builder -> builder.logRetainedBytes(1))
+                        .start()) {
+            assertEquals(
+                    List.of(true, false, false),
+                    Stream.of(retaining, standard, plain)
+                            .map(cluster -> cluster.leader().status().isRetentionLocal())
+                            .toList());
+        }
+    }
+
+    @Test
     void aPlainLogNeedsARetention() {
         var refused = assertThrows(IllegalArgumentException.class, () -> TestCluster.of(1, () -> StateMachine.NONE));
 

@@ -58,6 +58,9 @@ public interface DriverPorts {
     /** Reports that the retained log was trimmed early, because the volume is nearly full. */
     default void onLogGaveWay(long freeBytes, long firstSlot) {}
 
+    /** Reports that a received snapshot has left this member without the log that its retention asks for. */
+    default void onRetainedLogSkipped(long firstSlot) {}
+
     /** Reports that the held slot has become unreadable, although the hold is within the bound. The hold stays. */
     default void onHoldPassed(HoldName name, long heldSlot, long firstSlot) {}
 

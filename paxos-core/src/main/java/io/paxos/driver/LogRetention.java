@@ -44,6 +44,11 @@ public record LogRetention(
         return bytes > 0 || ageMillis > 0;
     }
 
+    /** Returns whether the application has asked for a size or an age that a new member does not fetch. */
+    boolean isLocal() {
+        return !isLogTheState && (ageMillis > 0 || (bytes > 0 && !hasDefaultSize));
+    }
+
     /**
      * Returns the slot of the newest sample up to which the log may be trimmed.
      *

@@ -252,7 +252,14 @@ public final class RetainedLog {
         reportPassedHolds(oldFirstSlot);
     }
 
+    /** Reports that a received snapshot has replaced the log that the retention promises. */
+    void onSnapshotReceived(long slot) {
+        if (retention.isLocal()) {
+            ports.onRetainedLogSkipped(slot + 1);
+        }
+    }
+
     LogStatus status() {
-        return new LogStatus(firstSlot(), index, holds.all(), droppedHolds);
+        return new LogStatus(firstSlot(), index, holds.all(), droppedHolds, retention.isLocal());
     }
 }

@@ -486,6 +486,7 @@ public final class SnapshotCoordinator {
         onInstalled.accept(report);
         feed.onSnapshotInstalled(report.restored().slot());
         trimmedPeers.onInstalled(report.restored().slot());
+        log.onSnapshotReceived(report.restored().slot());
         recordRestore(report.restored());
         session.onSnapshotInstalled(report.ownNextSequence(), report.ownResults(), nowMillis);
         if (report.restored().slot() >= log.floor()) {

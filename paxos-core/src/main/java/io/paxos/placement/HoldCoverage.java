@@ -21,7 +21,8 @@ public record HoldCoverage(GroupRecord group) {
 
     /**
      * Returns the surplus voters that the promoted host may replace. Each hold of such a voter must be covered by the
-     * promoted host, or by a majority without that voter. A dead voter serves no reader, and may always leave.
+     * promoted host, or by a majority without that voter. A dead voter serves no reader, so it may leave with a hold that
+     * no answering voter has. Otherwise it stays too, because its vote keeps a holder in every quorum that answers.
      *
      * <p>One remaining copy is not enough. Suppose only A has the hold, and restarts. B and C trim the slots that A has
      * missed. A must then install a snapshot, which replaces its log. With a majority, every quorum includes a holder.
@@ -30,8 +31,8 @@ public record HoldCoverage(GroupRecord group) {
      */
     public List<NodeId> removableVoters(NodeId promoted, Predicate<NodeId> isDead, Predicate<NodeId> answers) {
         return surplusVoters().stream()
-                .filter(voter -> isDead.test(voter)
-                        || holdsThatNeed(voter, promoted, answers).isEmpty())
+                .filter(voter -> holdsThatNeed(voter, promoted, answers).stream()
+                        .allMatch(name -> isDead.test(voter) && copiesWithout(voter, name, answers) == 0))
                 .toList();
     }
 
@@ -43,11 +44,15 @@ public record HoldCoverage(GroupRecord group) {
     }
 
     private boolean isCoveredByMajority(NodeId leaving, String name, Predicate<NodeId> answers) {
-        long copies = group.voters().stream()
+        long copies = copiesWithout(leaving, name, answers);
+        return 2 * copies > group.voters().size();
+    }
+
+    private long copiesWithout(NodeId leaving, String name, Predicate<NodeId> answers) {
+        return group.voters().stream()
                 .filter(answers)
                 .filter(other -> !other.equals(leaving) && holdsOf(leaving).isCoveredBy(holdsOf(other), name))
                 .count();
-        return 2 * copies > group.voters().size();
     }
 
     private List<String> notCoveredByAnyVoter(ReplicaHolds holds) {

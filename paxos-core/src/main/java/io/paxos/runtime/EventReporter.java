@@ -251,6 +251,14 @@ final class EventReporter {
         }
     }
 
+    void onRetainedLogSkipped(long firstSlot) {
+        LOG.warn(
+                "{}: the retained log begins at slot {}, after a received snapshot. Only other members have the earlier"
+                        + " entries; copy them, or set a hold, before you remove those members",
+                node,
+                firstSlot);
+    }
+
     void onHoldDropped(HoldName name, long heldSlot, long firstSlot) {
         LOG.warn(
                 "{}: dropped the hold {} at slot {}; the log now begins at slot {}. Its reader lags by more than"

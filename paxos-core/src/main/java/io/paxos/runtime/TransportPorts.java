@@ -130,6 +130,11 @@ final class TransportPorts implements DriverPorts {
     }
 
     @Override
+    public void onRetainedLogSkipped(long firstSlot) {
+        reporter.onRetainedLogSkipped(firstSlot);
+    }
+
+    @Override
     public void onHoldDropped(HoldName name, long heldSlot, long firstSlot) {
         reporter.onHoldDropped(name, heldSlot, firstSlot);
     }

@@ -156,6 +156,13 @@ class VolumeLimitsTest {
     }
 
     @Test
+    void aReceivedSnapshotIsReportedOnlyWithAConfiguredRetention() {
+        new Log(STORE_DEFAULTS, Map.of()).retained.onSnapshotReceived(30);
+        new Log(LARGE, Map.of()).retained.onSnapshotReceived(40);
+        assertEquals(List.of("onRetainedLogSkipped[41]"), reports);
+    }
+
+    @Test
     void aLogThatIsTheStateGivesUpOnlyItsHolds() {
         Log log = new Log(new LogRetention(400 * MIB, 0, GIB, true), holdAt(1));
         assertEquals(0, log.floorAfterSnapshotAt(500));

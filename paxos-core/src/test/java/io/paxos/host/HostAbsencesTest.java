@@ -30,6 +30,27 @@ class HostAbsencesTest {
         assertFalse(isDeadAt(2 * LIMIT_MILLIS + 2, true));
     }
 
+    @Test
+    void aHostInACrashLoopIsDeadWhileItIsDown() {
+        for (int crash = 0; crash < HostAbsences.CRASHES_MIN - 1; crash++) {
+            assertFalse(isDeadAt(crash * LIMIT_MILLIS / 2, false));
+            assertFalse(isDeadAt(crash * LIMIT_MILLIS / 2 + 10, true));
+        }
+        assertTrue(isDeadAt(2 * LIMIT_MILLIS, false));
+        assertFalse(isDeadAt(2 * LIMIT_MILLIS + 10, true));
+        assertFalse(isDeadAt(3 * LIMIT_MILLIS + 10, false), "a long run ends the loop");
+    }
+
+    @Test
+    void aReplicaInACrashLoopIsDeadOnlyAfterTheAllowedAbsence() {
+        for (long nowMillis = 0; nowMillis < LIMIT_MILLIS; nowMillis += 20) {
+            assertFalse(isSilentReplicaDeadAt(nowMillis));
+            absences.observe(Set.of(HOST), host -> true, nowMillis + 10);
+            absences.observeVoters(1, List.of(HOST), voter -> true);
+        }
+        assertTrue(isSilentReplicaDeadAt(LIMIT_MILLIS));
+    }
+
     private boolean isSilentReplicaDeadAt(long nowMillis) {
         absences.observe(Set.of(HOST), host -> true, nowMillis);
         absences.observeVoters(1, List.of(HOST), voter -> false);

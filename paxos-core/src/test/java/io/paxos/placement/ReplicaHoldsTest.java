@@ -134,6 +134,22 @@ class ReplicaHoldsTest {
     }
 
     @Test
+    void aDeadVoterStaysWhileItsRemovalWouldLeaveAHoldOnAMinority() {
+        hold(1, "audit");
+        hold(2, "audit");
+        assertEquals(nodes(3), removableWhileN2IsDead());
+        hold(4, "audit");
+        assertEquals(nodes(2, 3), removableWhileN2IsDead(), "the successor has the hold");
+        hold(4, ReplicaHolds.NONE);
+        hold(1, ReplicaHolds.NONE);
+        assertEquals(nodes(2, 3), removableWhileN2IsDead(), "a release need not reach the dead voter");
+    }
+
+    private List<NodeId> removableWhileN2IsDead() {
+        return group().holds().removableVoters(n(4), n(2)::equals, nodes(1, 3)::contains);
+    }
+
+    @Test
     void aMoveKeepsAHoldOnAMajority() {
         List.of(1, 2, 3).forEach(host -> hold(host, "audit"));
         assertEquals(

@@ -22,7 +22,7 @@ class HeldMembersTest {
         try (KvCluster cluster = new KvCluster(home)) {
             for (int node = 0; node < KvCluster.NODES; node++) {
                 List<String> options = new ArrayList<>(cluster.remoteOption(node));
-                options.add("--log-reads");
+                options.addAll(List.of("--log-reads", "--log-retained-age=1h"));
                 cluster.embed(node, options);
             }
             IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
@@ -35,7 +35,9 @@ class HeldMembersTest {
             for (String change : List.of("remove n1", "replace 1 n4 " + cluster.memberAddress(3), "set " + others)) {
                 cluster.member(0, change).assertFailed(1, "n1 keeps the log for the holds audit");
             }
-            String removal = cluster.member(0, "remove n1 --ignore-holds").assertSucceeded();
+            CommandRun removing = cluster.member(0, "remove n1 --ignore-holds");
+            String removal = removing.assertSucceeded();
+            assertTrue(removing.err().contains("warning: the retained log does not move"), removing.err());
             assertTrue(removal.contains("n1 may be stopped now"), removal);
 
             cluster.stop(2);

@@ -4,32 +4,45 @@ package io.paxos.transport.netty.admin.member;
 import io.paxos.GroupLayout;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /** Explains to an operator how moves affect the readers of the log. */
 final class HoldNotices {
     private static final int NAMED_MAX = 3;
 
+    /** Ends the reply to a finished move if the groups retain their logs by size or age. */
+    static final String RETENTION_WARNING = ". Warning: the retained log does not move to new replicas, so readers may"
+            + " find fewer old entries. Only a hold delays a move";
+
     private HoldNotices() {}
 
-    /** Names one voter whose holds delay a move. An unreachable one comes first, because its holds are at risk. */
+    /** Names one voter whose holds delay a move. An unreachable last holder comes first, because it will leave. */
     static Optional<String> ofWait(List<GroupLayout> groups, Set<NodeId> unreachable) {
-        return firstWait(groups, unreachable::contains)
+        return firstWait(groups, (group, host) -> unreachable.contains(host) && isLastHolder(group, host))
                 .map(wait ->
                         wait + ", which is unreachable; start it, or it soon leaves with its copy of their entries")
-                .or(() -> firstWait(groups, host -> true)
+                .or(() -> firstWait(groups, (group, host) -> true)
                         .map(wait ->
                                 wait + "; let their readers catch up, or release them and lose the unread entries"));
     }
 
-    private static Optional<String> firstWait(List<GroupLayout> groups, Predicate<NodeId> isRelevant) {
+    private static boolean isLastHolder(GroupLayout group, NodeId host) {
+        List<String> names = group.holds().blocking().getOrDefault(host, List.of());
+        return group.voters().stream()
+                .filter(voter -> !voter.equals(host))
+                .allMatch(voter -> Collections.disjoint(names, group.holds().reported().getOrDefault(voter, List.of())));
+    }
+
+    private static Optional<String> firstWait(List<GroupLayout> groups, BiPredicate<GroupLayout, NodeId> isRelevant) {
         for (GroupLayout group : groups) {
             for (Map.Entry<NodeId, List<String>> host : group.holds().blocking().entrySet()) {
-                if (isRelevant.test(host.getKey())) {
+                if (isRelevant.test(group, host.getKey())) {
                     return Optional.of("group " + group.number() + " waits for the holds " + host.getValue() + " on "
                             + host.getKey());
                 }

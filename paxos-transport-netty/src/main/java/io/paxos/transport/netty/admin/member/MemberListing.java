@@ -51,6 +51,9 @@ public record MemberListing(Map<String, String> summary, List<Map<String, String
         summary.put("leader", status.leader().map(NodeId::toString).orElse("none"));
         summary.put("seen_by", status.node().toString());
         summary.put("confirmed", yesOrNo(confirmed));
+        if (status.isRetentionLocal()) {
+            summary.put("retention", "local");
+        }
         List<String> holds = status.holds();
         if (!holds.isEmpty()) {
             String shown = holds.stream().limit(HOLDS_SHOWN_MAX).collect(Collectors.joining(","));
