@@ -13,7 +13,8 @@ import java.util.SortedMap;
  * @param droppedHolds the number of times that a hold has lost entries since the node started
  * @param isRetentionLocal see {@link LogRetention#isLocal}
  */
-public record LogStatus(long firstSlot, LogIndex index, SortedMap<HoldName, Long> holds, long droppedHolds, boolean isRetentionLocal) {
+public record LogStatus(
+        long firstSlot, LogIndex index, SortedMap<HoldName, Long> holds, long droppedHolds, boolean isRetentionLocal) {
     /** Returns the size that counts against the bound for a hold at the slot. It changes at snapshots. */
     public long bytesFrom(long slot) {
         return index.newestSample().bytes()

@@ -83,8 +83,7 @@ final class HostAbsences {
     }
 
     boolean isDead(int group, NodeId voter) {
-        return isOverdue(unreachable, voter)
-                || isOverdue(silent.getOrDefault(group, Map.of()), voter);
+        return isOverdue(unreachable, voter) || isOverdue(silent.getOrDefault(group, Map.of()), voter);
     }
 
     private boolean isOverdue(Map<NodeId, Absences> rows, NodeId node) {

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Faults hit hosts and single directories, while operators give contradicting commands.
- *   <li>The faults end. Every group must reach its target, and no surplus directory may remain.
+ *   <li>The faults end. Every group must reach its target, and no surplus directory may remain. Some runs then
+ *       add a {@link HeldMove}.
  *   <li>Group 0 loses its quorum, and in some runs all hosts restart. Every other group must answer its clients.
  * </ol>
  */
@@ -27,6 +28,7 @@ final class HostRun<S, I, O> {
     /** A move needs several steps in two logs, so the faults last longer than for one log. */
     private static final int FAULT_PHASE_FACTOR = 3;
 
+    private static final int HELD_MOVE_ONE_IN = 3;
     private static final int TARGET_ELECTION_TIMEOUTS = 300;
     private static final int SETTLE_ELECTION_TIMEOUTS = 40;
     private static final long SLICE_MICROS = 10_000;
@@ -73,6 +75,7 @@ final class HostRun<S, I, O> {
     SimulationResult execute() {
         runFaults();
         reachTargets();
+        moveHeldGroup();
         answerWithoutPlacement();
         checkHistories();
         List<SimulatedGroup<?, ?, ?>> groups = cluster.checks().groups();
@@ -120,6 +123,13 @@ final class HostRun<S, I, O> {
         if (!hasViolation()) {
             String work = Objects.requireNonNullElse(operator.unfinishedWork(), "a voter does not run");
             cluster.checks().report("GroupsReachTheirTargets", work);
+        }
+    }
+
+    private void moveHeldGroup() {
+        if (seed % HELD_MOVE_ONE_IN == 0 && !hasViolation() && !activeGroups().isEmpty()) {
+            new HeldMove(cluster, activeGroups().get(0)).run(this::await);
+            reachTargets();
         }
     }
 

@@ -50,12 +50,24 @@ final class LogReaderMutants {
                 Mutant.of("hold-not-restored", "R9", "a restart forgets the acknowledged holds")
                         .in("driver/RetainedLog", "holds.restore(restoredHolds);", "")
                         .inRunsWithLogReaders(),
-                Mutant.of("shortage-trims-needed-log", "R9", "a full volume trims the log that the older snapshot needs")
-                        .in("driver/RetainedLog", "Math.min(allowed, limits.forcedFloorOf(sampled, heldSlot))", "limits.forcedFloorOf(sampled, heldSlot)")
+                Mutant.of(
+                                "shortage-trims-needed-log",
+                                "R9",
+                                "a full volume trims the log that the older snapshot needs")
+                        .in(
+                                "driver/RetainedLog",
+                                "Math.min(allowed, limits.forcedFloorOf(sampled, heldSlot))",
+                                "limits.forcedFloorOf(sampled, heldSlot)")
                         .caughtBy(
                                 "io.paxos.driver.VolumeLimitsTest#aFullVolumeNeverTrimsTheLogThatTheSnapshotsNeed",
                                 "a simulated volume has no size"),
-                Mutant.of("dead-voter-leaves-a-minority", "M10", "the removal of a dead voter leaves one holder of three")
+                Mutant.of("held-entries-left-behind", "M10", "a move relies on voters that lack the reader's hold")
+                        .in("placement/HoldCoverage", " && holdsOf(leaving).isCoveredBy(holdsOf(other), name)", "")
+                        .inRunsWithHosts(),
+                Mutant.of(
+                                "dead-voter-leaves-a-minority",
+                                "M10",
+                                "the removal of a dead voter leaves one holder of three")
                         .in("placement/HoldCoverage", " && copiesWithout(voter, name, answers) == 0", "")
                         .caughtBy(
                                 "io.paxos.placement.ReplicaHoldsTest#"

@@ -171,7 +171,8 @@ final class MemberCommand implements Runnable {
         holds.held().forEach(text -> printToError("warning: " + text));
         holds.unchecked()
                 .forEach(node -> printToError("holds on " + node + " are not checked: it is down, or not in --server"));
-        if (before.summary().containsKey("retention") && List.of("remove", "replace", "set").contains(edit.get(0))) {
+        if (before.summary().containsKey("retention")
+                && List.of("remove", "replace", "set").contains(edit.get(0))) {
             printToError("warning: the retained log does not move to new members. If readers need its older entries,"
                     + " run 'log copy' before you delete the last old directory");
         }

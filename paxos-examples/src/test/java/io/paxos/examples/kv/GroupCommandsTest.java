@@ -68,6 +68,16 @@ class GroupCommandsTest {
     }
 
     @Test
+    void aMoveWarnsThatTheRetainedLogStaysBehind() {
+        cluster.stop(0);
+        embed(0, List.of("--log-retained-age=1h"));
+        operator.await("status @1,@2,@3", 0);
+        assertHas(
+                "Warning: the retained log does not move",
+                operator.run("group move 1 n2,n1,n3 --server @1").assertSucceeded());
+    }
+
+    @Test
     void bothPortsListMoveBackUpAndRestore() {
         assertHas(
                 "n2 +serving +- +yes +4 +\\d",

@@ -36,7 +36,8 @@ final class HoldNotices {
         List<String> names = group.holds().blocking().getOrDefault(host, List.of());
         return group.voters().stream()
                 .filter(voter -> !voter.equals(host))
-                .allMatch(voter -> Collections.disjoint(names, group.holds().reported().getOrDefault(voter, List.of())));
+                .allMatch(voter ->
+                        Collections.disjoint(names, group.holds().reported().getOrDefault(voter, List.of())));
     }
 
     private static Optional<String> firstWait(List<GroupLayout> groups, BiPredicate<GroupLayout, NodeId> isRelevant) {

@@ -36,6 +36,9 @@ public final class LayoutService {
     private final RestoreJobs restores;
     private final SnapshotJobs snapshots;
 
+    /** Whether a replica here has had a retention that does not move. A drained host has no replica left to ask. */
+    private volatile boolean isRetentionLocal;
+
     /** @param configuredAddresses the addresses to list if the host has not learned others */
     public LayoutService(PaxosHost<?> host, Map<NodeId, String> configuredAddresses) {
         this.host = host;
@@ -103,7 +106,14 @@ public final class LayoutService {
     }
 
     private MemberReply progressOf(LayoutGoal.Stored goal) {
-        return isRemoved() ? unconfirmed(goal) : LayoutProgress.of(host).towards(goal);
+        if (host.groups().stream().anyMatch(group -> group.node().status().isRetentionLocal())) {
+            isRetentionLocal = true;
+        }
+        MemberReply reply =
+                isRemoved() ? unconfirmed(goal) : LayoutProgress.of(host).towards(goal);
+        return isRetentionLocal && reply.kind() == MemberReply.Kind.DONE
+                ? MemberReply.done(reply.text() + HoldNotices.RETENTION_WARNING)
+                : reply;
     }
 
     /** A removed host learns nothing more. It can only report the end of its own removal. */
