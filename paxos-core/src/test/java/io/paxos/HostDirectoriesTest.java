@@ -104,4 +104,26 @@ class HostDirectoriesTest {
             assertEquals(0, startsOfOldReplica.get());
         }
     }
+
+    @Test
+    void hostWhoseOnlyReplicaWasMovedAwayStartsAndGetsItsVoteBack() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
+            assertEquals(1, hosts.increment(1));
+            Path replica = hosts.replicaDirectory(3, 1);
+            hosts.stop(3);
+            Files.move(replica, root.resolve("damaged"));
+
+            hosts.start(hosts.builder(3));
+            eventually("n3 has lost its vote", () -> !hosts.host(1)
+                    .layout()
+                    .group(1)
+                    .orElseThrow()
+                    .lostVotes()
+                    .isEmpty());
+            hosts.host(1).replaceHost(hosts.host(3).node(), TIMEOUT).join();
+            hosts.awaitSettled(1);
+            assertEquals(
+                    List.of(), hosts.host(1).layout().group(1).orElseThrow().lostVotes());
+        }
+    }
 }

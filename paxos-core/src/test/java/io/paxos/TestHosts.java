@@ -158,7 +158,12 @@ final class TestHosts implements AutoCloseable {
 
     List<String> replicaDirectories(int host) {
         String[] names = directory(host).resolve("groups").toFile().list();
-        return names == null ? List.of() : Arrays.stream(names).sorted().toList();
+        return names == null
+                ? List.of()
+                : Arrays.stream(names)
+                        .filter(name -> !name.startsWith("."))
+                        .sorted()
+                        .toList();
     }
 
     Path replicaDirectory(int host, int group) {

@@ -74,7 +74,7 @@ public final class HostAgent {
         this.changes = new ChangeRequests(settings.electionTimeoutMillis());
         this.usage = new UsageMeter(self, ports.capacity(), settings.electionTimeoutMillis());
         work.directories().open().forEach((group, found) -> replicas.put(group, newReplica(group, found)));
-        boolean mayLackDisk = !settings.mayLackReplicas() && work.directories().isEmpty();
+        boolean mayLackDisk = !settings.mayLackReplicas() && work.directories().isUnused();
         this.guard = new StartupGuard(self, settings.electionTimeoutMillis(), mayLackDisk);
     }
 

@@ -19,6 +19,12 @@ public interface HostStorage {
     /** Deletes a directory with its content, if it exists. */
     void delete(String name) throws IOException;
 
+    /** Returns whether {@link #mark} was ever called on this disk. An empty mount point has no mark. */
+    boolean isMarked() throws IOException;
+
+    /** Marks the disk as one that has held replicas. The next {@link #force} makes the mark durable. */
+    void mark() throws IOException;
+
     /** Makes all earlier creates, renames and deletes of directories durable. */
     void force() throws IOException;
 }

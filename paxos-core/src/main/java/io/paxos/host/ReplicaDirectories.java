@@ -69,12 +69,24 @@ public final class ReplicaDirectories {
                         + " are replicas of the same group; move away the one that was copied here");
             }
         }
+        if (!found.isEmpty()) {
+            markIfPossible();
+        }
         return found;
     }
 
-    /** Returns whether there is no directory at all, as in a mount point without its disk. */
-    boolean isEmpty() throws IOException {
-        return storage.list().stream().allMatch("lost+found"::equals);
+    /** Earlier releases wrote no mark. A full disk must not prevent a start for the lack of one. */
+    private void markIfPossible() {
+        try {
+            storage.mark();
+        } catch (IOException ignored) {
+            // The next start, or the next new replica, tries again.
+        }
+    }
+
+    /** Returns whether the disk has never held a replica, like a mount point without its disk. */
+    boolean isUnused() throws IOException {
+        return !storage.isMarked() && storage.list().stream().allMatch("lost+found"::equals);
     }
 
     /** Reads the identity again. Returns null if the directory is missing or empty. */
@@ -123,6 +135,7 @@ public final class ReplicaDirectories {
     void publish(String temporary, ReplicaDirectory directory) throws IOException {
         if (read(directory) == null) {
             storage.delete(directory.name());
+            storage.mark();
             storage.rename(temporary, directory.name());
         }
         storage.force();

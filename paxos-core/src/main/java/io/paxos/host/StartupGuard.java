@@ -28,7 +28,7 @@ final class StartupGuard {
     private long progressMillis;
     private boolean isReplayed;
 
-    /** @param mayLackDisk whether the host has found no directory, and the operator has not announced a loss */
+    /** @param mayLackDisk whether the disk has never held a replica, and the operator has not announced a loss */
     StartupGuard(NodeId self, long electionTimeoutMillis, boolean mayLackDisk) {
         this.self = self;
         this.waitMillis = WAIT_TIMEOUTS * electionTimeoutMillis;

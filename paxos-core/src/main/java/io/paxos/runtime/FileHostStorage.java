@@ -18,6 +18,8 @@ public final class FileHostStorage implements HostStorage {
     /** The name of the subdirectory. */
     public static final String NAME = "groups";
 
+    private static final String MARK = ".mounted";
+
     private final FileTree tree;
 
     public FileHostStorage(Path hostDirectory) {
@@ -34,7 +36,10 @@ public final class FileHostStorage implements HostStorage {
             return List.of();
         }
         try (Stream<Path> entries = Files.list(pathOf(DirectoryTree.ROOT))) {
-            return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
+            return entries.map(entry -> entry.getFileName().toString())
+                    .filter(name -> !name.equals(MARK))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -51,6 +56,18 @@ public final class FileHostStorage implements HostStorage {
     @Override
     public void delete(String name) throws IOException {
         tree.delete(name);
+    }
+
+    @Override
+    public boolean isMarked() {
+        return Files.exists(pathOf(MARK));
+    }
+
+    @Override
+    public void mark() throws IOException {
+        if (!isMarked()) {
+            Files.write(pathOf(MARK), new byte[0]);
+        }
     }
 
     @Override

@@ -27,6 +27,7 @@ final class SimulatedHostStorage implements HostStorage {
 
     private final List<SimulatedDisk> armed = new ArrayList<>();
     private int callsUntilPowerLoss;
+    private boolean isMarked;
 
     /** @param deletionListener sees each replica's directory before it is deleted */
     SimulatedHostStorage(NodeId host, SplittableRandom random, Consumer<SimulatedDisk> deletionListener) {
@@ -86,6 +87,16 @@ final class SimulatedHostStorage implements HostStorage {
     }
 
     @Override
+    public boolean isMarked() {
+        return isMarked;
+    }
+
+    @Override
+    public void mark() {
+        isMarked = true;
+    }
+
+    @Override
     public void force() throws IOException {
         power.failIfPowerIsCut();
         keepOnly(current());
@@ -135,6 +146,7 @@ final class SimulatedHostStorage implements HostStorage {
     void wipe() {
         current().values().forEach(SimulatedDisk::wipe);
         keepOnly(new TreeMap<>());
+        isMarked = false;
     }
 
     /** Ends the planned failures of all directories. */

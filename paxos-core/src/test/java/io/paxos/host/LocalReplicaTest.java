@@ -142,6 +142,14 @@ class LocalReplicaTest {
         }
 
         @Override
+        public boolean isMarked() {
+            return true;
+        }
+
+        @Override
+        public void mark() {}
+
+        @Override
         public void force() throws IOException {
             if (forceFails) {
                 throw new IOException("planted");
