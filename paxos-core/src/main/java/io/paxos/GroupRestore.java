@@ -9,6 +9,7 @@ import io.paxos.model.Founding;
 import io.paxos.model.GroupName;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.placement.Capacities;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.HostRecord;
 import io.paxos.placement.Placement;
@@ -67,8 +68,22 @@ record GroupRestore(
 
     private RestoreReport stageAndStop(Path source) throws IOException, InterruptedException {
         RestoreReport report = stage(source);
+        awaitCapacity(StateSizes.of(replicas().pathOf(stagedName())));
         stopReplicas();
         return report;
+    }
+
+    /** Waits, because the groups that this host has just restored may be moving on to their own hosts. */
+    private void awaitCapacity(long stateBytes) throws IOException, InterruptedException {
+        if (!host.thread.await(() -> shortageFor(stateBytes).isEmpty(), timeout.toMillis())) {
+            throw new IOException("group " + group + " is unchanged, because " + shortageFor(stateBytes)
+                    + ". Restore it on another host, or raise the limit");
+        }
+    }
+
+    private String shortageFor(long stateBytes) {
+        return new Capacities(host.placement())
+                .shortageFor(self(), group, stateBytes, host.configuration.stateBytesMax);
     }
 
     private RestoreReport stopAndStage(OwnReplica own) throws IOException, InterruptedException {

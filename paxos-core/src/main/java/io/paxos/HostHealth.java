@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Judges the health of a host. A failed group adds a reason, but leaves the host ready for its other groups. */
@@ -21,8 +22,10 @@ final class HostHealth {
 
     private final HostRuntime<?> host;
     private final NodeId self;
+    private final Supplier<ClusterLayout> layouts;
 
-    HostHealth(HostRuntime<?> host) {
+    HostHealth(HostRuntime<?> host, Supplier<ClusterLayout> layouts) {
+        this.layouts = layouts;
         this.host = host;
         this.self = host.configuration.node;
     }
@@ -90,6 +93,13 @@ final class HostHealth {
         if (!silent.isEmpty()) {
             reasons.add("hosts " + silent + " cannot be reached: start them, or run host drain");
         }
+        ClusterLayout layout = layouts.get();
+        layout.capacityWaits().entrySet().stream()
+                .findFirst()
+                .ifPresent(first ->
+                        reasons.add(name(List.copyOf(layout.capacityWaits().keySet()))
+                                + ": the move waits for capacity: " + first.getValue()));
+        reasons.addAll(layout.zoneWarnings());
     }
 
     /** Groups often share a reason, so each reason appears once. */

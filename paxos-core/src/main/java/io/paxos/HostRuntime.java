@@ -2,8 +2,8 @@
 package io.paxos;
 
 import io.paxos.host.AbandonedHoldWarnings;
+import io.paxos.host.CapacitySource;
 import io.paxos.host.HostAgent;
-import io.paxos.host.HostCapacity;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
 import io.paxos.host.PlacementMachine;
@@ -218,7 +218,7 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     }
 
     @Override
-    public HostCapacity capacity() {
+    public CapacitySource capacity() {
         return new MeasuredCapacity<>(this);
     }
 

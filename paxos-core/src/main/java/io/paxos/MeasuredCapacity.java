@@ -2,14 +2,14 @@
 package io.paxos;
 
 import io.paxos.driver.DriverStatus;
-import io.paxos.host.HostCapacity;
+import io.paxos.host.CapacitySource;
 import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Measures the replicas and the volume of a running host. Only the agent's thread uses it. */
-final class MeasuredCapacity<M extends StateMachine> implements HostCapacity {
+final class MeasuredCapacity<M extends StateMachine> implements CapacitySource {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
 
     private final HostRuntime<M> host;

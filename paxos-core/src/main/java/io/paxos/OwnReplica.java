@@ -8,7 +8,6 @@ import io.paxos.journal.SurvivingLog;
 import io.paxos.model.MemberId;
 import io.paxos.placement.GroupRecord;
 import io.paxos.runtime.FileHostStorage;
-import io.paxos.snapshot.StoreArchive;
 import io.paxos.storage.FileStorage;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
@@ -19,8 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,27 +124,10 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
 
     /** Throws if the disk has no space for the newest snapshot or the store. The log's share is unknown. */
     void requireSpace() throws IOException {
-        long needed = DirectoryProbes.hasStore(path) ? storeBytes() : snapshotBytes();
+        long needed = StateSizes.of(path);
         long free = Files.getFileStore(path).getUsableSpace();
         if (free < needed) {
             throw new IOException("a restore from " + path + " needs " + needed + " bytes, but " + free + " are free");
-        }
-    }
-
-    private long storeBytes() throws IOException {
-        var stores = DirectoryProbes.storesIn(path);
-        return sizesIn(stores.resolve(StoreArchive.newestIn(stores)), "").sum();
-    }
-
-    private long snapshotBytes() throws IOException {
-        return sizesIn(path, "snapshot-").max().orElse(0);
-    }
-
-    /** A file that the running node deletes meanwhile counts as empty. */
-    private static LongStream sizesIn(Path directory, String prefix) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> String.valueOf(file.getFileName()).startsWith(prefix)).toList().stream()
-                    .mapToLong(file -> file.toFile().length());
         }
     }
 }

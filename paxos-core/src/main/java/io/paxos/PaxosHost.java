@@ -66,7 +66,7 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
     PaxosHost(HostRuntime<M> runtime) {
         this.runtime = runtime;
         this.plans = new PlanSubmitter(runtime.placementNode, runtime.machine, runtime::isReachable);
-        this.health = new HostHealth(runtime);
+        this.health = new HostHealth(runtime, this::layout);
     }
 
     /**

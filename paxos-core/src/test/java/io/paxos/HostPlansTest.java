@@ -5,10 +5,13 @@ import static io.paxos.Eventually.eventually;
 import static io.paxos.TestHosts.TIMEOUT;
 import static io.paxos.TestHosts.nodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.NodeId;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +46,7 @@ class HostPlansTest {
             String reason =
                     "n1 would hold 1,800 bytes of state, but its limit is 1,000 (stateBytesMax, --store-bytes-max)";
             assertEquals(Map.of(2, reason), first.layout().capacityWaits());
+            assertTrue(first.health().reasons().contains("group 2: the move waits for capacity: " + reason));
             eventually(
                     "n1 is a learner of group 2",
                     () -> hosts.replicaOf(2)
@@ -74,6 +78,7 @@ class HostPlansTest {
             PaxosHost<?> first = hosts.host(1);
             first.awaitReady(TIMEOUT);
             assertEquals(2, first.layout().zoneWarnings().size());
+            assertTrue(first.health().reasons().containsAll(first.layout().zoneWarnings()));
 
             hosts.start(hosts.builder(4).join(true));
             first.addHost(new NodeId(4), "", "c", TIMEOUT).join();
@@ -98,6 +103,29 @@ class HostPlansTest {
                     List.of(false, false, true),
                     calls.stream().map(CompletableFuture::join).sorted().toList());
             assertTrue(hosts.host(1).layout().group(7).isPresent());
+        }
+    }
+
+    @Test
+    void restoreBeyondTheLimitLeavesTheGroupUnchanged() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+            PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1).stateBytesMax(10, counter -> 8));
+            host.awaitReady(TIMEOUT);
+            assertEquals(1, hosts.increment(1));
+            hosts.replicaOf(1).node().snapshot().join();
+            Path backup = root.resolve("backup");
+            Backup.copy(hosts.replicaDirectory(1, 1), backup);
+            assertEquals(2, hosts.increment(1));
+
+            String refusal = assertThrows(
+                            IOException.class,
+                            () -> host.restoreGroup(1, backup, new BackupListener() {}, Duration.ofSeconds(1)))
+                    .getMessage();
+            assertEquals(
+                    "group 1 is unchanged, because n1 would hold N bytes of state, but its limit is 10 (stateBytesMax,"
+                            + " --store-bytes-max). Restore it on another host, or raise the limit",
+                    refusal.replaceFirst("hold [0-9,]+", "hold N"));
+            assertEquals(3, hosts.increment(1));
         }
     }
 }

@@ -42,8 +42,8 @@ public interface HostPorts {
 
     boolean isReachable(NodeId host);
 
-    default HostCapacity capacity() {
-        return HostCapacity.UNLIMITED;
+    default CapacitySource capacity() {
+        return CapacitySource.UNLIMITED;
     }
 
     /** Runs work that uses the disk on another thread. Runs the agent again afterwards. */

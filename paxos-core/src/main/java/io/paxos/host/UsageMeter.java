@@ -30,7 +30,7 @@ final class UsageMeter {
     private static final int DISK_ERROR_DIVISOR = 8;
 
     private final NodeId self;
-    private final HostCapacity capacity;
+    private final CapacitySource capacity;
     private final long intervalMillis;
     private long dueMillis = Long.MIN_VALUE;
     private HostUsage measured = HostUsage.UNKNOWN;
@@ -41,7 +41,7 @@ final class UsageMeter {
 
     private long waitingRevision = -1;
 
-    UsageMeter(NodeId self, HostCapacity capacity, long electionTimeoutMillis) {
+    UsageMeter(NodeId self, CapacitySource capacity, long electionTimeoutMillis) {
         this.self = self;
         this.capacity = capacity;
         this.intervalMillis = INTERVAL_TIMEOUTS * electionTimeoutMillis;

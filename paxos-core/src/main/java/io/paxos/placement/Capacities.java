@@ -42,7 +42,7 @@ public final class Capacities {
     /** Returns why the host must not create replicas yet, by group. Lower numbers get the free capacity first. */
     public SortedMap<Integer, String> waitingOn(NodeId host) {
         List<GroupRecord> awaited = new ArrayList<>();
-        HostSpace space = spaceWithout(host, awaited);
+        HostSpace space = spaceWithout(host, usageOf(host), awaited);
         SortedMap<Integer, String> reasons = new TreeMap<>();
         for (GroupRecord group : awaited) {
             long bytes = bytesOf(group);
@@ -55,9 +55,13 @@ public final class Capacities {
         return reasons;
     }
 
-    /** Returns why a state of this size does not fit on the host in place of its replica of the group, or "". */
-    public String shortageFor(NodeId host, int group, long bytes) {
-        HostSpace space = spaceWithout(host, new ArrayList<>());
+    /**
+     * Returns why a restored state exceeds the host's limit, or the empty string. The state is already on the host's
+     * disk, and replaces its replica of the group.
+     */
+    public String shortageFor(NodeId host, int group, long bytes, long stateBytesMax) {
+        HostUsage limit = new HostUsage(stateBytesMax, HostUsage.BYTES_MAX, new TreeMap<>(), 0);
+        HostSpace space = spaceWithout(host, limit, new ArrayList<>());
         GroupRecord replaced = placement.groups().get(group);
         if (replaced != null && replaced.voters().contains(host)) {
             space.add(-bytesOf(replaced), false);
@@ -66,8 +70,8 @@ public final class Capacities {
     }
 
     /** Counts the host's replicas, except those that may have to wait. It adds these to the list. */
-    private HostSpace spaceWithout(NodeId host, List<GroupRecord> awaited) {
-        HostSpace space = new HostSpace(usageOf(host));
+    private HostSpace spaceWithout(NodeId host, HostUsage limits, List<GroupRecord> awaited) {
+        HostSpace space = new HostSpace(limits);
         for (GroupRecord group : placement.groups().values()) {
             ReplicaRecord replica = group.replicas().get(host);
             if (replica == null) {

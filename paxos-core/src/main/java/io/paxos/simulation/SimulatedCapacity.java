@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.host.HostCapacity;
+import io.paxos.host.CapacitySource;
 import java.util.OptionalLong;
 
 /**
@@ -9,7 +9,7 @@ import java.util.OptionalLong;
  *
  * @param replicasMax how many replicas fit on the host while the faults last
  */
-record SimulatedCapacity(HostCluster cluster, int replicasMax) implements HostCapacity {
+record SimulatedCapacity(HostCluster cluster, int replicasMax) implements CapacitySource {
     private static final long STATE_BYTES = 100 << 20;
 
     @Override

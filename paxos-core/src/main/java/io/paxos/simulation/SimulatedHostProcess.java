@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.host.CapacitySource;
 import io.paxos.host.FrameRouter;
 import io.paxos.host.HostAgent;
-import io.paxos.host.HostCapacity;
 import io.paxos.host.HostIdentity;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
@@ -153,8 +153,8 @@ final class SimulatedHostProcess implements HostPorts {
     }
 
     @Override
-    public HostCapacity capacity() {
-        return cluster.hasLimits() ? new SimulatedCapacity(cluster, random.nextInt(1, 3)) : HostCapacity.UNLIMITED;
+    public CapacitySource capacity() {
+        return cluster.hasLimits() ? new SimulatedCapacity(cluster, random.nextInt(1, 3)) : CapacitySource.UNLIMITED;
     }
 
     @Override

@@ -112,8 +112,8 @@ class CapacitiesTest {
     @Test
     void restoreReplacesTheGroupsOwnReplica() {
         Capacities capacities = new Capacities(hostsWith(900, 900));
-        assertEquals("", capacities.shortageFor(n(1), 1, 900));
-        assertEquals(N1_IS_FULL, capacities.shortageFor(n(1), 2, 900));
+        assertEquals("", capacities.shortageFor(n(1), 1, 900, 1_000));
+        assertEquals(N1_IS_FULL, capacities.shortageFor(n(1), 2, 900, 1_000));
     }
 
     @Test
