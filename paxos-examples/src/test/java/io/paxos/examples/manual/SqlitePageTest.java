@@ -15,7 +15,7 @@ class SqlitePageTest {
     @Test
     void theSnippetsAreTheCodeOfTheExample() {
         List<String> snippets = MarkdownPage.read("docs/sqlite.md").codeBlocks("java");
-        List<String> files = List.of("Inventory.java", "SqliteStateMachine.java");
+        List<String> files = List.of("Inventory.java");
 
         assertEquals(files.size(), snippets.size());
         for (int i = 0; i < files.size(); i++) {

@@ -17,7 +17,10 @@ import io.paxos.testing.TestCluster;
 import io.paxos.typed.Codec;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -142,6 +145,36 @@ class InventoryTest {
 
         assertTrue(thrown.getMessage().contains("SQLITE_NOTADB"), thrown::toString);
         assertEquals("no database ".repeat(100), Files.readString(file));
+    }
+
+    @Test
+    void rowThatChangedWhileTheNodeWasStoppedPreventsTheStart() throws Exception {
+        Inventory inventory = open(directory);
+        apply(inventory, "tea", 5);
+        inventory.commit(Map.of());
+        inventory.close();
+        try (Connection other = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("state.db"));
+                Statement statement = other.createStatement()) {
+            assertEquals(1, statement.executeUpdate("UPDATE stock SET count = 777"));
+        }
+
+        var thrown = assertThrows(SQLException.class, () -> open(directory));
+
+        assertTrue(thrown.getMessage().contains("its rows were changed or are damaged"), thrown::toString);
+    }
+
+    @Test
+    void changedRowReachesNoCopyAndStopsTheNode(@TempDir Path copy) throws Exception {
+        Inventory inventory = open(directory);
+        apply(inventory, "tea", 5);
+        inventory.sql("UPDATE stock SET count = 777");
+        inventory.commit(Map.of());
+
+        assertThrows(SQLException.class, () -> inventory.checkpoint(copy));
+
+        assertThrows(IllegalStateException.class, () -> inventory.query(Codec.STRING.encode("tea")));
+        assertThrows(IllegalStateException.class, () -> inventory.commit(Map.of()));
+        inventory.close();
     }
 
     private static Inventory open(Path directory) throws Exception {
