@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Alert rules for Prometheus: see monitoring.md. The first rule expects a scrape job named "paxos".
+# With groups, a rule about one replica names its group. A rule about a host fires once for all its replicas.
 groups:
   - name: paxos
     rules:
@@ -35,12 +36,29 @@ groups:
           summary: "{{ $value }} replicas have failed on {{ $labels.node }} of {{ $labels.cluster }}"
           description: Read the reasons at /ready, or run paxos-kv status.
 
+      - alert: PaxosReplicaNotReady
+        expr: paxos_group_ready == 0 and ignoring (group) paxos_ready == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} is ready, but does not serve group {{ $labels.group }}"
+          description: Run paxos-kv status. A new replica of a large group may still be catching up.
+
+      - alert: PaxosGroupStopped
+        # Such a group has no replica, so no other rule sees it.
+        expr: max by (cluster) (paxos_groups_stopped) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} groups of {{ $labels.cluster }} wait for a restore"
+          description: Run paxos-kv group list, and then group restore.
+
       - alert: PaxosNodeWithoutVote
         expr: paxos_awaiting_vote == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} of {{ $labels.cluster }} has no vote, and adds no fault tolerance"
+          summary: "{{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }} has no vote, and adds no fault tolerance"
           description: Run paxos-kv member replace, or member add for a new node. With groups, run host replace.
 
       - alert: PaxosStateDiverged
@@ -48,7 +66,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The state of {{ $labels.node }} of {{ $labels.cluster }} differs, so its answers may be wrong"
+          summary: "The state of {{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }} differs, so its answers may be wrong"
           description: Unless you are upgrading the state machine, stop the node and replace its state.
 
       - alert: PaxosFrequentElections
@@ -56,14 +74,14 @@ groups:
         expr: increase(paxos_elections_total[15m]) > 3.5
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} of {{ $labels.cluster }} saw more than three elections in 15 minutes"
+          summary: "{{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }} saw more than three elections in 15 minutes"
           description: Check for long pauses, slow disks and packet loss, or raise the election timeout.
 
       - alert: PaxosApplyStalled
         expr: paxos_apply_stalled_seconds > 10
         labels: {severity: critical}
         annotations:
-          summary: "The state machine on {{ $labels.node }} of {{ $labels.cluster }} does not return"
+          summary: "The state machine on {{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }} does not return"
           description: Take a thread dump, and fix the state machine. A restart applies the same command again.
 
       - alert: PaxosSlowForcedWrites
@@ -75,7 +93,7 @@ groups:
           description: Find what else uses the disk.
 
       - alert: PaxosDiskUnhealthy
-        expr: paxos_disk_fit == 0
+        expr: min without (group) (paxos_disk_fit) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -83,9 +101,10 @@ groups:
           description: Free space, or reduce other load on the disk. The node then recovers by itself.
 
       - alert: PaxosLowDiskSpace
+        # Below 1 GiB, a node gives up retained log, and then holds. Lower that value for a volume under 4 GiB.
         expr: >-
           paxos_disk_free_bytes < 3 * max without (group) (paxos_snapshot_bytes)
-          or paxos_disk_free_bytes < 256 * 1024 * 1024
+          or paxos_disk_free_bytes < 1024 * 1024 * 1024
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -97,8 +116,32 @@ groups:
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.node }} of {{ $labels.cluster }} has lost {{ $value }} slots to damage"
+          summary: "{{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }} has lost {{ $value }} slots to damage"
           description: Start all other members, so that they can send the values. Then check the disk.
+
+      - alert: PaxosReaderFallsBehind
+        # The lag has grown for an hour, and has never fallen.
+        expr: paxos_log_hold_lag > paxos_log_hold_lag offset 1h and resets(paxos_log_hold_lag[1h]) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The reader {{ $labels.reader }} falls behind on {{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }}"
+          description: Start the reader. If it is no longer needed, run paxos-kv log release.
+
+      - alert: PaxosHoldNearLimit
+        expr: paxos_log_hold_bytes / paxos_log_hold_limit_bytes > 0.5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The hold {{ $labels.reader }} is above half of its limit on {{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }}"
+          description: Let the reader catch up, or raise --log-retained-bytes-max. At the limit, it loses entries.
+
+      - alert: PaxosHoldDropped
+        expr: increase(paxos_log_holds_dropped_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A hold has lost entries on {{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }}"
+          description: The node's log names the reader. Let it catch up now, because other members may have the entries.
 
       - alert: PaxosMemberUnreachable
         expr: paxos_member_reachable == 0
@@ -116,11 +159,12 @@ groups:
           description: Replace the certificate files. The node reloads them without a restart.
 
       - alert: PaxosManySessions
-        expr: paxos_sessions > 40000
+        # The limit covers all groups of a host. Group 0 has no clients.
+        expr: sum without (group) (paxos_sessions{group!="0"}) > 40000
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.cluster }} uses {{ $value }} sessions, and ONCE refuses new names at 49,152"
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} has {{ $value }} sessions; ONCE refuses names at 49,152"
           description: Reuse and close clients, or shorten the session timeout.
 
       - alert: PaxosStoreAlmostFull

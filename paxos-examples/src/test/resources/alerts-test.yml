@@ -92,3 +92,68 @@ tests:
           - {labels: '{alertname="PaxosNoSingleLeader",group="3"}', value: 1}
           - {labels: '{alertname="PaxosLowDiskSpace"}', value: 1}
           - {labels: '{alertname="PaxosGroupFailed"}', value: 1}
+  # A host fires once for its sessions and its disk. The sessions of n2 reach the level only with group 0.
+  - interval: 1m
+    input_series:
+      - {series: 'paxos_sessions{cluster="a",node="n1",group="1"}', values: 21000+0x90}
+      - {series: 'paxos_disk_fit{cluster="a",node="n1",group="1"}', values: 0+0x90}
+      - {series: 'paxos_sessions{cluster="a",node="n1",group="2"}', values: 21000+0x90}
+      - {series: 'paxos_disk_fit{cluster="a",node="n1",group="2"}', values: 0+0x90}
+      - {series: 'paxos_sessions{cluster="a",node="n2",group="0"}', values: 100+0x90}
+      - {series: 'paxos_sessions{cluster="a",node="n2",group="1"}', values: 39990+0x90}
+    promql_expr_test:
+      - expr: count by (alertname, node, group, reader) (ALERTS{alertstate="firing"})
+        eval_time: 80m30s
+        exp_samples:
+          - {labels: '{alertname="PaxosManySessions",node="n1"}', value: 1}
+          - {labels: '{alertname="PaxosDiskUnhealthy",node="n1"}', value: 1}
+  # A host that is not ready does not fire again for each replica.
+  - interval: 1m
+    input_series:
+      - {series: 'paxos_ready{cluster="a",node="n1"}', values: 1+0x90}
+      - {series: 'paxos_group_ready{cluster="a",node="n1",group="1"}', values: 1+0x90}
+      - {series: 'paxos_group_ready{cluster="a",node="n1",group="2"}', values: 0+0x90}
+      - {series: 'paxos_ready{cluster="a",node="n2"}', values: 0+0x90}
+      - {series: 'paxos_group_ready{cluster="a",node="n2",group="2"}', values: 0+0x90}
+      - {series: 'paxos_groups_stopped{cluster="a",node="n1"}', values: 1+0x90}
+      - {series: 'paxos_groups_stopped{cluster="a",node="n2"}', values: 1+0x90}
+    promql_expr_test:
+      - expr: count by (alertname, node, group, reader) (ALERTS{alertstate="firing"})
+        eval_time: 80m30s
+        exp_samples:
+          - {labels: '{alertname="PaxosReplicaNotReady",node="n1",group="2"}', value: 1}
+          - {labels: '{alertname="PaxosNotReady",node="n2"}', value: 1}
+          - {labels: '{alertname="PaxosGroupStopped"}', value: 1}
+  # Only the dead reader fires. The others are idle, or catch up from time to time.
+  - interval: 1m
+    input_series:
+      - {series: 'paxos_log_hold_lag{cluster="a",node="n1",group="1",reader="dead"}', values: 0+9x90}
+      - {series: 'paxos_log_hold_lag{cluster="a",node="n1",group="1",reader="idle"}', values: 1+0x90}
+      - {series: 'paxos_log_hold_lag{cluster="a",node="n1",group="1",reader="batch"}', values: 0+1x30 0+9x60}
+      - {series: 'paxos_log_hold_bytes{cluster="a",node="n1",group="1",reader="dead"}', values: 51+0x90}
+      - {series: 'paxos_log_hold_limit_bytes{cluster="a",node="n1",group="1",reader="dead"}', values: 100+0x90}
+      - {series: 'paxos_log_hold_bytes{cluster="a",node="n1",group="1",reader="batch"}', values: 49+0x90}
+      - {series: 'paxos_log_hold_limit_bytes{cluster="a",node="n1",group="1",reader="batch"}', values: 100+0x90}
+      - {series: 'paxos_log_holds_dropped_total{cluster="a",node="n1",group="2"}', values: 0+0x70 1+0x20}
+      - {series: 'paxos_log_holds_dropped_total{cluster="a",node="n1",group="3"}', values: 0 1+0x90}
+    promql_expr_test:
+      - expr: count by (alertname, node, group, reader) (ALERTS{alertstate="firing"})
+        eval_time: 80m30s
+        exp_samples:
+          - {labels: '{alertname="PaxosReaderFallsBehind",node="n1",group="1",reader="dead"}', value: 1}
+          - {labels: '{alertname="PaxosHoldNearLimit",node="n1",group="1",reader="dead"}', value: 1}
+          - {labels: '{alertname="PaxosHoldDropped",node="n1",group="2"}', value: 1}
+  - interval: 1m
+    input_series:
+      - {series: 'paxos_unknown_slots{cluster="a",node="n1",group="7"}', values: 3+0x20}
+      - {series: 'paxos_unknown_slots{cluster="a",node="n2"}', values: 4+0x20}
+    alert_rule_test:
+      - alertname: PaxosDamagedLog
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: a, node: n1, group: "7"}
+            exp_annotations:
+              summary: n1 of a group 7 has lost 3 slots to damage
+              description: &repair Start all other members, so that they can send the values. Then check the disk.
+          - exp_labels: {severity: critical, cluster: a, node: n2}
+            exp_annotations: {summary: n2 of a has lost 4 slots to damage, description: *repair}

@@ -10,14 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,13 +28,6 @@ public final class HostMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
     private static final long FIGURES_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SAMPLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** The metrics that the node of group 0 supplies for the whole host. */
-    private static final Pattern SHARED = Pattern.compile("paxos\\.(disk\\.free|member\\.reachable|certificate\\..*"
-            + "|frames\\..*|transport\\..*|consensus\\..*|proposal\\..*|throughput\\..*|availability\\..*)");
-
-    /** The metrics that describe the host instead of a node. */
-    private static final Set<String> REPLACED = Set.of("paxos.live", "paxos.ready");
 
     private final HostRuntime<?> runtime;
     private final List<Metric> ofHost;
@@ -70,9 +61,17 @@ public final class HostMetrics {
                 gauge(
                         "paxos.groups.moving",
                         "Groups of the whole cluster that are moving",
-                        () -> (double) host.layout().groups().stream()
-                                .filter(group -> group.state() == GroupLayout.State.MOVING)
-                                .count()));
+                        () -> countGroups(host, GroupLayout.State.MOVING)),
+                gauge(
+                        "paxos.groups.stopped",
+                        "Groups of the whole cluster that wait for a restore",
+                        () -> countGroups(host, GroupLayout.State.STOPPED)));
+    }
+
+    private static double countGroups(PaxosHost<?> host, GroupLayout.State state) {
+        return (double) host.layout().groups().stream()
+                .filter(group -> group.state() == state)
+                .count();
     }
 
     static HostMetrics start(PaxosHost<?> host, HostRuntime<?> runtime) {
@@ -202,9 +201,9 @@ public final class HostMetrics {
                             .isReady())
                     .withTag("group", group));
             for (Metric metric : current) {
-                if (SHARED.matcher(metric.name()).matches()) {
+                if (metric.scope() == Metric.Scope.HOST) {
                     shared.add(metric);
-                } else if (!REPLACED.contains(metric.name())) {
+                } else if (metric.scope() == Metric.Scope.REPLICA) {
                     tagged.add(metric.withTag("group", group));
                 }
             }

@@ -9,7 +9,18 @@ import java.util.function.DoubleSupplier;
 
 /** One named value of a node. {@link NodeMetrics} and {@link HostMetrics} list them. Thread-safe. */
 public final class Metric {
+    /** What a node's metric describes if the node is a replica on a host. */
+    enum Scope {
+        /** The replica. The metric gets the tag {@code group}. */
+        REPLICA,
+        /** The whole host. The node of group 0 supplies the metric. */
+        HOST,
+        /** Only a node without a host. A host has its own metric of that name. */
+        SINGLE_NODE
+    }
+
     private final String name;
+    private final Scope scope;
     private final boolean counter;
     private final String unit;
     private final Map<String, String> tags;
@@ -18,12 +29,14 @@ public final class Metric {
 
     private Metric(
             String name,
+            Scope scope,
             boolean counter,
             String unit,
             Map<String, String> tags,
             String description,
             DoubleSupplier value) {
         this.name = name;
+        this.scope = scope;
         this.counter = counter;
         this.unit = unit;
         this.tags = tags;
@@ -32,7 +45,7 @@ public final class Metric {
     }
 
     static Metric gauge(String name, String description, DoubleSupplier value) {
-        return new Metric(name, false, "", Map.of(), description, value);
+        return new Metric(name, Scope.REPLICA, false, "", Map.of(), description, value);
     }
 
     static Metric flag(String name, String description, BooleanSupplier value) {
@@ -40,21 +53,29 @@ public final class Metric {
     }
 
     static Metric seconds(String name, String description, DoubleSupplier millis) {
-        return new Metric(name, false, "seconds", Map.of(), description, () -> millis.getAsDouble() / 1_000);
+        return new Metric(name, Scope.REPLICA, false, "seconds", Map.of(), description, () -> millis.getAsDouble() / 1_000);
     }
 
     static Metric bytes(String name, String description, DoubleSupplier value) {
-        return new Metric(name, false, "bytes", Map.of(), description, value);
+        return new Metric(name, Scope.REPLICA, false, "bytes", Map.of(), description, value);
     }
 
     static Metric counter(String name, String description, DoubleSupplier value) {
-        return new Metric(name, true, "", Map.of(), description, value);
+        return new Metric(name, Scope.REPLICA, true, "", Map.of(), description, value);
     }
 
     Metric withTag(String tag, Object tagValue) {
         Map<String, String> all = new TreeMap<>(tags);
         all.put(tag, tagValue.toString());
-        return new Metric(name, counter, unit, Collections.unmodifiableMap(all), description, value);
+        return new Metric(name, scope, counter, unit, Collections.unmodifiableMap(all), description, value);
+    }
+
+    Metric withScope(Scope newScope) {
+        return new Metric(name, newScope, counter, unit, tags, description, value);
+    }
+
+    Scope scope() {
+        return scope;
     }
 
     /** Returns the name, such as {@code paxos.commands}. Metrics with the same name differ in their tags. */

@@ -7,6 +7,7 @@ import static io.paxos.Metric.flag;
 import static io.paxos.Metric.gauge;
 import static io.paxos.Metric.seconds;
 
+import io.paxos.Metric.Scope;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.LogStatus;
 import io.paxos.figures.FigureValues;
@@ -76,11 +77,15 @@ public final class NodeMetrics {
                         commandMetrics(),
                         storageMetrics(),
                         memberMetrics(subjects.members),
-                        networkMetrics(subjects.transportCounters),
-                        latencyMetrics(),
-                        figures())
+                        ofHost(networkMetrics(subjects.transportCounters)),
+                        ofHost(latencyMetrics()),
+                        ofHost(figures()))
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    private static List<Metric> ofHost(List<Metric> metrics) {
+        return metrics.stream().map(metric -> metric.withScope(Scope.HOST)).toList();
     }
 
     /**
@@ -88,7 +93,7 @@ public final class NodeMetrics {
      * simulator. They cover the commands that were submitted through this node in the last minute.
      */
     public List<Metric> figures() {
-        String latency = "Milliseconds from submission to success, in the last minute";
+        String latency = "The consensus latency in milliseconds, kept for compatibility";
         return List.of(
                 gauge("paxos.consensus.latency.ms", latency, () -> recent().consensusLatencyMillisP50())
                         .withTag("percentile", "p50"),
@@ -120,9 +125,9 @@ public final class NodeMetrics {
 
     private List<Metric> healthMetrics() {
         return List.of(
-                flag("paxos.live", "1 if the node runs", () -> node.health().isLive()),
+                flag("paxos.live", "1 if the node runs", () -> node.health().isLive()).withScope(Scope.SINGLE_NODE),
                 flag("paxos.ready", "1 if a command is likely to succeed", () -> node.health()
-                        .isReady()),
+                        .isReady()).withScope(Scope.SINGLE_NODE),
                 flag("paxos.leader", "1 if the node leads", this::isLeader),
                 flag(
                         "paxos.awaiting.vote",
@@ -170,6 +175,11 @@ public final class NodeMetrics {
                             "Log that the reader retains, up to the last snapshot",
                             () -> ofHold(name, log()::bytesFrom))
                     .withTag("reader", name));
+            metrics.add(bytes(
+                            "paxos.log.hold.limit",
+                            "Retained log at which the node drops the hold",
+                            () -> node.configuration().settings().options().retention().bytesMax())
+                    .withTag("reader", name));
         }
         return metrics;
     }
@@ -201,7 +211,7 @@ public final class NodeMetrics {
         return List.of(
                 flag("paxos.disk.fit", "1 if the disk is fast enough to lead", () -> status().isFitToLead()),
                 flag("paxos.disk.writable", "1 if the disk has enough space to vote", () -> status().mayVote()),
-                bytes("paxos.disk.free", "Free space for the data directory", () -> orNaN(node.diskFreeBytes())),
+                bytes("paxos.disk.free", "Free space for the data directory", () -> orNaN(node.diskFreeBytes())).withScope(Scope.HOST),
                 bytes("paxos.snapshot.bytes", "Size of the newest snapshot", () -> status().snapshotBytes()),
                 seconds("paxos.snapshot.age", "Age of the newest snapshot", () -> orNaN(status().snapshotAgeMillis())));
     }
@@ -215,7 +225,7 @@ public final class NodeMetrics {
                     "paxos.member.reachable",
                     "1 if this node reaches the member",
                     id,
-                    each -> each.reachable() ? 1 : 0));
+                    each -> each.reachable() ? 1 : 0).withScope(Scope.HOST));
             metrics.add(memberGauge(
                     "paxos.member.lag", "Chosen slots that the member lacks", id, each -> orNaN(each.lagSlots())));
         }

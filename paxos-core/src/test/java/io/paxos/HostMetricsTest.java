@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,16 @@ class HostMetricsTest {
                     () -> registry.get("paxos.apply").timer().count() >= 3
                             && value(host, "paxos.consensus.latency.ms.p50") > 0);
             assertEachNameHasOneSetOfTags(host.metrics().all());
+            assertEquals(
+                    "availability.pct certificate.expiry consensus.latency consensus.latency.ms disk.free frames.dropped"
+                            + " live member.reachable proposal.rejection.rate ready throughput.rps",
+                    host.metrics().all().stream()
+                            .filter(metric -> !metric.tags().containsKey("group"))
+                            .map(metric -> metric.name().substring("paxos.".length()))
+                            .filter(name -> !name.startsWith("groups.") && !name.startsWith("transport."))
+                            .distinct()
+                            .sorted()
+                            .collect(Collectors.joining(" ")));
 
             host.moveGroup(1, nodes(4, 2, 3), TIMEOUT).join();
             eventually("the meters of group 1 disappear", () -> registry.getMeters().stream()

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.PaxosNode;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.Ports;
@@ -132,7 +133,7 @@ class MonitoringTest {
                             "# TYPE paxos_(\\S+?)(?:_max)? ",
                             scrape.replaceAll("transport_\\w+", "transport_*_total")));
             findAll("(paxos_\\w+)", Files.readString(ALERTS)).stream()
-                    .filter(name -> !name.startsWith("paxos_groups_"))
+                    .filter(name -> !name.startsWith("paxos_group"))
                     .forEach(name -> assertTrue(scrape.contains(name + "{"), name));
             assertSamePositiveValue(node, "commands.done", "commands_total{outcome=\"done\"}");
             assertSamePositiveValue(node, "slots.applied", "slots_applied{}");
@@ -143,6 +144,28 @@ class MonitoringTest {
 
         cluster.member(0, "remove n3").assertSucceeded();
         eventually("the metrics of n3 disappear", () -> !scrape(0).contains("member=\"n3\""));
+    }
+
+    /** A rule that keeps the label would otherwise fire with the same text for each group. */
+    @Test
+    void everyRuleOnAMetricOfReplicasNamesTheGroupOrAggregates() throws Exception {
+        String scrape;
+        try (KvHosts hosts = new KvHosts(home, 1, "--groups=1", "--replicas=1", "--log-reads")) {
+            hosts.embed(1, "--admin-port=" + adminPorts[0], "--client-port=" + hosts.sparePort(1));
+            hosts.awaitReady();
+            PaxosNode replica = hosts.host(1).group(1).orElseThrow().node();
+            replica.reader().hold("audit", Position.FIRST).join();
+            await(0, "/metrics", 200, "paxos_log_hold_limit_bytes");
+            scrape = scrape(0);
+        }
+        Set<String> ofReplicas = findAll("(paxos_\\w+)\\{[^}]*group=", scrape);
+        for (String rule : Files.readString(ALERTS).split("- alert: ", -1)) {
+            for (String metric : findAll("(paxos_\\w+)", rule)) {
+                assertTrue(scrape.contains(metric + "{"), metric);
+                boolean isAggregated = rule.contains("without (group) (" + metric);
+                assertTrue(!ofReplicas.contains(metric) || isAggregated || rule.contains("$labels.group"), rule);
+            }
+        }
     }
 
     @Test
@@ -156,7 +179,7 @@ class MonitoringTest {
     void promtoolAcceptsTheAlertRules() {
         Tools.Run check = Tools.run(program("promtool"), "check", "rules", ALERTS.toString());
 
-        assertTrue(check.isFine() && check.output().contains("19 rules found"), check.output());
+        assertTrue(check.isFine() && check.output().contains("24 rules found"), check.output());
     }
 
     @Test
