@@ -7,7 +7,8 @@ spec:
   replicas: 3
   ordinals: {start: 1} # the pod kv-1 is the node n1
   podManagementPolicy: Parallel # the first start needs all voters at once
-  minReadySeconds: 10
+  # A rolling update ignores the disruption budget, and deletes a pod while another is down. Evict the pods instead.
+  updateStrategy: {type: OnDelete}
   selector:
     matchLabels: {app: paxos-kv}
   template:
@@ -18,7 +19,7 @@ spec:
       automountServiceAccountToken: false
       affinity:
         podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution: # one machine for each pod
+          requiredDuringSchedulingIgnoredDuringExecution: # one machine for each pod, but maybe in one zone
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {app: paxos-kv}
@@ -31,7 +32,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: server
-          image: paxos-kv # replace it with your image
+          image: paxos-kv:1 # your image. With "latest" or no tag, every restart of a container could be an update
           command: [java, -Xmx1g, "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError",
             "-XX:SharedArchiveFile=/opt/paxos-kv/classes.jsa", -jar, /opt/paxos-kv/paxos-kv.jar]
           args: [server]
@@ -66,7 +67,7 @@ spec:
             httpGet: {path: /live, port: admin}
             periodSeconds: 2
             failureThreshold: 60
-          livenessProbe:
+          livenessProbe: # a node whose state machine or disk hangs is still live; see alerts.yml
             httpGet: {path: /live, port: admin}
             timeoutSeconds: 5
           readinessProbe:
@@ -84,8 +85,8 @@ spec:
             - {name: tmp, mountPath: /tmp}
             - {name: users, mountPath: /secrets, readOnly: true}
       volumes:
-        - name: tmp # for the epoll library and jcmd
-          emptyDir: {sizeLimit: 64Mi}
+        - name: tmp # for the epoll library and jcmd. At a size limit, the kubelet would evict despite the budget
+          emptyDir: {}
         - name: users
           secret: {secretName: paxos-kv-users, defaultMode: 0440}
   volumeClaimTemplates:
@@ -115,6 +116,7 @@ spec:
   ports:
     - {name: redis, port: 7001}
 ---
+# This limits evictions, as by "kubectl drain". It stops no deletion, scaling, preemption or eviction by a kubelet.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {name: kv}
@@ -123,7 +125,8 @@ spec:
   selector:
     matchLabels: {app: paxos-kv}
 ---
-# Without TLS, any process that reaches the member port can act as a member.
+# Without TLS, any process that reaches the member port can act as a member. This policy has an effect only if
+# the network plugin enforces it, and it trusts every pod of the namespace that has the label.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: kv}

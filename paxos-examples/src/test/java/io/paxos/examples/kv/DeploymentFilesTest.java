@@ -44,6 +44,20 @@ class DeploymentFilesTest {
     }
 
     @Test
+    void onlyEvictionsWithinTheBudgetUpdateAPod() throws IOException {
+        Manifest manifest = new Manifest();
+
+        assertEquals("OnDelete", manifest.text("StatefulSet/spec/updateStrategy/type"));
+        assertEquals("1", manifest.text("PodDisruptionBudget/spec/maxUnavailable"));
+        assertEquals(
+                manifest.text("StatefulSet/spec/template/metadata/labels"),
+                manifest.text("PodDisruptionBudget/spec/selector/matchLabels"));
+        assertEquals("/admitted", manifest.text(Manifest.CONTAINER + "readinessProbe/httpGet/path"));
+        assertTrue(manifest.text(Manifest.CONTAINER + "image").matches(".+:(?!latest).+"));
+        assertEquals("{}", manifest.text(Manifest.POD + "volumes/0/emptyDir"));
+    }
+
+    @Test
     void imageHasTheJarAndTheUserOfTheManifest() throws IOException {
         Manifest manifest = new Manifest();
         String image = Files.readString(Path.of("../docs/Dockerfile"));
