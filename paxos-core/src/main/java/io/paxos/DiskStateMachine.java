@@ -25,6 +25,17 @@ import org.jspecify.annotations.Nullable;
  * this node, which commits nothing more and deletes nothing. A failed {@link #checkpoint} or {@link #query} does not
  * stop the node.
  *
+ * <p><b>Errors that the node survives.</b> Some stores roll back their transaction by themselves after an error, even
+ * in a read. The node continues after a failed {@link #query} or {@link #digest}, and after an error that
+ * {@link #apply} catches. Such an error must leave the transaction usable, or fail the next {@link #commit}. No write
+ * may ever commit without the metadata. So give queries their own connection.
+ *
+ * <p><b>Errors of the data</b> are equal on all nodes, such as a violated constraint, an overflow or a malformed value.
+ * Undo the command's writes, and return a result. An exception would stop every node, also after each restart.
+ *
+ * <p><b>Other writers.</b> Only this object may change the store. Lock it, or detect a foreign write and fail every
+ * later call, also after a restart. A stored {@link #digest} does not reveal such a write.
+ *
  * <p><b>Inherited methods.</b> The node never calls {@link #snapshot}, and ignores {@link #appliesQuickly}.
  * {@link #restore} is optional. It imports the snapshot of a member that holds its state in memory, into the open
  * transaction of an empty store. It should commit a large state in steps, because the node discards the store after a

@@ -53,7 +53,8 @@ public final class Metric {
     }
 
     static Metric seconds(String name, String description, DoubleSupplier millis) {
-        return new Metric(name, Scope.REPLICA, false, "seconds", Map.of(), description, () -> millis.getAsDouble() / 1_000);
+        return new Metric(
+                name, Scope.REPLICA, false, "seconds", Map.of(), description, () -> millis.getAsDouble() / 1_000);
     }
 
     static Metric bytes(String name, String description, DoubleSupplier value) {

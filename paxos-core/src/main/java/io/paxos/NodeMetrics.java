@@ -125,9 +125,11 @@ public final class NodeMetrics {
 
     private List<Metric> healthMetrics() {
         return List.of(
-                flag("paxos.live", "1 if the node runs", () -> node.health().isLive()).withScope(Scope.SINGLE_NODE),
+                flag("paxos.live", "1 if the node runs", () -> node.health().isLive())
+                        .withScope(Scope.SINGLE_NODE),
                 flag("paxos.ready", "1 if a command is likely to succeed", () -> node.health()
-                        .isReady()).withScope(Scope.SINGLE_NODE),
+                                .isReady())
+                        .withScope(Scope.SINGLE_NODE),
                 flag("paxos.leader", "1 if the node leads", this::isLeader),
                 flag(
                         "paxos.awaiting.vote",
@@ -178,7 +180,11 @@ public final class NodeMetrics {
             metrics.add(bytes(
                             "paxos.log.hold.limit",
                             "Retained log at which the node drops the hold",
-                            () -> node.configuration().settings().options().retention().bytesMax())
+                            () -> node.configuration()
+                                    .settings()
+                                    .options()
+                                    .retention()
+                                    .bytesMax())
                     .withTag("reader", name));
         }
         return metrics;
@@ -211,7 +217,8 @@ public final class NodeMetrics {
         return List.of(
                 flag("paxos.disk.fit", "1 if the disk is fast enough to lead", () -> status().isFitToLead()),
                 flag("paxos.disk.writable", "1 if the disk has enough space to vote", () -> status().mayVote()),
-                bytes("paxos.disk.free", "Free space for the data directory", () -> orNaN(node.diskFreeBytes())).withScope(Scope.HOST),
+                bytes("paxos.disk.free", "Free space for the data directory", () -> orNaN(node.diskFreeBytes()))
+                        .withScope(Scope.HOST),
                 bytes("paxos.snapshot.bytes", "Size of the newest snapshot", () -> status().snapshotBytes()),
                 seconds("paxos.snapshot.age", "Age of the newest snapshot", () -> orNaN(status().snapshotAgeMillis())));
     }
@@ -222,10 +229,11 @@ public final class NodeMetrics {
                 .version()));
         for (NodeId id : members) {
             metrics.add(memberGauge(
-                    "paxos.member.reachable",
-                    "1 if this node reaches the member",
-                    id,
-                    each -> each.reachable() ? 1 : 0).withScope(Scope.HOST));
+                            "paxos.member.reachable",
+                            "1 if this node reaches the member",
+                            id,
+                            each -> each.reachable() ? 1 : 0)
+                    .withScope(Scope.HOST));
             metrics.add(memberGauge(
                     "paxos.member.lag", "Chosen slots that the member lacks", id, each -> orNaN(each.lagSlots())));
         }

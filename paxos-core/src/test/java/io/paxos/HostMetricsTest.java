@@ -57,8 +57,8 @@ class HostMetricsTest {
                             && value(host, "paxos.consensus.latency.ms.p50") > 0);
             assertEachNameHasOneSetOfTags(host.metrics().all());
             assertEquals(
-                    "availability.pct certificate.expiry consensus.latency consensus.latency.ms disk.free frames.dropped"
-                            + " live member.reachable proposal.rejection.rate ready throughput.rps",
+                    "availability.pct certificate.expiry consensus.latency consensus.latency.ms disk.free"
+                            + " frames.dropped live member.reachable proposal.rejection.rate ready throughput.rps",
                     host.metrics().all().stream()
                             .filter(metric -> !metric.tags().containsKey("group"))
                             .map(metric -> metric.name().substring("paxos.".length()))

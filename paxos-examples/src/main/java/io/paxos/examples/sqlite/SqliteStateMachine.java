@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a state machine's tables and the node's metadata in one SQLite database, and commits them together.
  *
- * <p><b>Errors of the data</b> are equal on all nodes: a violated constraint, malformed JSON, an overflow, a wrong type,
- * an oversized value or an invalid statement. {@link #sql} throws them as {@link SQLDataException}. Return a result for
- * them, because an exception from {@code execute} would stop every node.
+ * <p><b>Errors of the data</b> are equal on all nodes: a violated constraint, malformed JSON, an overflow, a wrong
+ * type, an oversized value or an invalid statement. {@link #sql} throws them as {@link SQLDataException}. Return a
+ * result for them, because an exception from {@code execute} would stop every node.
  *
  * <p><b>Errors of the storage</b> are all others, such as a full disk or a lack of memory. {@link #sql} throws them as
  * {@link IllegalStateException}. SQLite may have ended the transaction, so every later statement and commit fails, even
@@ -136,8 +136,8 @@ abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C, R, Q,
     }
 
     /**
-     * Runs a reader between two batches, as {@code PaxosNode.read} does. Meanwhile, {@link #sql} can only select, and no
-     * error of it stops the node.
+     * Runs a reader between two batches, as {@code PaxosNode.read} does. Meanwhile, {@link #sql} can only select, and
+     * no error of it stops the node.
      */
     protected final <T> T readOnly(Supplier<T> reader) {
         boolean wasReadOnly = isReadOnly;
@@ -150,9 +150,9 @@ abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C, R, Q,
     }
 
     /**
-     * Returns whether the rows agree with each other, for example with a stored digest. SQLite has no checksums, so only
-     * this check finds a row that changed while the node was stopped. It runs at each start, and on the snapshot thread
-     * for each copy. Use only the given connection. The default accepts every database.
+     * Returns whether the rows agree with each other, for example with a stored digest. SQLite has no checksums, so
+     * only this check finds a row that changed while the node was stopped. It runs at each start, and on the snapshot
+     * thread for each copy. Use only the given connection. The default accepts every database.
      */
     protected boolean isIntact(Connection connection) throws SQLException {
         return true;
@@ -240,7 +240,10 @@ abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C, R, Q,
     public void checkpoint(Path emptyDirectory) throws SQLException {
         Path directory = usableDatabase().directory;
         try (Connection source = connect(directory)) {
-            run(source, "VACUUM INTO ?", emptyDirectory.resolve(FILE).toAbsolutePath().toString());
+            run(
+                    source,
+                    "VACUUM INTO ?",
+                    emptyDirectory.resolve(FILE).toAbsolutePath().toString());
         }
         try (Connection copy = connect(emptyDirectory)) {
             if (!"ok".equals(run(copy, "PRAGMA integrity_check(1)")) || !isIntact(copy)) {
@@ -290,7 +293,9 @@ abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C, R, Q,
         try {
             writer.commit();
         } catch (SQLException failed) {
-            throw failed.getErrorCode() == SQLITE_BUSY ? markUnusable(directory, "another process writes to it") : failed;
+            throw failed.getErrorCode() == SQLITE_BUSY
+                    ? markUnusable(directory, "another process writes to it")
+                    : failed;
         }
         if (versionOf(writer) != version) {
             throw markUnusable(directory, "another process has written to it");
@@ -345,7 +350,8 @@ abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C, R, Q,
     }
 
     private static boolean contains(String statement, Pattern keywords) {
-        return keywords.matcher(QUOTE_OR_COMMENT.matcher(statement).replaceAll(" ")).find();
+        return keywords.matcher(QUOTE_OR_COMMENT.matcher(statement).replaceAll(" "))
+                .find();
     }
 
     private static long versionOf(Connection writer) throws SQLException {
@@ -356,7 +362,8 @@ abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C, R, Q,
         Properties settings = new Properties();
         settings.setProperty("transaction_mode", "IMMEDIATE"); // A transaction takes the write lock at once.
         settings.setProperty("jdbc.get_generated_keys", "false");
-        return DriverManager.getConnection("jdbc:sqlite:" + directory.resolve(FILE).toUri(), settings);
+        return DriverManager.getConnection(
+                "jdbc:sqlite:" + directory.resolve(FILE).toUri(), settings);
     }
 
     private static @Nullable Object run(Connection connection, String statement, @Nullable Object... arguments)

@@ -202,7 +202,9 @@ class SqliteStateMachineTest {
         assertTrue(thrown.getMessage().contains("because another process"), thrown::toString);
         assertThrows(IllegalStateException.class, () -> query(COUNT));
         assertThrows(IllegalStateException.class, () -> items.checkpoint(copy));
-        assertEquals(thrown.getMessage(), assertThrows(SQLException.class, this::reopen).getMessage());
+        assertEquals(
+                thrown.getMessage(),
+                assertThrows(SQLException.class, this::reopen).getMessage());
     }
 
     @Test

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.sqlite;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.build.PlantedBug;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compiles {@link SqliteStateMachine} with bugs that change the state. {@link SqliteStateMachineTest} must fail. */
+class PlantedSqliteBugsTest {
+
+    @TempDir
+    Path output;
+
+    @Test
+    void statementThatRunsAfterAnErrorOfTheStorageIsCaught() throws Exception {
+        assertCaught("failure = cause;", "", "runWithAFullDisk");
+    }
+
+    @Test
+    void transactionWithoutTheWriteLockIsCaught() throws Exception {
+        assertCaught("\"IMMEDIATE\"", "\"DEFERRED\"", "runWithAnotherWriter");
+    }
+
+    private void assertCaught(String original, String replacement, String method) throws Exception {
+        String failure =
+                new PlantedBug(SqliteStateMachine.class, original, replacement).failureOf(Runs.class, method, output);
+        assertTrue(failure.contains("but nothing was thrown"), failure);
+    }
+
+    /** Runs the tests without JUnit, in the class loader of the planted bug. */
+    static final class Runs {
+        private final SqliteStateMachineTest test = new SqliteStateMachineTest();
+
+        Runs() throws Exception {
+            Class.forName("org.sqlite.JDBC"); // registers the driver of this class loader
+            test.directory = Files.createTempDirectory(Path.of("target"), "planted-sqlite");
+            test.open();
+        }
+
+        void runWithAFullDisk() throws Exception {
+            try {
+                test.caughtErrorOfTheStorageFailsEveryLaterStatementAndTheCommit();
+            } finally {
+                test.close();
+            }
+        }
+
+        void runWithAnotherWriter() throws Exception {
+            try {
+                test.anotherConnectionCanReadButNotWriteBetweenBatches();
+            } finally {
+                test.close();
+            }
+        }
+    }
+}
