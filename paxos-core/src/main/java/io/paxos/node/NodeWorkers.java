@@ -49,7 +49,7 @@ public record NodeWorkers(
      * @param logApplier has applied nothing yet
      * @param clockMillis the monotonic clock that also times the driver's iterations
      * @param startupObserver sees the selected snapshot before it is restored
-     * @throws IOException if a verified snapshot cannot be read, the state machine rejects it, or the store has diverged
+     * @throws IOException if a verified snapshot is unreadable or rejected, or the store has diverged
      */
     public static NodeWorkers assemble(
             Journal journal,
