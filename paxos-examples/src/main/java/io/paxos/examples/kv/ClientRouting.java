@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * Infers from the keys of one connection whether its client follows the slot map. No request states that. Every voter
  * serves a key, so a client with an old map would never learn of a new master, and would omit it from its listings.
@@ -12,12 +14,18 @@ package io.paxos.examples.kv;
  *   ignores the map ── very many hash slots in a row, all owned by this host ──▶ follows the map
  * </pre>
  *
- * <p>The connection's event loop owns it.
+ * <p>The connection's event loop owns it. Only {@link #onGroupDown} may run on any thread.
  */
 final class ClientRouting {
 
     /** The bits of {@link #ownedSlots} that show a client with a map. About 30 different keys set them. */
     static final int PROOF_BITS = 24;
+
+    /** A client that still returns this long after a {@code CLUSTERDOWN} has not reloaded its map. */
+    private static final long STAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A {@code CLUSTERDOWN} after such a pause belongs to a new outage. */
+    private static final long OUTAGE_GAP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final long openingEpoch;
     private long reportedEpoch;
@@ -26,6 +34,9 @@ final class ClientRouting {
     private long ownedSlots;
 
     private boolean ignoresMap;
+    private boolean wasRefused;
+    private long firstRefusalNanos;
+    private long lastRefusalNanos;
 
     /** @param epoch the {@linkplain SlotMap#epoch epoch} in which the connection opens */
     ClientRouting(long epoch) {
@@ -48,6 +59,16 @@ final class ClientRouting {
     /** Returns whether a foreign key shows an old map, if its group got its owner in this epoch. */
     boolean needsRedirect(long changeEpoch) {
         return !ignoresMap && Long.bitCount(ownedSlots) >= PROOF_BITS && changeEpoch > openingEpoch;
+    }
+
+    /** Records a key whose group is down. Returns whether the client stays, although it was refused earlier. */
+    synchronized boolean onGroupDown(long nowNanos) {
+        if (!wasRefused || nowNanos - lastRefusalNanos > OUTAGE_GAP_NANOS) {
+            firstRefusalNanos = nowNanos;
+        }
+        wasRefused = true;
+        lastRefusalNanos = nowNanos;
+        return nowNanos - firstRefusalNanos >= STAY_NANOS;
     }
 
     boolean ignoresMap() {

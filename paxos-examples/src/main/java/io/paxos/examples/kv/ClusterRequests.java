@@ -73,7 +73,7 @@ final class ClusterRequests {
             return CROSS_SLOT;
         }
         if (replicaFor(slot) == null) {
-            return new Action.Reject(routes.redirect(slot));
+            return new Action.Reject(routes.redirect(slot, client));
         }
         transactionSlot = combined;
         return action;
@@ -151,14 +151,11 @@ final class ClusterRequests {
 
     /** {@code TRYAGAIN} makes a cluster client stay with this host. That is right only while the group has a leader. */
     private byte[] afterFailure(Action action, int slot, byte[] reply) {
-        SlotMap.Range range = Objects.requireNonNull(routes.map()).rangeOf(slot);
-        KvReplica replica = routes.replicaFor(range);
-        if (replica == null) {
-            return redirect(action, slot);
-        }
-        return replica.isLedBy(NodeId.NONE) && OptionParser.text(reply).startsWith("-TRYAGAIN ")
-                ? RespReply.error(ClusterRoutes.down(range.group()))
-                : reply;
+        KvReplica replica =
+                routes.replicaFor(Objects.requireNonNull(routes.map()).rangeOf(slot));
+        boolean isServedHere = replica != null
+                && !(replica.isLedBy(NodeId.NONE) && OptionParser.text(reply).startsWith("-TRYAGAIN "));
+        return isServedHere ? reply : redirect(action, slot);
     }
 
     private CompletableFuture<byte[]> sendTo(KvReplica replica, Action action, ReadLevel level, KvLog.ReadGate gate) {
@@ -186,7 +183,7 @@ final class ClusterRequests {
     }
 
     private byte[] redirect(Action action, int slot) {
-        String error = routes.redirect(slot);
+        String error = routes.redirect(slot, client);
         return action instanceof Action.Once && error.startsWith("LOADING")
                 ? NodeLog.STARTING_ONCE
                 : RespReply.error(error);

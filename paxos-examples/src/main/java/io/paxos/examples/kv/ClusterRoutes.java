@@ -130,20 +130,42 @@ final class ClusterRoutes {
                 && isReachable(owner);
     }
 
-    /** Returns the error for a hash slot that this host does not serve. */
-    String redirect(int slot) {
+    /**
+     * Returns the error for a hash slot that this host does not serve.
+     *
+     * <p>Jedis and Lettuce reload their map only after {@code MOVED}. So if a client stays after {@code CLUSTERDOWN},
+     * an isolated host sends it to the voter in its map.
+     */
+    String redirect(int slot, ClientRouting client) {
         SlotMap current = map();
-        if (current != null && !mayRedirect(current.rangeOf(slot)) && isOutdated(current.rangeOf(slot))) {
+        if (current != null && isOutdated(current.rangeOf(slot))) {
             current = refresh();
         }
         if (current == null) {
             return STARTING;
         }
         SlotMap.Range range = current.rangeOf(slot);
+        boolean isMoved = (mayRedirect(range)
+                        && (range.owner().contact() == GroupOwner.Contact.CONFIRMED
+                                || GroupOwner.isLeaving(range.group(), self)))
+                || (client.onGroupDown(System.nanoTime()) && (mayRedirect(range) || isIsolatedFrom(range)));
         return addressOf(current.layout(), range.owner().host())
-                .filter(address -> mayRedirect(range) && !hasFailedAsOwner(range))
+                .filter(address -> isMoved && !hasFailedAsOwner(range))
                 .map(address -> "MOVED " + slot + " " + address.host() + ":" + address.port())
                 .orElseGet(() -> down(range.group()));
+    }
+
+    /** While a host is in contact with the placement, the voters that it cannot reach are probably down. */
+    private boolean isIsolatedFrom(SlotMap.Range range) {
+        NodeId owner = range.owner().host();
+        return !owner.equals(self)
+                && GroupOwner.hasVote(range.group(), owner)
+                && Objects.requireNonNull(replicas)
+                        .host
+                        .clients()
+                        .placement()
+                        .leader()
+                        .isEmpty();
     }
 
     /** Returns whether the range's owner or contact has changed since the last {@link #refresh}. */

@@ -117,7 +117,7 @@ class ChangingOwnersTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void hostWithoutAMajorityClaimsNoSlotAndReportsFailure() {
+    void hostWithoutAMajorityClaimsNoSlotAndReportsFailure() throws IOException {
         String read = readsOf(1).get(0);
         assertEquals("$1 v", hosts.ask(1, read));
         hosts.stop(2);
@@ -130,5 +130,9 @@ class ChangingOwnersTest {
         assertEquals(
                 down + " | " + down + " | +OK | $1 v | " + down,
                 hosts.ask(1, "SET " + hosts.tagOf(1) + " v", read, "READONLY", read, "DBSIZE"));
+        try (RespSocket staying = hosts.connect(1)) {
+            String moved = "-MOVED " + HashSlots.of(read.substring(4)) + " 127.0.0.1:";
+            KvCluster.await("the redirect", () -> staying.ask(read).startsWith(moved));
+        }
     }
 }

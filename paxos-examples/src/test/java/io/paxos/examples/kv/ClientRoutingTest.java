@@ -32,6 +32,15 @@ class ClientRoutingTest {
     }
 
     @Test
+    void clientStaysIfItReturnsASecondAfterTheFirstRefusalOfAnOutage() {
+        long second = 1_000_000_000;
+        assertFalse(client.onGroupDown(0));
+        assertFalse(client.onGroupDown(second - 1));
+        assertTrue(client.onGroupDown(second));
+        assertFalse(client.onGroupDown(62 * second));
+    }
+
+    @Test
     void eachLaterEpochIsReportedOnce() {
         assertFalse(client.report(5));
         assertTrue(client.report(7));
