@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -124,11 +125,13 @@ public final class Main implements Runnable {
             return false;
         });
         mentionArgumentFiles(root);
+        // With two equal method references for a picocli interface, JDK 17 crashes when it writes a class archive.
+        ITypeConverter<Boolean> switches = Main::checkedSwitch;
         return root.setUsageHelpWidth(100)
                 .setExpandAtFiles(false)
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .registerConverter(boolean.class, Main::checkedSwitch)
-                .registerConverter(Boolean.class, Main::checkedSwitch)
+                .registerConverter(boolean.class, switches)
+                .registerConverter(Boolean.class, switches)
                 .registerConverter(Path.class, Main::checkedPath)
                 .setParameterExceptionHandler(reporter)
                 .setExecutionExceptionHandler(reporter);
