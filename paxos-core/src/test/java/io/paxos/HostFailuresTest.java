@@ -118,6 +118,7 @@ class HostFailuresTest {
             assertTrue(
                     host.health().reasons().contains("groups 1, 2, 3, 4, 5: the replica is starting"),
                     host.health()::toString);
+            assertThrows(NoLeaderException.class, () -> host.awaitReady(Duration.ofSeconds(2)));
         }
     }
 

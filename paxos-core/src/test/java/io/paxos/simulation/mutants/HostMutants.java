@@ -58,6 +58,7 @@ final class HostMutants {
                                 "group == null || !directory.isListedIn(group, self)",
                                 "group == null || !group.replicas().containsKey(self)"
                                         + " || (!directory.isListedIn(group, self) && group.isAtTarget())")
+                        .in("host/ReplicaDirectory", "return votes || assignment", "return assignment")
                         .in(STEP, PROOF, NO_PROOF));
     }
 
