@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.transport.RestartHazard;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The state that a server for remote clients {@linkplain ClientGateway#register adds} to its node's health and metrics.
@@ -16,4 +18,9 @@ public interface EndpointStatus {
 
     /** Returns a sentence for each problem that an operator should fix. The node stays ready. */
     List<String> problems();
+
+    /** Returns the kinds of those {@link #problems} that would take effect at a restart. The default is none. */
+    default Set<RestartHazard> restartHazards() {
+        return Set.of();
+    }
 }

@@ -11,6 +11,7 @@ import io.paxos.model.range.AllowedRange;
 import io.paxos.runtime.ClientSessions;
 import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
+import io.paxos.transport.RestartHazard;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -200,6 +201,10 @@ final class NodeClientGateway implements ClientGateway {
         return endpoints.stream()
                 .flatMap(endpoint -> endpoint.problems().stream())
                 .toList();
+    }
+
+    Stream<RestartHazard> endpointHazards() {
+        return endpoints.stream().flatMap(endpoint -> endpoint.restartHazards().stream());
     }
 
     /** Returns the first expiry among the certificates of the transport and of all registered endpoints. */

@@ -1,13 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.driver.NodeOutcomes;
+
 /** The node or client was closed before it sent the command or answered the read. */
 public final class NodeClosedException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    NodeClosedException(String message) {
+    private final boolean isRemoved;
+
+    /** @param detail the detail of a refusal or a failed read. All those of a removed node share one constant */
+    NodeClosedException(String detail) {
+        this(detail, detail.equals(NodeOutcomes.REMOVED.detail()));
+    }
+
+    NodeClosedException(String message, boolean isRemoved) {
         super(message);
+        this.isRemoved = isRemoved;
+    }
+
+    /** Returns whether the node still runs, but was removed from the cluster. Use a current member then. */
+    public boolean isRemoved() {
+        return isRemoved;
     }
 
     /** Returns false, because the command was never sent. */

@@ -16,6 +16,7 @@ import io.paxos.runtime.NodeComponents;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.storage.FileStorage;
+import io.paxos.storage.UnusableStateException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -96,7 +97,7 @@ final class NodeStarter {
             throw new NodeStartException(
                     "the state cannot be restored from directory " + configuration.directory() + ": "
                             + messageOf(failed),
-                    failed);
+                    new UnusableStateException(failed));
         }
     }
 

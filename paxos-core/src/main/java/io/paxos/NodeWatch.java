@@ -87,7 +87,7 @@ final class NodeWatch implements Watch, StatusObserver {
     public void onStatus(DriverStatus status) {
         knowsLeader = !status.replica().leader().isNone();
         if (status.replica().role() == ReplicaStatus.Role.REMOVED) {
-            end(new NodeClosedException("this node was removed from the cluster"));
+            end(new NodeClosedException("this node was removed from the cluster", true));
             return;
         }
         synchronized (this) {

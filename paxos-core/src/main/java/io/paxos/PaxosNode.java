@@ -9,15 +9,19 @@ import io.paxos.model.SessionId;
 import io.paxos.runtime.CommandMeter;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.ProtocolMeter;
+import io.paxos.transport.RestartHazard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -553,6 +557,17 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
                         .withReasons(gateway.endpointProblems())
                         .withReasons(runtime.leaderTasks().problems())
                 : NodeHealth.ended(OutcomeMapper.stopExceptionOf(stopOutcome));
+    }
+
+    /**
+     * Returns the problems of the transport and the endpoints that would take effect at a restart. {@link #health} has
+     * their details. For a host, ask its {@link PaxosHost#placementNode}. Never blocks.
+     */
+    public Set<RestartHazard> restartHazards() {
+        Set<RestartHazard> hazards = EnumSet.noneOf(RestartHazard.class);
+        hazards.addAll(configuration.transport().restartHazards());
+        gateway.endpointHazards().forEach(hazards::add);
+        return Collections.unmodifiableSet(hazards);
     }
 
     /**

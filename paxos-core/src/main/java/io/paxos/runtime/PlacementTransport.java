@@ -6,6 +6,7 @@ import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
+import io.paxos.transport.RestartHazard;
 import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.time.Instant;
@@ -87,6 +88,11 @@ final class PlacementTransport extends SharedTransport {
     @Override
     public List<String> problems() {
         return shared.problems();
+    }
+
+    @Override
+    public Set<RestartHazard> restartHazards() {
+        return shared.restartHazards();
     }
 
     @Override

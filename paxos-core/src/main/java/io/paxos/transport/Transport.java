@@ -158,6 +158,11 @@ public interface Transport extends AutoCloseable {
         return List.of();
     }
 
+    /** Returns the kinds of those {@link #problems} that would take effect at a restart. It must not block either. */
+    default Set<RestartHazard> restartHazards() {
+        return Set.of();
+    }
+
     /**
      * Returns whether the peer's address answers, but TLS fails. {@link #problems} has the reason. Any thread may call
      * this method.

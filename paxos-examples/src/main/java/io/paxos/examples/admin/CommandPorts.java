@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.login.ServerLogin;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import java.io.IOException;
@@ -136,7 +137,7 @@ public final class CommandPorts {
     }
 
     public String describeFailure(ServerAddress server, String reply) {
-        if (reply.startsWith("-ERR unknown command")) {
+        if (FixedErrors.matches(reply, FixedErrors.UNKNOWN_COMMAND)) {
             return server + " runs a version without "
                     + (command.equals("MEMBER") ? "membership changes: upgrade it first" : "groups");
         }

@@ -3,6 +3,7 @@ package io.paxos.examples.backup;
 
 import io.paxos.examples.admin.AdminClient;
 import io.paxos.examples.admin.ServerAddress;
+import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.login.ServerLogin;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import io.paxos.transport.netty.admin.report.InfoParser;
@@ -53,7 +54,7 @@ record SnapshotServerPort(ServerAddress server, String secret, ServerLogin login
             return reply.isSuccess() ? Optional.empty() : Optional.of(reply.text());
         }
         String reply = redis("BGSAVE");
-        return reply.startsWith("-") && !reply.contains("in progress")
+        return reply.startsWith("-") && !FixedErrors.matches(reply, FixedErrors.SAVE_IN_PROGRESS)
                 ? Optional.of(reply.substring(1).strip())
                 : Optional.empty();
     }

@@ -10,6 +10,7 @@ import io.paxos.examples.kv.CommandDefinition.ActionParser;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.OptionParser.TimeFormat;
 import io.paxos.examples.kv.resp.Decimal;
+import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionUser;
@@ -108,7 +109,7 @@ final class CommandTable {
         KvCommand parse(List<byte[]> arguments) throws InvalidArgumentException;
     }
 
-    static final String UNKNOWN_COMMAND = "ERR unknown command";
+    static final String UNKNOWN_COMMAND = FixedErrors.UNKNOWN_COMMAND;
 
     private static final int UNLIMITED = Integer.MAX_VALUE;
     private static final long AGE_MILLIS_MAX = 86_400_000;

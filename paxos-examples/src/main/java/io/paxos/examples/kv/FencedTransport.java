@@ -6,6 +6,7 @@ import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
+import io.paxos.transport.RestartHazard;
 import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.time.Instant;
@@ -144,6 +145,11 @@ final class FencedTransport implements Transport {
     @Override
     public List<String> problems() {
         return delegate.problems();
+    }
+
+    @Override
+    public Set<RestartHazard> restartHazards() {
+        return delegate.restartHazards();
     }
 
     @Override

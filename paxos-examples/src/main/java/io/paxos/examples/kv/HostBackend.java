@@ -144,6 +144,7 @@ final class HostBackend implements KvBackend {
         NodeStatus placement = host == null ? null : host.placementNode().status();
         NodeFields.writePaxos(page, placement, health);
         if (host != null && placement != null) {
+            NodeFields.writeRestartHazards(page, host.placementNode().restartHazards());
             NodeFields.writeCounts(page, host.metrics().counts(), host.metrics().figures());
             NodeFields.writeMembers(page, placement);
             HostFields.writeGroups(page, LayoutReport.of(host));

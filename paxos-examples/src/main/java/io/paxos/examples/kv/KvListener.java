@@ -18,6 +18,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.transport.netty.Sockets;
@@ -51,7 +52,7 @@ final class KvListener implements AutoCloseable {
     private static final int ACCEPT_BACKLOG = 511;
     private static final long CLOSE_TIMEOUT_MILLIS = 2_000;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
-    private static final byte[] TOO_MANY_CLIENTS = RespReply.error("ERR max number of clients reached");
+    private static final byte[] TOO_MANY_CLIENTS = RespReply.error(FixedErrors.TOO_MANY_CLIENTS);
 
     /**
      * The port uses NIO, even where epoll is available. If a client closes its output, Netty's epoll transport reads

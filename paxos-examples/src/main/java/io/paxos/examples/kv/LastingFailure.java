@@ -7,6 +7,7 @@ import io.paxos.journal.JournalException;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.storage.DirectoryLockedException;
 import io.paxos.storage.ResourceShortageException;
+import io.paxos.storage.UnusableStateException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -34,9 +35,6 @@ final class LastingFailure extends OperatorException {
     private static final Pattern PASSING_ERROR = Pattern.compile("Input/output error|No space left|quota exceeded"
             + "|free bytes|Too many open files|Cannot allocate memory|temporarily unavailable|Stale file handle");
 
-    /** The library has opened the log, and then refused the snapshot or the store. */
-    private static final String UNUSABLE_STATE = "the state cannot be restored";
-
     LastingFailure(String message) {
         super(message);
     }
@@ -60,7 +58,7 @@ final class LastingFailure extends OperatorException {
         }
         // Without a cause, no operation has failed that could succeed later.
         return chain.size() == 1
-                || (String.valueOf(failure.getMessage()).startsWith(UNUSABLE_STATE)
+                || (chain.stream().anyMatch(UnusableStateException.class::isInstance)
                         && chain.stream().noneMatch(LastingFailure::mayPass));
     }
 

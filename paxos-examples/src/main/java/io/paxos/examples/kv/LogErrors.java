@@ -11,6 +11,7 @@ import io.paxos.PaxosException;
 import io.paxos.ReadTimedOutException;
 import io.paxos.ResultGoneException;
 import io.paxos.UnknownOutcomeException;
+import io.paxos.examples.kv.Refusals.Limit;
 import io.paxos.examples.kv.resp.RespReply;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +39,12 @@ final class LogErrors {
     static byte[] replyToRead(@Nullable Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof OverloadedException) {
-            return RespReply.error("OVERLOADED too many reads are waiting: " + cause.getMessage());
+            return Limit.IN_FLIGHT.refusal("too many reads are waiting: " + cause.getMessage());
         }
-        if (cause instanceof NodeClosedException) {
-            return isRemoval(cause) ? REMOVED : RespReply.error("CLOSING this node is closing: " + cause.getMessage());
+        if (cause instanceof NodeClosedException closed) {
+            return closed.isRemoved()
+                    ? REMOVED
+                    : RespReply.error("CLOSING this node is closing: " + cause.getMessage());
         }
         if (cause instanceof NodeFailedException) {
             return RespReply.error("FAILED this node failed: " + cause.getMessage());
@@ -60,11 +63,6 @@ final class LogErrors {
                 : replyToRead(failure);
     }
 
-    /** A removed node refuses requests like a closed one. Only the message distinguishes the two. */
-    private static boolean isRemoval(Throwable closed) {
-        return String.valueOf(closed.getMessage()).startsWith("this node was removed");
-    }
-
     private static @Nullable Throwable unwrap(@Nullable Throwable failure) {
         return failure instanceof CompletionException wrapped && wrapped.getCause() != null
                 ? wrapped.getCause()
@@ -78,7 +76,7 @@ final class LogErrors {
             return RespReply.error("TRYAGAIN no leader, not applied: " + cause.getMessage());
         }
         if (cause instanceof OverloadedException) {
-            return RespReply.error("OVERLOADED too many writes are in flight, not applied: " + cause.getMessage());
+            return Limit.IN_FLIGHT.refusal("too many writes are in flight, not applied: " + cause.getMessage());
         }
         if (cause instanceof CommandTooLargeException) {
             return RespReply.error("ERR command is too large: " + cause.getMessage());
@@ -93,8 +91,8 @@ final class LogErrors {
         if (cause instanceof UnknownOutcomeException) {
             return RespReply.error("UNKNOWN " + OUTCOME_UNKNOWN + ": " + cause.getMessage());
         }
-        if (cause instanceof NodeClosedException) {
-            return isRemoval(cause)
+        if (cause instanceof NodeClosedException closed) {
+            return closed.isRemoved()
                     ? REMOVED
                     : RespReply.error("CLOSING this node is closing, not applied: " + cause.getMessage());
         }

@@ -110,6 +110,7 @@ final class NodeBackend implements KvBackend {
         NodeStatus status = running == null ? null : running.status();
         NodeFields.writePaxos(page, status, health);
         if (running != null && status != null) {
+            NodeFields.writeRestartHazards(page, running.restartHazards());
             NodeFields.writeCounts(page, running);
             NodeFields.writeMembers(page, status);
             log.readCounts().writeTo(page);

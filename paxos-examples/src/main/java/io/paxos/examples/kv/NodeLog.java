@@ -233,7 +233,7 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
     /** Replaces a {@code TRYAGAIN} error with {@code LOADING} while the node still replays its log. */
     private byte[] explainLoading(byte[] reply) {
-        return isReplaying() && OptionParser.text(reply).startsWith("-TRYAGAIN") ? LogErrors.LOADING : reply;
+        return isReplaying() && ErrorCode.of(reply) == ErrorCode.TRYAGAIN ? LogErrors.LOADING : reply;
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.kv.Refusals.Limit;
 import io.paxos.examples.kv.resp.RespReply;
 
 /** The error replies to a {@link OnceCommand}. The leading error code states whether the command took effect. */
@@ -41,14 +42,14 @@ final class OnceErrors {
     }
 
     static byte[] tooManyClients(OnceCommand command) {
-        return RespReply.error("OVERLOADED too many clients use ONCE, sequence " + command.sequence()
+        return Limit.ONCE_NAMES.refusal("sequence " + command.sequence()
                 + " is not applied. Use one name per client and a new number per request"
                 + "; idle names expire after --once-timeout-millis");
     }
 
     static byte[] tooManyOfUser(OnceCommand command) {
-        return RespReply.error("OVERLOADED too many clients of user '" + command.user() + "' use ONCE, sequence "
-                + command.sequence() + " is not applied. Reuse names, or raise --user-sessions");
+        return Limit.USER_SESSIONS.refusal("'" + command.user() + "' use ONCE, sequence " + command.sequence()
+                + " is not applied. Reuse names, or raise --user-sessions");
     }
 
     static byte[] notOpened(OnceCommand command) {

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.ssl.SslHandler;
+import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.transport.netty.TlsMode;
@@ -30,7 +31,7 @@ final class RedisGate implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RedisGate.class);
     private static final RateLimitedLog WARNINGS = new RateLimitedLog(LOG, System::nanoTime);
-    private static final byte[] NEEDS_TLS = RespReply.error("ERR this port requires TLS");
+    private static final byte[] NEEDS_TLS = RespReply.error(FixedErrors.NEEDS_TLS);
 
     private final @Nullable UsersFile users;
     private final @Nullable TlsFactory tls;

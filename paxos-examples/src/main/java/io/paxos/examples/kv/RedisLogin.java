@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.CommandTable.Action;
+import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.login.PasswordHash;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RedisLogin {
 
-    static final String NO_PASSWORDS = "ERR AUTH called, but this server has no users and no passwords";
+    static final String NO_PASSWORDS = FixedErrors.NO_PASSWORDS + ", but this server has no users and no passwords";
     static final String NOT_LOGGED_IN = "NOAUTH log in first, with AUTH, or with HELLO and its option AUTH";
 
     private static final String WRONG_PASSWORD = "WRONGPASS no such user, or wrong password";

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.kv.resp.FixedErrors;
+import io.paxos.examples.kv.resp.RespReply;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,21 +20,46 @@ final class Refusals {
     /** A series ends after this time without a refusal. */
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** A limit of the server. */
+    /** A limit of the server. It writes and recognizes its own refusals. */
     enum Limit {
-        STORE("the store is full, so commands that may add data are refused: delete keys, or raise --store-bytes-max"),
-        ONCE_NAMES("too many sessions are open, so new ONCE names are refused: reuse names, or lower"
-                + " --once-timeout-millis"),
-        CONNECTIONS("too many Redis clients are connected, so new ones are refused: close idle connections"),
-        IN_FLIGHT("too many requests are in flight, so some are refused: send fewer at once"),
-        USER_SESSIONS("a user has too many sessions, so its new ONCE names are refused: reuse names, or raise"
-                + " --user-sessions");
+        STORE(
+                "OOM ",
+                "the store is full, so commands that may add data are refused: delete keys, or raise"
+                        + " --store-bytes-max"),
+        ONCE_NAMES(
+                "OVERLOADED too many clients use ONCE, ",
+                "too many sessions are open, so new ONCE names are refused: reuse names, or lower"
+                        + " --once-timeout-millis"),
+        CONNECTIONS(
+                FixedErrors.TOO_MANY_CLIENTS,
+                "too many Redis clients are connected, so new ones are refused: close idle connections"),
+        IN_FLIGHT("OVERLOADED ", "too many requests are in flight, so some are refused: send fewer at once"),
+        USER_SESSIONS(
+                "OVERLOADED too many clients of user ",
+                "a user has too many sessions, so its new ONCE names are refused: reuse names, or raise"
+                        + " --user-sessions");
 
         /** The effect and the remedy, for the log and the server's health. */
         final String explanation;
 
-        Limit(String explanation) {
+        private final String errorPrefix;
+
+        Limit(String errorPrefix, String explanation) {
+            this.errorPrefix = errorPrefix;
             this.explanation = explanation;
+        }
+
+        /** Returns the error reply of this limit, which ends with the detail. */
+        byte[] refusal(String detail) {
+            return RespReply.error(errorPrefix + detail);
+        }
+
+        /** Returns the limit that has written an error reply. Several share a code, so the longest prefix decides. */
+        static Optional<Limit> of(byte[] error) {
+            String text = OptionParser.text(error);
+            return Stream.of(values())
+                    .filter(limit -> text.startsWith(limit.errorPrefix, 1))
+                    .max(Comparator.comparingInt(limit -> limit.errorPrefix.length()));
         }
     }
 
@@ -44,14 +74,7 @@ final class Refusals {
 
     /** Counts an error reply if a limit caused it. Counting replies avoids counting the retries within the server. */
     void onError(byte[] reply) {
-        String text = OptionParser.text(reply);
-        if (text.startsWith("-OOM ")) {
-            onRefused(Limit.STORE);
-        } else if (text.startsWith("-OVERLOADED too many clients of user ")) {
-            onRefused(Limit.USER_SESSIONS);
-        } else if (text.startsWith("-OVERLOADED ")) {
-            onRefused(text.contains(" use ONCE") ? Limit.ONCE_NAMES : Limit.IN_FLIGHT);
-        }
+        Limit.of(reply).ifPresent(this::onRefused);
     }
 
     /** Counts a refusal. Returns whether it begins a series. */

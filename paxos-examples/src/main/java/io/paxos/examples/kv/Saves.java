@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
+import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.kv.resp.RespReply;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -23,7 +24,7 @@ final class Saves {
     private static final Logger LOG = LoggerFactory.getLogger(Saves.class);
 
     private static final byte[] STARTED = RespReply.status("Background saving started");
-    private static final byte[] IN_PROGRESS = RespReply.error("ERR Background save already in progress");
+    private static final byte[] IN_PROGRESS = RespReply.error(FixedErrors.SAVE_IN_PROGRESS);
     private static final byte[] NOTHING_TO_SAVE =
             RespReply.error("ERR nothing to save: this node has applied nothing yet");
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.examples.kv.Refusals.Limit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ record StoreBound(long bytesMax) {
     byte @Nullable [] refusal(byte[] command, long storeBytes) {
         return !isReachedBy(storeBytes) || !KvCommand.mayGrow(command)
                 ? null
-                : RespReply.error("OOM command not allowed: the store uses " + storeBytes
+                : Limit.STORE.refusal("command not allowed: the store uses " + storeBytes
                         + " bytes, --store-bytes-max is " + bytesMax + ", delete keys or raise it");
     }
 }

@@ -61,7 +61,7 @@ final class UnixTimeWrites {
         return hold(
                 () -> log.submitOnce(
                         new OnceCommand(once.user(), once.client(), once.sequence(), convert(once.command()))),
-                error -> OptionParser.text(error).startsWith("-TRYAGAIN") ? error : OnceErrors.unknown(once),
+                error -> ErrorCode.of(error) == ErrorCode.TRYAGAIN ? error : OnceErrors.unknown(once),
                 eventLoop);
     }
 

@@ -3,6 +3,7 @@ package io.paxos.examples.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import io.paxos.transport.netty.connect.FailureText;
@@ -119,12 +120,12 @@ public final class ServerLogin {
         if (reply.startsWith("-WRONGPASS")) {
             throw new NotAdmittedException("no such user, or wrong password");
         }
-        if (reply.startsWith("-ERR AUTH called")) {
+        if (FixedErrors.matches(reply, FixedErrors.NO_PASSWORDS)) {
             throw new NotAdmittedException("the server has no users; omit --user and the password");
         }
         if (!reply.equals(OK.strip())) {
             throw new IOException(
-                    reply.startsWith("-ERR max number of clients")
+                    FixedErrors.matches(reply, FixedErrors.TOO_MANY_CLIENTS)
                             ? "the server has too many clients"
                             : "unexpected reply to the login; check that this is the Redis port (--port)");
         }
@@ -135,7 +136,7 @@ public final class ServerLogin {
         if (reply.startsWith("-NOAUTH")) {
             throw new NotAdmittedException("the server needs a login; set --user and --password-file");
         }
-        if (reply.startsWith("-ERR this port requires TLS")) {
+        if (FixedErrors.matches(reply, FixedErrors.NEEDS_TLS)) {
             throw new NotAdmittedException("the server requires TLS; set --tls-ca");
         }
     }

@@ -4,6 +4,7 @@ package io.paxos.examples.login;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.EndpointStatus;
+import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientLogin;
 import io.paxos.transport.netty.ClientRight;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -174,6 +176,11 @@ public final class UsersFile implements ClientGuard, EndpointStatus {
     @Override
     public Optional<Instant> certificateExpiry() {
         return Optional.empty();
+    }
+
+    @Override
+    public Set<RestartHazard> restartHazards() {
+        return rejection.isEmpty() ? Set.of() : Set.of(RestartHazard.USERS_REJECTED);
     }
 
     @Override

@@ -76,6 +76,16 @@ class ClusterTableTest {
     }
 
     @Test
+    void theFieldOfHazardsDecidesWhateverTheReasonsSay() {
+        InfoFields node = InfoFields.parse(
+                "node:n3\nreasons:kept the old users: x\nrestart_hazards:tls_refused=yes,users_rejected=no");
+
+        assertEquals(
+                List.of("n3 expects TLS to fail after a restart: correct the certificates or CA files"),
+                new Voters(node).restartObstacles(voter -> true));
+    }
+
+    @Test
     void unreachableLearnersAndUnlistedVotersPreventNoRestart() {
         InfoAnswer second = answer("node:n2 member_n1:role=learner peer_n1:unreachable member_n3:role=voter");
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.NodeStartException;
 import io.paxos.storage.ResourceShortageException;
+import io.paxos.storage.UnusableStateException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.UnknownHostException;
@@ -22,7 +23,7 @@ class LastingFailureTest {
     }
 
     private static Exception restoring(IOException cause) {
-        return new NodeStartException("the state cannot be restored from directory d", new IOException("store", cause));
+        return new NodeStartException("any words", new UnusableStateException(new IOException("store", cause)));
     }
 
     @Test

@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.EndpointStatus;
 import io.paxos.examples.login.PasswordHash;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.admin.report.InfoFields;
+import io.paxos.transport.netty.admin.report.InfoWriter;
+import io.paxos.transport.netty.admin.report.NodeFields;
 import io.paxos.transport.netty.admin.report.Voters;
 import io.paxos.transport.netty.client.endpoint.EndpointTls;
 import io.paxos.transport.netty.connect.Address;
@@ -71,9 +74,15 @@ class SecurityMistakesTest {
         }
     }
 
-    private static List<String> obstaclesOf(List<String> reasons) {
-        InfoFields node = InfoFields.parse("node:n1\nreasons:" + String.join("; ", reasons));
-        return new Voters(node).restartObstacles(voter -> true);
+    /** The field of this build and the reasons of older releases must give the same obstacles. */
+    private static List<String> obstaclesOf(EndpointStatus endpoint) {
+        InfoWriter page = new InfoWriter();
+        page.field("node", "n1");
+        NodeFields.writeRestartHazards(page, endpoint.restartHazards());
+        List<String> obstacles = new Voters(InfoFields.parse(page.text())).restartObstacles(voter -> true);
+        InfoFields older = InfoFields.parse("node:n1\nreasons:" + String.join("; ", endpoint.problems()));
+        assertEquals(obstacles, new Voters(older).restartObstacles(voter -> true));
+        return obstacles;
     }
 
     @Test
@@ -94,13 +103,24 @@ class SecurityMistakesTest {
     }
 
     @Test
+    void aHostReportsItsRejectedUsersFileAsAHazard() throws Exception {
+        Path users = Files.writeString(home.resolve("users"), "default admin none\n");
+        try (KvHosts hosts = new KvHosts(home, 1, "--groups=1", "--replicas=1", "--users=" + users)) {
+            hosts.embedAll();
+            Files.writeString(users, "wrong line");
+            String field = "restart_hazards:tls_refused=no,users_rejected=yes,tls_files_rejected=no";
+            KvCluster.await(field, () -> hosts.ask(1, "INFO").contains(field));
+        }
+    }
+
+    @Test
     void openDefaultUserInProtectedModeForbidsARestart() throws IOException {
         Path file = Files.writeString(home.resolve("users"), SecuredServer.USERS);
         UsersFile users = new UsersFile(file, true);
         Files.writeString(file, SecuredServer.USERS + "default admin none");
         users.reload();
         users.reload();
-        assertEquals(List.of("n1 cannot start with its users file: correct the file"), obstaclesOf(users.problems()));
+        assertEquals(List.of("n1 cannot start with its users file: correct the file"), obstaclesOf(users));
     }
 
     @Test
@@ -116,7 +136,7 @@ class SecurityMistakesTest {
             SecuredServer.await("the key is rejected", () -> !tls.problems().isEmpty());
             assertEquals(
                     List.of("n1 has rejected its TLS files, and a restart would use them: correct the files"),
-                    obstaclesOf(tls.problems()));
+                    obstaclesOf(tls));
         } finally {
             tls.close();
         }

@@ -9,6 +9,7 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
+import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.connect.FailureText;
@@ -21,8 +22,10 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -108,6 +111,15 @@ final class MemberTls {
     private void reload() {
         reloader.reload();
         connected.review(reloader.current());
+    }
+
+    Set<RestartHazard> restartHazards() {
+        Set<RestartHazard> hazards = EnumSet.noneOf(RestartHazard.class);
+        hazards.addAll(reloader.restartHazards());
+        if (!connected.problems().isEmpty()) {
+            hazards.add(RestartHazard.TLS_REFUSED);
+        }
+        return hazards;
     }
 
     /** Returns the problems with this node's files, and with members that are still connected. */

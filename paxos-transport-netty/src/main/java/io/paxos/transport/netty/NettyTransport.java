@@ -12,6 +12,7 @@ import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
+import io.paxos.transport.RestartHazard;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
@@ -331,6 +332,13 @@ public final class NettyTransport implements Transport {
                 .filter(peer -> !isReachable(peer))
                 .toList()));
         return problems;
+    }
+
+    @Override
+    public Set<RestartHazard> restartHazards() {
+        Running current = running;
+        MemberTls tls = current == null || closed ? null : current.local().tls();
+        return tls == null ? Set.of() : tls.restartHazards();
     }
 
     /** Returns whether the peer's address answers, but TLS fails. {@link #problems} has the reason. */

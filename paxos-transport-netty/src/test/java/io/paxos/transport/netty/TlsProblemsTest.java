@@ -17,6 +17,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.PaxosNode;
 import io.paxos.model.NodeId;
+import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.tls.CertificateReloader;
 import io.paxos.transport.netty.tls.SampleCa;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,7 @@ class TlsProblemsTest {
         trust(N1, oldCa, newCa);
         issue(N1, newCa, 50);
         awaitProblem(n1, "TLS with n2 " + IS_REFUSED);
+        assertEquals(Set.of(RestartHazard.TLS_REFUSED), n1.restartHazards());
         trust(N2, oldCa, newCa);
         awaitNoProblem();
     }
@@ -148,6 +151,7 @@ class TlsProblemsTest {
 
     private void awaitNoProblem() {
         until("no problem", () -> n1.problems().isEmpty() && n2.problems().isEmpty());
+        assertEquals(Set.of(), n1.restartHazards());
         assertEquals(1, n1.counters().connectionsOpened());
         assertEquals(1, n2.counters().connectionsOpened());
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.tls;
 
+import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.tls.CertificateRules.Defect;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +42,7 @@ public final class CertificateReloader {
     private final CredentialFiles files;
     private volatile TlsCredentials current;
     private volatile List<String> problems = List.of();
-    private String lastRejection = "";
+    private volatile String lastRejection = "";
     private Instant nextRejectionWarning = Instant.MIN;
     private Instant nextExpiryWarning = Instant.MIN;
 
@@ -67,6 +69,11 @@ public final class CertificateReloader {
     /** Returns what an operator should fix, as of the last {@link #report} or {@link #reload}. */
     public List<String> problems() {
         return problems;
+    }
+
+    /** Reports rejected files, which a start would use. */
+    public Set<RestartHazard> restartHazards() {
+        return lastRejection.isEmpty() ? Set.of() : Set.of(RestartHazard.TLS_FILES_REJECTED);
     }
 
     /** Logs the validity and the defects of the current credentials. */

@@ -12,6 +12,7 @@ import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.SnapshotProgress;
 import io.paxos.model.NodeId;
+import io.paxos.transport.RestartHazard;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.ConnectionSecurity;
 import io.paxos.transport.netty.NettyTransport;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the fields that describe any node. Their names are a promise to operators. */
 public final class NodeFields {
+
+    static final String RESTART_HAZARDS = "restart_hazards";
 
     private static final int DAMAGE_SHOWN_MAX = 16;
 
@@ -59,6 +63,7 @@ public final class NodeFields {
                 "uptime_in_seconds",
                 TimeUnit.NANOSECONDS.toSeconds(node.counts().uptimeNanos()));
         writePaxos(page, status, health);
+        writeRestartHazards(page, node.restartHazards());
         writeCounts(page, counts, figures);
         writeMembers(page, status);
         writeSnapshots(page, status);
@@ -81,6 +86,19 @@ public final class NodeFields {
         page.field("live", health.live());
         page.field("ready", health.ready());
         page.field("reasons", String.join("; ", health.reasons()));
+    }
+
+    /** Writes each kind of hazard with {@code yes} or {@code no}. */
+    public static void writeRestartHazards(InfoWriter page, Set<RestartHazard> hazards) {
+        Map<String, Boolean> parts = new LinkedHashMap<>();
+        for (RestartHazard hazard : RestartHazard.values()) {
+            parts.put(nameOf(hazard), hazards.contains(hazard));
+        }
+        page.parts(RESTART_HAZARDS, parts);
+    }
+
+    static String nameOf(RestartHazard hazard) {
+        return hazard.name().toLowerCase(Locale.ROOT);
     }
 
     private static void writeStatus(InfoWriter page, NodeStatus status) {

@@ -1,21 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin.report;
 
+import io.paxos.transport.RestartHazard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** The voters of a cluster, as the {@code INFO} of one node describes them. */
 public record Voters(InfoFields node) {
-
-    /** Part of the health reason of a node whose TLS with a member works only on the open connection. */
-    private static final String TLS_WILL_FAIL = "will fail after the next restart";
-
-    /** Part of the health reason of a node that has rejected its users file. A start would fail on that file. */
-    private static final String USERS_REJECTED = "kept the old users: ";
-
-    /** Part of the health reason of a node that has rejected the TLS files of any port. A start would read them. */
-    private static final String CERTIFICATE_REJECTED = "kept the old certificate: ";
 
     /** Returns the ids of the voters. The list is empty until the node knows a membership. */
     public List<String> all() {
@@ -53,14 +45,10 @@ public record Voters(InfoFields node) {
         if (node.text("membership_complete").equals("no")) {
             obstacles.add("a membership change is not complete");
         }
-        if (node.reasons().contains(TLS_WILL_FAIL)) {
-            obstacles.add(self + " expects TLS to fail after a restart: correct the certificates or CA files");
-        }
-        if (node.reasons().contains(USERS_REJECTED)) {
-            obstacles.add(self + " cannot start with its users file: correct the file");
-        }
-        if (node.reasons().contains(CERTIFICATE_REJECTED)) {
-            obstacles.add(self + " has rejected its TLS files, and a restart would use them: correct the files");
+        for (RestartHazard hazard : RestartHazard.values()) {
+            if (reports(hazard)) {
+                obstacles.add(self + " " + describe(hazard));
+            }
         }
         obstacles.addAll(HostFields.restartObstacles(node));
         for (String id : all()) {
@@ -74,6 +62,29 @@ public record Voters(InfoFields node) {
             }
         }
         return obstacles;
+    }
+
+    private boolean reports(RestartHazard hazard) {
+        return node.has(NodeFields.RESTART_HAZARDS)
+                ? node.parts(NodeFields.RESTART_HAZARDS).isYes(NodeFields.nameOf(hazard))
+                : node.reasons().contains(reasonInOlderReleases(hazard));
+    }
+
+    /** Releases without the field reveal a hazard only by these words of a health reason. */
+    private static String reasonInOlderReleases(RestartHazard hazard) {
+        return switch (hazard) {
+            case TLS_REFUSED -> "will fail after the next restart";
+            case USERS_REJECTED -> "kept the old users: ";
+            case TLS_FILES_REJECTED -> "kept the old certificate: ";
+        };
+    }
+
+    private static String describe(RestartHazard hazard) {
+        return switch (hazard) {
+            case TLS_REFUSED -> "expects TLS to fail after a restart: correct the certificates or CA files";
+            case USERS_REJECTED -> "cannot start with its users file: correct the file";
+            case TLS_FILES_REJECTED -> "has rejected its TLS files, and a restart would use them: correct the files";
+        };
     }
 
     private String describeLostVote(String id) {

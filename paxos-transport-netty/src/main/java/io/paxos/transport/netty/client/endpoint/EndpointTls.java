@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.EndpointStatus;
 import io.paxos.model.NodeId;
+import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
@@ -73,6 +75,11 @@ public final class EndpointTls implements TlsFactory, EndpointStatus {
     @Override
     public Optional<Instant> certificateExpiry() {
         return Optional.of(reloader.current().expiry());
+    }
+
+    @Override
+    public Set<RestartHazard> restartHazards() {
+        return reloader.restartHazards();
     }
 
     @Override
