@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the requests of one connection to the groups of their keys. The connection's event loop owns it. */
@@ -153,8 +152,8 @@ final class ClusterRequests {
     private byte[] afterFailure(Action action, int slot, byte[] reply) {
         KvReplica replica =
                 routes.replicaFor(Objects.requireNonNull(routes.map()).rangeOf(slot));
-        boolean isServedHere = replica != null
-                && !(replica.isLedBy(NodeId.NONE) && OptionParser.text(reply).startsWith("-TRYAGAIN "));
+        boolean isServedHere =
+                replica != null && !(replica.isLedBy(NodeId.NONE) && ErrorCode.of(reply) == ErrorCode.TRYAGAIN);
         return isServedHere ? reply : redirect(action, slot);
     }
 
@@ -173,19 +172,13 @@ final class ClusterRequests {
 
     /** Returns whether the replica has failed a request that is safe to repeat on another host. */
     private static boolean mayRepeat(Action action, byte[] reply) {
-        if (reply.length == 0 || reply[0] != '-') {
-            return false;
-        }
-        String error = OptionParser.text(reply);
-        boolean isIdempotent = action instanceof Action.Once || action instanceof Action.Watch;
-        return Stream.of("-CLOSING ", "-FAILED ", "-TRYAGAIN ").anyMatch(error::startsWith)
-                || (isIdempotent && error.startsWith("-UNKNOWN "));
+        return ErrorCode.of(reply).allowsRepeat(action instanceof Action.Once || action instanceof Action.Watch);
     }
 
     private byte[] redirect(Action action, int slot) {
-        String error = routes.redirect(slot, client);
-        return action instanceof Action.Once && error.startsWith("LOADING")
+        byte[] error = RespReply.error(routes.redirect(slot, client));
+        return action instanceof Action.Once && ErrorCode.of(error) == ErrorCode.LOADING
                 ? NodeLog.STARTING_ONCE
-                : RespReply.error(error);
+                : error;
     }
 }
