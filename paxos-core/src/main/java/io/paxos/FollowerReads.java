@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,9 @@ final class FollowerReads {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
 
     static final int OPEN_MAX = 16;
-    private static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Further warnings follow whenever the number of failures has doubled. */
+    private static final int WARN_AFTER_FAILURES = 16;
 
     /** @param mayPark false if the position is known to have an answer */
     private record Read(Position from, CompletableFuture<LogPage> page, boolean mayPark) {}
@@ -39,8 +40,7 @@ final class FollowerReads {
     private final ArrayDeque<Read> queued = new ArrayDeque<>();
     private final Map<Position, List<Read>> parkedByPosition = new HashMap<>();
     private int open;
-    private boolean isFailing;
-    private long warnAtNanos;
+    private long failuresInARow;
 
     FollowerReads(Function<Position, CompletableFuture<LogPage>> source) {
         this.source = source;
@@ -109,7 +109,7 @@ final class FollowerReads {
                 release(read, isTransient || (page != null && page.entries().isEmpty()));
         if (isWarningDue(isTransient)) {
             LOG.warn(
-                    "the subscribers of the log have got no page for 30 s, and keep retrying: {}",
+                    "the subscribers of the log get no page, and keep retrying: {}",
                     String.valueOf(thrown));
         }
         startQueued();
@@ -135,12 +135,7 @@ final class FollowerReads {
     }
 
     private synchronized boolean isWarningDue(boolean hasFailed) {
-        long nowNanos = System.nanoTime();
-        boolean isDue = hasFailed && isFailing && nowNanos - warnAtNanos >= 0;
-        if (isDue || !isFailing) {
-            warnAtNanos = nowNanos + WARN_AFTER_NANOS;
-        }
-        isFailing = hasFailed;
-        return isDue;
+        failuresInARow = hasFailed ? failuresInARow + 1 : 0;
+        return failuresInARow >= WARN_AFTER_FAILURES && Long.bitCount(failuresInARow) == 1;
     }
 }

@@ -6,7 +6,6 @@ import io.paxos.apply.ReadFailure;
 import io.paxos.model.DurableState;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -58,7 +57,7 @@ public final class RetainedLog {
         this.feed = feed;
         this.damagedSlot = damagedSlot;
         this.holds = new LogHolds(workers::storeHolds);
-        this.limits = new VolumeLimits(retention, new LogVolume(0, OptionalLong::empty, new LogVolume.Usage()));
+        this.limits = new VolumeLimits(retention, LogVolume.UNKNOWN);
     }
 
     /** Lets the retention follow the volume. Call before the first iteration. */

@@ -50,12 +50,22 @@ final class VolumeLimits {
     private LogRetention adapted() {
         long bytes = configured.bytes();
         if (configured.hasDefaultSize() && bytes > 0) {
-            bytes = Math.max(1, volume.equalShareOf(volume.limit(bytes, DEFAULT_SIZE_DIVISOR)));
+            bytes = Math.max(1, limit(bytes, DEFAULT_SIZE_DIVISOR) / volume.logs());
         }
         long bytesMax = configured.hasDefaultBound()
-                ? volume.availableOf(volume.limit(LogRetention.DEFAULT.bytesMax(), DEFAULT_BOUND_DIVISOR))
+                ? availableOf(limit(LogRetention.DEFAULT.bytesMax(), DEFAULT_BOUND_DIVISOR))
                 : configured.bytesMax();
         return new LogRetention(bytes, configured.ageMillis(), Math.max(bytes, bytesMax), configured.isLogTheState());
+    }
+
+    /** Returns the given bytes, or a fraction of the volume if that is less. */
+    private long limit(long bytes, int volumeDivisor) {
+        return volume.totalBytes() > 0 ? Math.min(bytes, volume.totalBytes() / volumeDivisor) : bytes;
+    }
+
+    /** Returns the part of a budget that the other logs do not use, but at least an equal share. */
+    private long availableOf(long budgetBytes) {
+        return Math.max(budgetBytes / volume.logs(), budgetBytes - volume.bytesOfOtherLogs());
     }
 
     boolean isPollDue(long nowMillis) {
@@ -72,8 +82,8 @@ final class VolumeLimits {
         pollDueMillis = nowMillis + POLL_MILLIS;
         LogRetention earlier = retention;
         retention = adapted();
-        freeBytes = volume.freeBytes();
-        long reserveBytes = volume.limit(RESERVE_BYTES_MAX, RESERVE_DIVISOR);
+        freeBytes = volume.totalBytes() > 0 ? volume.freeBytes().orElse(Long.MAX_VALUE) : Long.MAX_VALUE;
+        long reserveBytes = limit(RESERVE_BYTES_MAX, RESERVE_DIVISOR);
         long missingBytes = reserveBytes + snapshotBytes - freeBytes;
         shortage =
                 missingBytes <= 0 ? Shortage.NONE : missingBytes <= reserveBytes / 2 ? Shortage.MILD : Shortage.SEVERE;

@@ -21,8 +21,8 @@ public record HoldCoverage(GroupRecord group) {
 
     /**
      * Returns the surplus voters that the promoted host may replace. Each hold of such a voter must be covered by the
-     * promoted host, or by a majority without that voter. A dead voter serves no reader, so it may leave with a hold that
-     * no answering voter has. Otherwise it stays too, because its vote keeps a holder in every quorum that answers.
+     * promoted host, or by a majority without that voter. A dead voter serves no reader, so it may leave with a hold
+     * that no answering voter has. Otherwise it stays too: without its successor, every quorum includes a holder.
      *
      * <p>One remaining copy is not enough. Suppose only A has the hold, and restarts. B and C trim the slots that A has
      * missed. A must then install a snapshot, which replaces its log. With a majority, every quorum includes a holder.

@@ -2,7 +2,6 @@
 package io.paxos.runtime;
 
 import io.paxos.callback.CallbackDispatcher;
-import io.paxos.driver.LogVolume;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -14,7 +13,7 @@ public final class HostResources {
     private final BacklogBudget backlog;
     private final WritePermits snapshotWriters;
     private final Supplier<OptionalLong> diskFreeBytes;
-    private final LogVolume.Usage volumeUsage = new LogVolume.Usage();
+    private final VolumeShare.Usage volumeUsage = new VolumeShare.Usage();
 
     /** Starts no thread yet. If a shared thread fails later, {@code onFailure} must stop the host. */
     public HostResources(
@@ -50,7 +49,7 @@ public final class HostResources {
         return callbacks;
     }
 
-    LogVolume.Usage volumeUsage() {
+    VolumeShare.Usage volumeUsage() {
         return volumeUsage;
     }
 

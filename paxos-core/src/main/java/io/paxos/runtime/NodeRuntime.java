@@ -7,7 +7,6 @@ import io.paxos.apply.ReadTask;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.LogAnswer;
-import io.paxos.driver.LogVolume;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
@@ -118,10 +117,10 @@ public final class NodeRuntime {
         this.clients = new ClientSessions(
                 node, applyWorker, inbox, stop, settings.submittedBytesMax(), instruments.commands());
         this.freeSpace = new FreeSpaceGauge(components.diskFreeBytes());
-        var volume = new LogVolume(
+        var volume = new VolumeShare(
                 components.directory().totalBytes(),
                 this::diskFreeBytes,
-                host == null ? new LogVolume.Usage() : host.volumeUsage());
+                host == null ? new VolumeShare.Usage() : host.volumeUsage());
         CoreLoop loop = newCoreLoop(workers, volume, tickMillis);
         this.publisher = loop.publisher();
         this.leaderTasks = new LeaderTasks(node, stop, callbacks::run, instruments::uptimeNanos);
@@ -177,7 +176,7 @@ public final class NodeRuntime {
         shutdown.runAtEnd(() -> budget.remove(inbox.backlogShare()));
     }
 
-    private CoreLoop newCoreLoop(WorkerThreads workers, LogVolume volume, long tickMillis) {
+    private CoreLoop newCoreLoop(WorkerThreads workers, VolumeShare volume, long tickMillis) {
         Executor fileThread = task -> workers.reader().enqueue(task::run);
         var peers = new TransportPeers(settings.plan(), components.transport(), components.journal(), fileThread);
         var ports =

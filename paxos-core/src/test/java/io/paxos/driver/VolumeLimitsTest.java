@@ -9,6 +9,7 @@ import io.paxos.model.HoldName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.runtime.VolumeShare;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,13 +27,13 @@ class VolumeLimitsTest {
     private static final LogRetention HOLD_DEFAULTS = new LogRetention(0, 0, 4 * GIB, false, true, true);
     private static final LogRetention LARGE = new LogRetention(GIB, 0, GIB, false);
 
-    private final LogVolume.Usage usage = new LogVolume.Usage();
+    private final VolumeShare.Usage usage = new VolumeShare.Usage();
     private final List<String> reports = new ArrayList<>();
     private long freeBytes = 400 * MIB;
     private long nowMillis;
 
     private final class Log {
-        final LogVolume volume = new LogVolume(800 * MIB, () -> OptionalLong.of(freeBytes), usage);
+        final VolumeShare volume = new VolumeShare(800 * MIB, () -> OptionalLong.of(freeBytes), usage);
         final RetainedLog retained;
         long coveredSlot;
 
