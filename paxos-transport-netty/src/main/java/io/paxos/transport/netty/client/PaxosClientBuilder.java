@@ -7,6 +7,7 @@ import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.AddressList;
 import io.paxos.transport.netty.connect.NettyVersion;
 import io.paxos.transport.netty.connect.SettingRange;
 import java.io.IOException;
@@ -65,9 +66,15 @@ public final class PaxosClientBuilder {
         return this;
     }
 
-    /** Calls {@link #address} for each entry of a list such as {@code n1=host:7400,n2=[::1]:7400}. */
+    /**
+     * Calls {@link #address} for each entry of a list such as {@code host:7400,[::1]:7400}. The list may instead name
+     * all nodes, as in {@code n1=host:7400,n2=[::1]:7400}.
+     */
     public PaxosClientBuilder addresses(String list) {
-        addresses.addAll(Address.parseList("addresses", list).values());
+        addresses.addAll(
+                list.contains("=")
+                        ? Address.parseList("addresses", list).values()
+                        : AddressList.parse("addresses", list));
         return this;
     }
 

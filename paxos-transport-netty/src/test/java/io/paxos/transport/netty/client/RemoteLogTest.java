@@ -409,6 +409,15 @@ class RemoteLogTest {
     }
 
     @Test
+    void aListOfAddressesNeedsNoNames() throws Exception {
+        start(true, true, true);
+        String list = "127.0.0.1:" + ports.get(1) + ",127.0.0.1:" + ports.get(2);
+        try (PaxosClient client = PaxosClient.builder().addresses(list).connect()) {
+            assertEquals(Position.FIRST, client.reader().first().join());
+        }
+    }
+
+    @Test
     void membersThatAreDownOrNotListedAreNamed() throws Exception {
         start(true, true, true);
         trim(1);
