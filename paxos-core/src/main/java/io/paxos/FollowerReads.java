@@ -108,9 +108,7 @@ final class FollowerReads {
         List<Read> answered =
                 release(read, isTransient || (page != null && page.entries().isEmpty()));
         if (isWarningDue(isTransient)) {
-            LOG.warn(
-                    "the subscribers of the log get no page, and keep retrying: {}",
-                    String.valueOf(thrown));
+            LOG.warn("the subscribers of the log get no page, and keep retrying: {}", String.valueOf(thrown));
         }
         startQueued();
         answered.add(read);
