@@ -47,7 +47,7 @@ class MixedHostsIT {
                     }
                 }
                 // The release must still change the placement that this build has written.
-                operator.run("group move 1 n2,n3,n1 --server @1").assertSucceeded();
+                operator.run("group unpin 1 --server @1").assertSucceeded();
                 clients.forEach(CountingClients::awaitProgress);
                 awaitHealthy(operator);
                 clients.forEach(CountingClients::stopAndCheck);
@@ -67,15 +67,16 @@ class MixedHostsIT {
     /**
      * Only n3 runs the released program. It leads group 1 while that gets a replica on a new host. It also loses its
      * replica of group 2, and gets a new one. Both versions take the operator's commands.
+     *
+     * <p>No group is pinned to lead on n1 or n2, because a restarted host waits 30 seconds before it leads again.
      */
     private static void moveReplicasAndBack(GroupOperator operator, List<CountingClients> clients) {
         KvCluster cluster = operator.cluster();
         operator.run("group move 1 n3,n1,n2 --server @1").assertSucceeded();
-        operator.run("group move 2 n1,n2,n3 --server @3").assertSucceeded();
         cluster.embed(3, cluster.joinOptions(3, GROUPS));
         operator.run("host add n4 " + cluster.memberAddress(3) + " --server @3").assertSucceeded();
         operator.run("group move 1 n3,n4,n2 --server @3").assertSucceeded();
-        operator.run("group move 2 n1,n2,n4 --server @1").assertSucceeded();
+        operator.run("group move 2 n4,n1,n2 --server @1").assertSucceeded();
         clients.forEach(CountingClients::awaitProgress);
         assertEquals(List.of("n2,n3,n4", "n1,n2,n4"), voters(operator, "@3"));
 
