@@ -67,6 +67,11 @@ final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachin
     }
 
     @Override
+    synchronized byte[] scan(ScanPage.Cursors cursors, long cursor, KvCommand command) {
+        return super.scan(cursors, cursor, command);
+    }
+
+    @Override
     public synchronized byte[] query(byte[] query) {
         return super.query(query);
     }

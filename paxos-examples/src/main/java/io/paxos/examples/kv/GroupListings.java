@@ -55,7 +55,7 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         for (GroupLayout group : groups) {
             total = total.thenCompose(earlier -> isFinal(earlier)
                     ? CompletableFuture.completedFuture(earlier)
-                    : readGroup(group, command, (keyspace, storeRead) -> {
+                    : readGroup(group, command, (machine, storeRead) -> {
                         byte[] own = storeRead.get();
                         return isFinal(own) ? own : merge.apply(earlier, own);
                     }));
@@ -70,13 +70,12 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
 
     /** @param reader builds the reply on the group's apply thread; its supplier executes the command */
     private CompletableFuture<byte[]> readGroup(
-            GroupLayout group, KvCommand command, BiFunction<Keyspace, Supplier<byte[]>, byte[]> reader) {
+            GroupLayout group, KvCommand command, BiFunction<KvStateMachine, Supplier<byte[]>, byte[]> reader) {
         KvReplica replica = scope.routes().runningVoter(group);
         if (replica == null) {
             return ListingScope.refuse(scope.absenceOf(group));
         }
-        Keyspace keyspace = replica.machine.keyspace();
-        return replica.log.read(command, level, storeRead -> gate.read(() -> reader.apply(keyspace, storeRead)));
+        return replica.log.read(command, level, storeRead -> gate.read(() -> reader.apply(replica.machine, storeRead)));
     }
 
     private static byte[] add(byte[] first, byte[] second) {
@@ -126,12 +125,7 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         long first = firstCursorOf(remaining.get(0)) + version;
         long afterGroup = remaining.size() == 1 ? 0 : firstCursorOf(remaining.get(1)) + version;
         ScanPage.Cursors cursors = new ScanPage.Cursors(first, GROUP_BITS + VERSION_BITS, VERSION_BITS, afterGroup);
-        return readGroup(remaining.get(0), command, (keyspace, storeRead) -> {
-            MatchBudget budget = new MatchBudget();
-            budget.resetForRead(keyspace.size(), keyspace.keyBytes());
-            return ScanPage.read(
-                    keyspace, cursors, Math.max(cursor, first), command.number(1), command.argument(2), budget);
-        });
+        return readGroup(remaining.get(0), command, (machine, storeRead) -> machine.scan(cursors, Math.max(cursor, first), command));
     }
 
     private static long firstCursorOf(GroupLayout group) {

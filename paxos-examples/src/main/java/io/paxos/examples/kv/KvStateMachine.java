@@ -84,6 +84,13 @@ sealed class KvStateMachine implements StateMachine permits DiskKvStateMachine {
         return store.read(command, Math.max(estimatedMillis, keyspace.nowMillis()));
     }
 
+    /** Like {@link #read}, for a {@code SCAN} whose cursors cover several groups. */
+    byte[] scan(ScanPage.Cursors cursors, long cursor, KvCommand command) {
+        MatchBudget budget = new MatchBudget();
+        budget.resetForRead(keyspace.size(), keyspace.keyBytes());
+        return ScanPage.read(keyspace, cursors, cursor, command.number(1), command.argument(2), budget);
+    }
+
     /** Executes an encoded read for a {@code PaxosClient}. */
     @Override
     public byte[] query(byte[] query) {
@@ -107,6 +114,7 @@ sealed class KvStateMachine implements StateMachine permits DiskKvStateMachine {
         keyspace.restore(in);
     }
 
+    /** Use it only for its counters. Keys need a method of this class, because a store on disk has a second writer. */
     Keyspace keyspace() {
         return keyspace;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +83,24 @@ class SpaceReclaimerTest {
 
             pair.switchTo(pair.directory);
             assertEquals(KEYS, pair.count(RowKind.KEY));
+        }
+    }
+
+    /** The reclaimer frees the native transaction that a scan iterates over, which would crash the process. */
+    @Test
+    void scanOfAGroupWaitsForTheReclaimersLock() throws Exception {
+        try (StorePair pair = new StorePair(home)) {
+            pair.apply("SET k 1");
+            pair.commit();
+            KvCommand all = KvCommand.of(Operation.SCAN, KvCommand.bytesOf(0), KvCommand.bytesOf(9), new byte[] {'*'});
+            FutureTask<byte[]> page = new FutureTask<>(() -> pair.disk.scan(ScanPage.Cursors.WHOLE, 0, all));
+            Thread scanner = new Thread(page);
+            synchronized (pair.disk) {
+                scanner.start();
+                eventually("the scan waits or ends", () -> scanner.getState() == Thread.State.BLOCKED || page.isDone());
+                assertFalse(page.isDone());
+            }
+            assertEquals("*2\r\n$1\r\n0\r\n*1\r\n$1\r\nk\r\n", new String(page.get(), StandardCharsets.US_ASCII));
         }
     }
 
