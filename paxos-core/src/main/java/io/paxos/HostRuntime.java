@@ -277,6 +277,11 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     }
 
     @Override
+    public void onNewDirectory(int group) {
+        memory.forget(group);
+    }
+
+    @Override
     public void onProblem(int group, String problem) {
         if (problem.isEmpty()) {
             problems.remove(group);

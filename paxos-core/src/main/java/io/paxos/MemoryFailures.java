@@ -31,7 +31,7 @@ final class MemoryFailures {
     private static final int RESERVE_BYTES = 1 << 20;
 
     private final Storage root;
-    private final Set<Integer> ofLastProcess;
+    private final Set<Integer> ofLastProcess = ConcurrentHashMap.newKeySet();
 
     /** The applied slot at the latest failure, by group. */
     private final Map<Integer, Long> slots = new ConcurrentHashMap<>();
@@ -43,7 +43,9 @@ final class MemoryFailures {
     /** Reads the file of the last process, and deletes it. */
     MemoryFailures(Storage root) throws IOException {
         this.root = root;
-        this.ofLastProcess = root.status(FILE) == null ? Set.of() : read(root);
+        if (root.status(FILE) != null) {
+            ofLastProcess.addAll(read(root));
+        }
     }
 
     private static Set<Integer> read(Storage root) throws IOException {
@@ -60,6 +62,12 @@ final class MemoryFailures {
     /** Returns whether the group's state machine ran out of memory when the last process did. */
     boolean hasStoppedHost(int group) {
         return ofLastProcess.contains(group);
+    }
+
+    /** Lets the group start again, because a restore or a replacement has given it a new directory. */
+    void forget(int group) {
+        ofLastProcess.remove(group);
+        slots.remove(group);
     }
 
     /** Records a failure of {@code apply}. Returns whether it repeats the previous one. */

@@ -122,6 +122,42 @@ class HostIsolationTest {
     }
 
     @Test
+    void groupThatStoppedItsHostRunsAgainAfterARestore() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+            hosts.start(hosts.builder(1).replicas(1));
+            assertEquals(1, hosts.increment(1));
+            hosts.replicaOf(1).node().snapshot().join();
+            Path backup = root.resolve("backup");
+            Backup.copy(hosts.replicaDirectory(1, 1), backup);
+            hosts.stop(1);
+            Files.writeString(hosts.directory(1).resolve("out-of-memory"), "1\n");
+            PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1));
+            awaitFailure(host, 1, "when the host last ran out of memory");
+
+            host.restoreGroup(1, backup, new BackupListener() {}, TIMEOUT);
+
+            assertEquals(2, hosts.increment(1));
+        }
+    }
+
+    @Test
+    void replicaThatStoppedItsHostCanBeReplaced() throws Exception {
+        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
+            Path replica = hosts.replicaDirectory(3, 1);
+            hosts.stop(3);
+            Files.writeString(hosts.directory(3).resolve("out-of-memory"), "1\n");
+            PaxosHost<?> third = hosts.start(hosts.builder(3));
+            awaitFailure(third, 1, "away and run host replace n3");
+
+            Files.move(replica, root.resolve("moved"));
+            hosts.host(1).replaceHost(third.node(), TIMEOUT).join();
+
+            eventually("the new replica serves", () -> third.health().isReady());
+            assertEquals(Map.of(), third.failedGroups());
+        }
+    }
+
+    @Test
     void lateInterruptsReachNoJournal() {
         try (TestHosts hosts = new TestHosts(root, 1, 2)) {
             PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1));

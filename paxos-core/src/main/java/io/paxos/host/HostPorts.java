@@ -52,6 +52,9 @@ public interface HostPorts {
     /** Starts a replica with a new state machine. Called in the background. */
     HostedNode start(ReplicaStart start) throws IOException;
 
+    /** Reports that the group gets a new directory, so verdicts about the old one end. Called in the background. */
+    default void onNewDirectory(int group) {}
+
     /** Reports why the group's replica does not run. The empty string withdraws the report. */
     void onProblem(int group, String problem);
 

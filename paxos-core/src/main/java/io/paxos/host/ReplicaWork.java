@@ -37,10 +37,12 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
     }
 
     Result format(ReplicaDirectory wanted, int hashSlotGroups, Incarnation incarnation) {
+        ports.onNewDirectory(wanted.group());
         return attempt(wanted, () -> directories.format(wanted, hashSlotGroups, incarnation));
     }
 
     Result publishRestored(String source, ReplicaDirectory wanted) {
+        ports.onNewDirectory(wanted.group());
         return attempt(wanted, () -> directories.publish(source, wanted));
     }
 
