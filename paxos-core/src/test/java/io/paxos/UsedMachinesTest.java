@@ -12,6 +12,7 @@ import io.paxos.simulation.StateMachineCheck;
 import io.paxos.testing.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -46,6 +47,16 @@ class UsedMachinesTest {
         try (TestCluster<StateMachine> cluster = TestCluster.of(1, () -> first)) {
             PaxosNode second = cluster.restart(cluster.node(1), workload::newStateMachine);
             assertRefused(() -> cluster.restart(second, () -> first));
+        }
+    }
+
+    @Test
+    void nodesOfATestClusterMayShareALambda() {
+        AtomicInteger calls = new AtomicInteger();
+        StateMachine observer = entry -> new byte[] {(byte) Math.min(1, calls.incrementAndGet())};
+        try (TestCluster<StateMachine> cluster = TestCluster.of(2, () -> observer)) {
+            cluster.leader().submitAndWait(new byte[1], Eventually.TIMEOUT);
+            cluster.await("both nodes have applied the command", () -> calls.get() == 2);
         }
     }
 

@@ -125,7 +125,10 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         long first = firstCursorOf(remaining.get(0)) + version;
         long afterGroup = remaining.size() == 1 ? 0 : firstCursorOf(remaining.get(1)) + version;
         ScanPage.Cursors cursors = new ScanPage.Cursors(first, GROUP_BITS + VERSION_BITS, VERSION_BITS, afterGroup);
-        return readGroup(remaining.get(0), command, (machine, storeRead) -> machine.scan(cursors, Math.max(cursor, first), command));
+        return readGroup(
+                remaining.get(0),
+                command,
+                (machine, storeRead) -> machine.scan(cursors, Math.max(cursor, first), command));
     }
 
     private static long firstCursorOf(GroupLayout group) {
