@@ -25,6 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The operator's commands against hosts in this process. */
 @Tag("thorough")
 class GroupCommandsTest {
+    private static final String WITHOUT_ZONE =
+            ". Warning: hosts %s have no zone, so each counts as a zone of its own; set it with host add --zone";
+
     private static final String SECRET = "the-secret-of-this-test";
 
     @TempDir
@@ -130,7 +133,8 @@ class GroupCommandsTest {
         operator.run(add + " --wait 1").assertFailed(3, "n4 is unreachable");
         embed(3, cluster.joinOptions(3));
         assertEquals(
-                "n4 votes in 3 of 4 groups", operator.run(add).assertSucceeded().strip());
+                "n4 votes in 3 of 4 groups" + WITHOUT_ZONE.formatted("[n1, n2, n3]"),
+                operator.run(add).assertSucceeded().strip());
         assertHas(
                 "n4 +serving +<b>,x=\"y ", operator.run("host list --server @2").assertSucceeded());
         assertTrue(get(0, "/").is(200, "&lt;b&gt;,x=&quot;y"));
@@ -151,7 +155,7 @@ class GroupCommandsTest {
         operator.await("status @1,@3,@4", 5);
         assertTrue(get(2, "/admitted").is(503, "host replace"));
         assertEquals(
-                "n3 votes in 4 of 4 groups",
+                "n3 votes in 4 of 4 groups" + WITHOUT_ZONE.formatted("[n1, n3]"),
                 operator.run("host replace n3 --server @1").assertSucceeded().strip());
         KvCluster.await("admission", () -> get(2, "/admitted").code() == 200);
 
