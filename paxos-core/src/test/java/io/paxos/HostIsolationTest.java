@@ -182,6 +182,30 @@ class HostIsolationTest {
     }
 
     @Test
+    void startThatIsStillPendingNeverCountsAsStalled() {
+        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+            HostBuilder<TestHosts.Counter> builder = hosts.builder(1, group -> {
+                hosts.release.join();
+                return hosts.new Counter();
+            });
+            HostRuntime<TestHosts.Counter> runtime = HostRuntime.start(new HostConfiguration<>(builder.replicas(1)));
+            try (PaxosHost<?> host = new PaxosHost<>(runtime)) {
+                eventually("the founding", () -> host.layout().groups().stream()
+                        .anyMatch(group -> !group.voters().isEmpty()));
+                HostReadiness readiness = new HostReadiness(runtime);
+                readiness.observe(true, 0);
+                readiness.observe(true, 60_000);
+                boolean hasLoadedWhilePending = readiness.hasLoaded();
+                readiness.observe(false, 120_000);
+                hosts.release.complete(null);
+
+                assertFalse(hasLoadedWhilePending);
+                assertTrue(readiness.hasLoaded());
+            }
+        }
+    }
+
+    @Test
     void hostWhoseReplicasHaveAllFailedIsNotReady() {
         try (TestHosts hosts = new TestHosts(root, 1, 1)) {
             PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1));

@@ -53,6 +53,19 @@ class LogFollowersTest {
     }
 
     @Test
+    void subscribersStillShareOneReadAfterItsOwnerHasCancelled() throws Exception {
+        var first = subscribe(followers.follow(at(1)), 1);
+        subscribe(followers.follow(at(1)), 1);
+        subscribe(followers.follow(at(1)), 1);
+        CompletableFuture<LogPage> cancelled = scripted.awaitRead(at(1));
+
+        first.subscription().cancel();
+
+        assertTrue(cancelled.isCancelled());
+        assertEquals(1, scripted.newReads());
+    }
+
+    @Test
     void readsBeyondTheLimitWaitInTheOrderOfTheirArrival() throws Exception {
         LongStream.rangeClosed(1, 18).forEach(slot -> subscribe(followers.follow(at(slot)), 1));
         assertEquals(FollowerReads.OPEN_MAX, scripted.newReads());

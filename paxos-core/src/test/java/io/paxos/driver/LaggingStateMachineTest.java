@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.ProtocolLimits;
@@ -86,6 +87,18 @@ class LaggingStateMachineTest {
 
         wiped.applyStuck = false;
         assertInstanceOf(ChangeOutcome.Done.class, change(leader, replacement));
+    }
+
+    @Test
+    void reportOfAnEarlierDirectoryDoesNotCount() {
+        cluster.join(4);
+        change(leader, MembershipEdits.basedOn(1).addLearner(N4, "d:1"));
+        cluster.run(TIMEOUT_MILLIS);
+        cluster.lost = sent -> sent.frame().message() instanceof Message.MemberState;
+        TurnedNode wiped = cluster.join(4);
+        wiped.applyStuck = true;
+
+        assertWaitsFor(wiped, leader, MembershipEdits.basedOn(2).promote(N4));
     }
 
     @Test

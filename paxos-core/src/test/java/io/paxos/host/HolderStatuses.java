@@ -26,6 +26,11 @@ final class HolderStatuses {
     private HolderStatuses() {}
 
     static DriverStatus of(MemberId self, boolean isLoading) {
+        return of(self, isLoading, 9);
+    }
+
+    /** @param applied at most 9, which is the last chosen slot */
+    static DriverStatus of(MemberId self, boolean isLoading, long applied) {
         Ballot ballot = new Ballot(1, self);
         var replica = new ReplicaStatus(
                 ReplicaStatus.Role.LEADING,
@@ -47,7 +52,7 @@ final class HolderStatuses {
                 replica,
                 self,
                 1,
-                9,
+                applied,
                 true,
                 0,
                 DiskStatus.HEALTHY,

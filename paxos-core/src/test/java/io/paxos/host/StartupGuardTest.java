@@ -5,6 +5,7 @@ import static io.paxos.placement.Placements.founded;
 import static io.paxos.placement.Placements.n;
 import static io.paxos.placement.Placements.planned;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +16,7 @@ import io.paxos.model.MemberId;
 import io.paxos.placement.Placement;
 import org.junit.jupiter.api.Test;
 
-/** The host n1 starts without any directory of a replica. */
+/** The host n1 starts, by default without any directory of a replica. */
 class StartupGuardTest {
     private final DriverStatus ready = HolderStatuses.of(new MemberId(n(1), new Incarnation(1)), false);
     private final Placement planned = planned(3, 0, 3, 3);
@@ -28,6 +29,26 @@ class StartupGuardTest {
                         + " join(true), and run host replace n1",
                 assertThrows(JournalException.class, () -> guard.allowsReplicas(ready, founded(planned), 0))
                         .getMessage());
+    }
+
+    @Test
+    void replicasWaitUntilTheStoredPlacementIsReplayed() throws JournalException {
+        StartupGuard withDisk = new StartupGuard(n(1), 100, false);
+        assertFalse(withDisk.allowsReplicas(replayedTo(7), planned, 0));
+        assertFalse(withDisk.allowsReplicas(replayedTo(8), planned, 1_000));
+        assertTrue(withDisk.allowsReplicas(replayedTo(9), planned, 1_001));
+    }
+
+    @Test
+    void stalledReplayDelaysTheReplicasByThreeTimeouts() throws JournalException {
+        StartupGuard withDisk = new StartupGuard(n(1), 100, false);
+        assertFalse(withDisk.allowsReplicas(replayedTo(7), planned, 0));
+        assertFalse(withDisk.allowsReplicas(replayedTo(7), planned, 299));
+        assertTrue(withDisk.allowsReplicas(replayedTo(7), planned, 300));
+    }
+
+    private DriverStatus replayedTo(long slot) {
+        return HolderStatuses.of(ready.self(), true, slot);
     }
 
     @Test
