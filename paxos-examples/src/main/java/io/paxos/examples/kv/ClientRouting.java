@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
  *   unknown ── many hash slots, all owned by this host ──▶ follows the map
  *   follows the map ── a key of a group whose owner has changed: MOVED ──▶ follows the map
  *   unknown or follows the map ── any other foreign key ──▶ ignores the map; its listings fail
+ *   follows the map ── it stays, although it has received several MOVED ──▶ ignores the map
  *   ignores the map ── very many hash slots in a row, all owned by this host ──▶ follows the map
  * </pre>
  *
@@ -21,7 +22,10 @@ final class ClientRouting {
     /** The bits of {@link #ownedSlots} that show a client with a map. About 30 different keys set them. */
     static final int PROOF_BITS = 24;
 
-    /** A client that still returns this long after a {@code CLUSTERDOWN} has not reloaded its map. */
+    /** Cluster clients reload their map after fewer {@code MOVED} replies than this. */
+    static final int REDIRECTS_MAX = 8;
+
+    /** A client that still returns this long after a refusal has not reloaded its map. */
     private static final long STAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A {@code CLUSTERDOWN} after such a pause belongs to a new outage. */
@@ -34,6 +38,9 @@ final class ClientRouting {
     private long ownedSlots;
 
     private boolean ignoresMap;
+    private long redirectedEpoch;
+    private long redirects;
+    private long firstRedirectNanos;
     private boolean wasRefused;
     private long firstRefusalNanos;
     private long lastRefusalNanos;
@@ -59,6 +66,19 @@ final class ClientRouting {
     /** Returns whether a foreign key shows an old map, if its group got its owner in this epoch. */
     boolean needsRedirect(long changeEpoch) {
         return !ignoresMap && Long.bitCount(ownedSlots) >= PROOF_BITS && changeEpoch > openingEpoch;
+    }
+
+    /**
+     * Records a key that {@linkplain #needsRedirect needs a redirect}. Returns whether the client has ignored the
+     * earlier ones. A client without cluster support can look like one with a map, if this host owned most groups.
+     */
+    boolean onRedirect(long changeEpoch, long nowNanos) {
+        if (changeEpoch > redirectedEpoch) {
+            redirectedEpoch = changeEpoch;
+            redirects = 0;
+            firstRedirectNanos = nowNanos;
+        }
+        return ++redirects > REDIRECTS_MAX && nowNanos - firstRedirectNanos >= STAY_NANOS;
     }
 
     /** Records a key whose group is down. Returns whether the client stays, although it was refused earlier. */

@@ -139,7 +139,8 @@ final class ClusterRequests {
             client.onOwnedKey(slot);
         } else if (client.ignoresMap() || replica.isLedBy(range.owner().host())) {
             // If the layout lags behind the group, the client may know more than this host.
-            if (client.needsRedirect(range.changeEpoch())) {
+            if (client.needsRedirect(range.changeEpoch())
+                    && !client.onRedirect(range.changeEpoch(), System.nanoTime())) {
                 var unused = client.report(range.changeEpoch());
                 return null;
             }

@@ -92,6 +92,19 @@ class ChangingOwnersTest {
     }
 
     @Test
+    void clientThatFollowsNoRedirectIsServedAgain() throws IOException {
+        String moving = readsOf(3).get(0);
+        try (RespSocket plain = hosts.connect(1)) {
+            plain.pipeline(readsOf(1, 3));
+            hosts.move(3, 3, 1, 2);
+            assertTrue(plain.ask(moving).startsWith("-MOVED "));
+
+            KvCluster.await("the value", () -> plain.ask(moving).equals("$1 v"));
+            assertEquals("-" + ListingScope.IGNORES_MAP, plain.ask("DBSIZE"));
+        }
+    }
+
+    @Test
     void clientWithoutClusterSupportGetsAllKeysOrAnError() throws IOException {
         try (RespSocket partial = hosts.connect(1);
                 RespSocket whole = hosts.connect(3)) {

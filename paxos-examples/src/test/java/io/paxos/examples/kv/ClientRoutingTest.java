@@ -41,6 +41,15 @@ class ClientRoutingTest {
     }
 
     @Test
+    void clientIgnoresRedirectsOnlyAfterSeveralOfOneChangeAndASecond() {
+        long second = 1_000_000_000;
+        IntStream.range(0, 1_000).forEach(i -> assertFalse(client.onRedirect(6, i)));
+        IntStream.range(0, ClientRouting.REDIRECTS_MAX)
+                .forEach(i -> assertFalse(client.onRedirect(7, (i + 1) * second)));
+        assertTrue(client.onRedirect(6, 9 * second));
+    }
+
+    @Test
     void eachLaterEpochIsReportedOnce() {
         assertFalse(client.report(5));
         assertTrue(client.report(7));
