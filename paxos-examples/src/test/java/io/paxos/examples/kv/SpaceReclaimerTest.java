@@ -60,10 +60,10 @@ class SpaceReclaimerTest {
             fill(pair);
             changeEachKey(pair, command);
             pair.commit();
-            if (restarts) {
+            assertTrue(pair.rows.fileBytes() > 2 * MIB);
+            if (restarts) { // RocksDB may compact by itself afterwards.
                 pair.switchTo(pair.directory);
             }
-            assertTrue(pair.rows.fileBytes() > 2 * MIB);
 
             pair.reclaimer.runRound();
 
