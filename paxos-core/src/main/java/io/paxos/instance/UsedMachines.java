@@ -43,6 +43,13 @@ public final class UsedMachines {
         }
     }
 
+    /** Like {@link #claim}, but accepts a used lambda. Tests share one to observe all nodes, or to plant an error. */
+    public static void claimForTest(Object machine, String user) {
+        if (!machine.getClass().isHidden()) {
+            claim(machine, user, false);
+        }
+    }
+
     private static boolean hasFields(@Nullable Class<?> type) {
         return type != null
                 && (Arrays.stream(type.getDeclaredFields()).anyMatch(field -> !Modifier.isStatic(field.getModifiers()))

@@ -16,7 +16,7 @@ record AdaptedWorkload<S, I, O>(Workload<S, I, O> workload, TemporaryStores stor
             return checked.newStateMachine(stores);
         }
         StateMachine machine = workload.newStateMachine();
-        UsedMachines.claim(machine, "a simulated node", false);
+        UsedMachines.claimForTest(machine, "a simulated node");
         return stores.adapt(machine);
     }
 

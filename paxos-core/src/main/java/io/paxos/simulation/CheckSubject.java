@@ -49,7 +49,7 @@ record CheckSubject<M extends StateMachine>(
 
     M create() {
         M machine = Objects.requireNonNull(machines.get(), "the supplier of state machines returned null");
-        UsedMachines.claim(machine, "a check", false);
+        UsedMachines.claimForTest(machine, "a check");
         return machine;
     }
 

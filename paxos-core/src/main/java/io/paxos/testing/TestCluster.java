@@ -398,9 +398,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
 
     private M newMachine(NodeId id) {
         M machine = Objects.requireNonNull(releases.getOrDefault(id, machines).get(), "the supplier returned null");
-        if (!machine.getClass().isHidden()) { // Tests share a lambda to observe all nodes.
-            UsedMachines.claim(machine, id + " of a test cluster", false);
-        }
+        UsedMachines.claimForTest(machine, id + " of a test cluster");
         return machine;
     }
 
