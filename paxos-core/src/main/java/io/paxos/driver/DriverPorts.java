@@ -58,6 +58,9 @@ public interface DriverPorts {
     /** Reports that the retained log was trimmed early, because the volume is nearly full. */
     default void onLogGaveWay(long freeBytes, long firstSlot) {}
 
+    /** Reports that entries younger than the retained age were trimmed, because the log has reached its bound. */
+    default void onAgeNotRetained(long bytesMax, long firstSlot) {}
+
     /** Reports that a received snapshot has left this member without the log that its retention asks for. */
     default void onRetainedLogSkipped(long firstSlot) {}
 

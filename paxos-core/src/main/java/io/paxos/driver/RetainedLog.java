@@ -202,6 +202,9 @@ public final class RetainedLog {
             ports.onLogGaveWay(limits.freeBytes(), forced + 1);
             return forced;
         }
+        if (wanted >= firstSlot() && snapshotsWithDamage == 0 && limits.trimsYoungEntries(sampled, wanted)) {
+            ports.onAgeNotRetained(limits.bytesMax(), wanted + 1);
+        }
         return wanted;
     }
 

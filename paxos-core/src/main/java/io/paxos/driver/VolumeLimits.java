@@ -52,7 +52,8 @@ final class VolumeLimits {
         if (configured.hasDefaultSize() && bytes > 0) {
             bytes = Math.max(1, limit(bytes, DEFAULT_SIZE_DIVISOR) / volume.logs());
         }
-        long bytesMax = configured.hasDefaultBound()
+        // Without a state machine, the log is the only copy of the data.
+        long bytesMax = configured.hasDefaultBound() && !configured.isLogTheState()
                 ? availableOf(limit(LogRetention.DEFAULT.bytesMax(), DEFAULT_BOUND_DIVISOR))
                 : configured.bytesMax();
         return new LogRetention(bytes, configured.ageMillis(), Math.max(bytes, bytesMax), configured.isLogTheState());
@@ -87,10 +88,26 @@ final class VolumeLimits {
         long missingBytes = reserveBytes + snapshotBytes - freeBytes;
         shortage =
                 missingBytes <= 0 ? Shortage.NONE : missingBytes <= reserveBytes / 2 ? Shortage.MILD : Shortage.SEVERE;
-        targetBytes = Math.max(KEPT_BYTES_MIN, logBytes - Math.max(0, missingBytes));
+        targetBytes = Math.max(KEPT_BYTES_MIN, logBytes - ownShareOf(Math.max(0, missingBytes), logBytes));
         return shortage != Shortage.NONE
                 || retention.bytes() < earlier.bytes()
                 || retention.bytesMax() < Math.min(earlier.bytesMax(), logBytes);
+    }
+
+    /** All logs of the volume see the same shortage, so each gives way in proportion to its size. */
+    private long ownShareOf(long missingBytes, long logBytes) {
+        long allBytes = logBytes + volume.bytesOfOtherLogs();
+        return allBytes == 0 ? 0 : (long) Math.ceil((double) missingBytes * logBytes / allBytes);
+    }
+
+    /** Returns whether this floor trims entries that are younger than the configured age. */
+    boolean trimsYoungEntries(LogIndex index, long floor) {
+        return index.newestSample().agreedTimeMillis() - index.sampleUpTo(floor).agreedTimeMillis()
+                < retention.ageMillis();
+    }
+
+    long bytesMax() {
+        return retention.bytesMax();
     }
 
     /** See {@link LogRetention#floorOf}. */

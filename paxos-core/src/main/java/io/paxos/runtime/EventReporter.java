@@ -239,6 +239,18 @@ final class EventReporter {
         }
     }
 
+    void onAgeNotRetained(long bytesMax, long firstSlot) {
+        if (nowMillis >= gaveWayDueMillis) {
+            gaveWayDueMillis = nowMillis + GAVE_WAY_REPEAT_MILLIS;
+            LOG.warn(
+                    "{}: the log keeps less than logRetainedAge and now begins at slot {}, because it may use only {}"
+                            + " bytes. Raise logRetainedBytesMax",
+                    node,
+                    firstSlot,
+                    bytesMax);
+        }
+    }
+
     void onLogGaveWay(long freeBytes, long firstSlot) {
         if (nowMillis >= gaveWayDueMillis) {
             gaveWayDueMillis = nowMillis + GAVE_WAY_REPEAT_MILLIS;

@@ -130,6 +130,11 @@ final class TransportPorts implements DriverPorts {
     }
 
     @Override
+    public void onAgeNotRetained(long bytesMax, long firstSlot) {
+        reporter.onAgeNotRetained(bytesMax, firstSlot);
+    }
+
+    @Override
     public void onRetainedLogSkipped(long firstSlot) {
         reporter.onRetainedLogSkipped(firstSlot);
     }

@@ -171,4 +171,30 @@ class VolumeLimitsTest {
         assertEquals(100, log.floorAfterPoll(0));
         assertEquals(100, log.floorAfterPoll(0));
     }
+
+    @Test
+    void logsShareAShortageByTheirSizes() {
+        Log first = new Log(LARGE, Map.of());
+        Log second = new Log(LARGE, Map.of());
+        first.floorAfterSnapshotAt(300);
+        second.floorAfterSnapshotAt(300);
+        first.floorAfterPoll(0);
+        second.floorAfterPoll(0);
+        freeBytes = 125 * MIB;
+        assertEquals(List.of(40L, 40L), List.of(first.floorAfterPoll(0), second.floorAfterPoll(0)));
+    }
+
+    @Test
+    void theDefaultBoundWarnsWhenItOverridesTheAge() {
+        Log log = new Log(new LogRetention(0, 60_000, 4 * GIB, false, true, true), Map.of());
+        assertEquals(0, log.floorAfterSnapshotAt(200));
+        assertEquals(100, log.floorAfterSnapshotAt(300));
+        assertEquals(List.of("onAgeNotRetained[" + 200 * MIB + ", 101]"), reports);
+    }
+
+    @Test
+    void aLogThatIsTheStateKeepsItsWholeDefaultBound() {
+        Log log = new Log(new LogRetention(0, 60_000, 4 * GIB, true, true, true), Map.of());
+        assertEquals(0, log.floorAfterSnapshotAt(300));
+    }
 }
