@@ -46,7 +46,7 @@ final class MoveSteps {
         if (!request.edits().isEmpty()) {
             return List.of(request);
         }
-        List<MembershipEdits> changes = promotions(group, base, leader, absences);
+        List<MembershipEdits> changes = promotions(placement, group, base, leader, absences);
         for (NodeId host : group.replicas().keySet()) {
             if (placement.isBeingReplaced(host)
                     && group.hasLostVote(host)
@@ -61,15 +61,22 @@ final class MoveSteps {
     }
 
     private static List<MembershipEdits> promotions(
-            GroupRecord group, Membership base, LeaderView leader, HostAbsences absences) {
+            Placement placement, GroupRecord group, Membership base, LeaderView leader, HostAbsences absences) {
+        // An abandoned host never returns, so no reader can wait for its holds.
+        List<NodeId> abandoned = group.voters().stream()
+                .filter(voter -> placement.isAbandoned(voter) && !leader.isRunning(voter))
+                .toList();
         List<MembershipEdits> promotions = new ArrayList<>();
         for (NodeId host : group.target()) {
             ReplicaRecord replica = group.replicas().get(host);
             if (base.isLearner(host) && replica != null && replica.isReported() && leader.followsLog(host)) {
                 MembershipEdits request =
                         MembershipEdits.basedOn(base.version()).promote(host).onlyWith(directoryOf(group, host));
-                List<NodeId> removable = group.holds()
-                        .removableVoters(host, voter -> absences.isDead(group.number(), voter), leader::answers);
+                List<NodeId> removable = !abandoned.isEmpty()
+                        ? abandoned
+                        : group.holds()
+                                .removableVoters(
+                                        host, voter -> absences.isDead(group.number(), voter), leader::answers);
                 if (base.voters().size() < group.target().size()) {
                     promotions.add(request);
                 } else if (!removable.isEmpty()) {

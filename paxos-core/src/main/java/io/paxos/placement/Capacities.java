@@ -57,13 +57,14 @@ public final class Capacities {
 
     /**
      * Returns why a restored state exceeds the host's limit, or the empty string. The state is already on the host's
-     * disk, and replaces its replica of the group.
+     * disk, and replaces its replica of the group. A state that only passes through must fit by itself.
      */
     public String shortageFor(NodeId host, int group, long bytes, long stateBytesMax) {
         HostUsage limit = new HostUsage(stateBytesMax, HostUsage.BYTES_MAX, new TreeMap<>(), 0);
-        HostSpace space = spaceWithout(host, limit, new ArrayList<>());
         GroupRecord replaced = placement.groups().get(group);
-        if (replaced != null && replaced.voters().contains(host)) {
+        boolean stays = replaced != null && replaced.target().contains(host);
+        HostSpace space = stays ? spaceWithout(host, limit, new ArrayList<>()) : new HostSpace(limit);
+        if (replaced != null && stays && replaced.voters().contains(host)) {
             space.add(-bytesOf(replaced), false);
         }
         return space.fits(bytes) ? "" : space.describeShortage(host, bytes);
@@ -89,9 +90,7 @@ public final class Capacities {
 
     /** An operator who abandons a host wants its votes back at any cost. */
     private boolean isForced(GroupRecord group) {
-        return group.voters().stream()
-                .map(voter -> placement.hosts().get(voter))
-                .anyMatch(host -> host != null && host.plan().goal() == PlannedHost.Goal.ABANDON);
+        return group.voters().stream().anyMatch(placement::isAbandoned);
     }
 
     /** Returns why moves wait for capacity, by group. */

@@ -61,6 +61,12 @@ public record Placement(
         return found != null && found.plan().isServing();
     }
 
+    /** Returns whether an operator has declared that the host never starts again. */
+    public boolean isAbandoned(NodeId host) {
+        HostRecord found = hosts.get(host);
+        return found != null && found.plan().goal() == PlannedHost.Goal.ABANDON;
+    }
+
     /** Returns whether an operator has allowed the host's new directories to vote. */
     public boolean isBeingReplaced(NodeId host) {
         HostRecord found = hosts.get(host);

@@ -122,4 +122,15 @@ class MoveStepsTest {
         assertNull(next(nodes(1, 3, 4), 0));
         assertEquals(PROMOTION, next(nodes(1, 2, 3, 4), 1));
     }
+
+    @Test
+    void abandonedHolderLeavesEvenIfAMinorityKeepsTheHold() {
+        unreachable = nodes(3);
+        hold(2);
+        hold(3);
+        assertNull(next(nodes(1, 2, 4), 0));
+        assertNull(next(nodes(1, 2, 4), DEAD_MILLIS));
+        placement = plan(placement, planner -> planner.drainHost(n(3), true));
+        assertEquals(PROMOTION, next(nodes(1, 2, 4), DEAD_MILLIS));
+    }
 }

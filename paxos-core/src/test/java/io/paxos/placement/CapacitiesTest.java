@@ -113,7 +113,10 @@ class CapacitiesTest {
     void restoreReplacesTheGroupsOwnReplica() {
         Capacities capacities = new Capacities(hostsWith(900, 900));
         assertEquals("", capacities.shortageFor(n(1), 1, 900, 1_000));
-        assertEquals(N1_IS_FULL, capacities.shortageFor(n(1), 2, 900, 1_000));
+        assertEquals("", capacities.shortageFor(n(1), 2, 900, 1_000), "group 2 only passes through");
+        assertEquals(N1_IS_FULL, capacities.shortageFor(n(1), 2, 1_800, 1_000));
+        Placement pinned = plan(hostsWith(900, 900), planner -> planner.pinGroup(2, nodes(1)));
+        assertEquals(N1_IS_FULL, new Capacities(pinned).shortageFor(n(1), 2, 900, 1_000));
     }
 
     @Test

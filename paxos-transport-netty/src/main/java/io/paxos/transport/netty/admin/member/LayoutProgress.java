@@ -203,8 +203,9 @@ record LayoutProgress(
                 .toList();
         return waiting.isEmpty()
                 ? Optional.empty()
-                : Optional.of(MemberReply.blocked("no capacity for " + name(waiting) + ": "
-                        + capacityWaits.get(waiting.get(0)) + "; add a host, delete data, or raise the limit"));
+                : Optional.of(MemberReply.blocked(
+                        "no capacity for " + name(waiting) + ": " + capacityWaits.get(waiting.get(0))
+                                + "; repeat the command to plan again, add a host, delete data, or raise the limit"));
     }
 
     private List<GroupLayout> groupsWhere(Predicate<GroupLayout> condition) {

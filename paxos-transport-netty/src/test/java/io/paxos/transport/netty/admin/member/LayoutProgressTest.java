@@ -179,7 +179,7 @@ class LayoutProgressTest {
     void aDrainIsBlockedByALackOfCapacity() {
         LayoutProgress moving = layout(HostLayout.State.DRAINING, nodes(1, 2, 4), nodes(1, 2, 3));
         assertEquals(
-                "BLOCKED no capacity for group 7: n3 is full; add a host, delete data, or raise the limit",
+                "BLOCKED no capacity for group 7: n3 is full; repeat the command to plan again, add a host, delete data, or raise the limit",
                 new LayoutProgress(moving.report(), moving.members(), Map.of(7, "n3 is full"), List.of())
                         .ofLeaving(N4)
                         .text());
