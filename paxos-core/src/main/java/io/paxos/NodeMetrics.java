@@ -180,11 +180,7 @@ public final class NodeMetrics {
             metrics.add(bytes(
                             "paxos.log.hold.limit",
                             "Retained log at which the node drops the hold",
-                            () -> node.configuration()
-                                    .settings()
-                                    .options()
-                                    .retention()
-                                    .bytesMax())
+                            () -> log().bytesMax())
                     .withTag("reader", name));
         }
         return metrics;

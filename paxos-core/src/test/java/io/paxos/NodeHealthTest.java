@@ -74,7 +74,7 @@ class NodeHealthTest {
                 false,
                 0,
                 0,
-                new LogStatus(floor + 1, LogIndex.startingAfter(0, 0), new TreeMap<>(), 0, false));
+                new LogStatus(floor + 1, LogIndex.startingAfter(0, 0), new TreeMap<>(), 0, false, 1_000));
         return new NodeStatus(driver, true, List.of(), List.of(), StallReport.NONE, 0, Set.of());
     }
 

@@ -74,7 +74,7 @@ class NodeMetricsTest {
             eventually(
                     "the hold has a meter",
                     () -> registry.find("paxos.log.hold.lag").gauge() != null);
-            assertEquals(before.size() + 2, metrics.all().size());
+            assertEquals(before.size() + 3, metrics.all().size());
         }
     }
 

@@ -12,9 +12,15 @@ import java.util.SortedMap;
  * @param holds the first retained slot of each named reader
  * @param droppedHolds the number of times that a hold has lost entries since the node started
  * @param isRetentionLocal see {@link LogRetention#isLocal}
+ * @param bytesMax the current bound. Its default depends on the volume, and on the other logs there
  */
 public record LogStatus(
-        long firstSlot, LogIndex index, SortedMap<HoldName, Long> holds, long droppedHolds, boolean isRetentionLocal) {
+        long firstSlot,
+        LogIndex index,
+        SortedMap<HoldName, Long> holds,
+        long droppedHolds,
+        boolean isRetentionLocal,
+        long bytesMax) {
     /** Returns the size that counts against the bound for a hold at the slot. It changes at snapshots. */
     public long bytesFrom(long slot) {
         return index.newestSample().bytes()

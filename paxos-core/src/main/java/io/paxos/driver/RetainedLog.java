@@ -262,6 +262,6 @@ public final class RetainedLog {
     }
 
     LogStatus status() {
-        return new LogStatus(firstSlot(), index, holds.all(), droppedHolds, retention.isLocal());
+        return new LogStatus(firstSlot(), index, holds.all(), droppedHolds, retention.isLocal(), limits.bytesMax());
     }
 }

@@ -111,6 +111,7 @@ class VolumeLimitsTest {
 
         assertEquals(0, second.floorAfterPoll(0));
         assertEquals(0, second.floorAfterSnapshotAt(100), "an equal share is certain");
+        assertEquals(100 * MIB, second.retained.status().bytesMax());
         assertEquals(0, second.floorAfterPoll(0));
         assertEquals(70, first.floorAfterPoll(0));
         assertEquals(List.of("onHoldDropped[audit, 1, 71]"), reports);

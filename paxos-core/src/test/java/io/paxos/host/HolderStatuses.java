@@ -47,7 +47,7 @@ final class HolderStatuses {
                 List.of());
         var snapshots = new SnapshotStatus(0, 0, false, SnapshotId.NONE, NodeId.NONE, 0, 0, 0, 0);
         var log = new LogStatus(
-                5, LogIndex.startingAfter(0, 0), new TreeMap<>(Map.of(new HoldName("audit"), 7L)), 0, false);
+                5, LogIndex.startingAfter(0, 0), new TreeMap<>(Map.of(new HoldName("audit"), 7L)), 0, false, 1_000);
         return new DriverStatus(
                 replica,
                 self,
