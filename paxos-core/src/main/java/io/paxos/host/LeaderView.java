@@ -5,6 +5,8 @@ import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembersView;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
+import io.paxos.placement.PlannedHost;
+import io.paxos.placement.Zones;
 import io.paxos.protocol.MemberProgress;
 import java.util.Collections;
 import java.util.Comparator;
@@ -67,5 +69,15 @@ record LeaderView(DriverStatus status, MembersView members, Predicate<NodeId> is
     /** Returns the voter whose removal costs least: a silent one, or else one that does not lead. */
     NodeId leastNeeded(List<NodeId> voters) {
         return Collections.min(voters, Comparator.comparing(this::answers).thenComparing(self()::equals));
+    }
+
+    /** Like {@link #leastNeeded(List)}, but among those that answer, it first chooses from the fullest zone. */
+    NodeId leastNeeded(List<PlannedHost> choices, List<PlannedHost> voters) {
+        return Collections.min(
+                        choices,
+                        Comparator.<PlannedHost, Boolean>comparing(voter -> answers(voter.node()))
+                                .thenComparingLong(voter -> -Zones.neighbours(voter, voters))
+                                .thenComparing(voter -> voter.node().equals(self())))
+                .node();
     }
 }

@@ -7,6 +7,7 @@ import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
+import io.paxos.placement.PlannedHost;
 import io.paxos.placement.ReplicaRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,11 +81,19 @@ final class MoveSteps {
                 if (base.voters().size() < group.target().size()) {
                     promotions.add(request);
                 } else if (!removable.isEmpty()) {
-                    promotions.add(request.remove(leader.leastNeeded(removable)));
+                    promotions.add(request.remove(leastNeeded(removable, host, group, placement, leader)));
                 }
             }
         }
         return promotions;
+    }
+
+    /** The successor takes the vote of its own zone if it can, so the zones stay spread even if the move stalls. */
+    private static NodeId leastNeeded(
+            List<NodeId> removable, NodeId promoted, GroupRecord group, Placement placement, LeaderView leader) {
+        List<PlannedHost> voters = new ArrayList<>(placement.plansOf(group.voters()));
+        voters.addAll(placement.plansOf(List.of(promoted)));
+        return leader.leastNeeded(placement.plansOf(removable), voters);
     }
 
     private static MemberId directoryOf(GroupRecord group, NodeId host) {

@@ -13,7 +13,6 @@ import io.paxos.placement.Placement;
 import io.paxos.placement.PlannedHost;
 import io.paxos.placement.Zones;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -92,25 +91,29 @@ public final class PlacementMembers {
         List<PlannedHost> staying = servingAmong(voters, placement);
         List<NodeId> leaving =
                 voters.stream().filter(voter -> !placement.isServing(voter)).toList();
+        List<PlannedHost> candidates = candidates(placement, staying, leader);
         int wanted = Zones.placementVoters(placement.servingHosts()).size();
-        if (voters.size() > wanted) {
+        // Two or four voters survive less than one or three, so growth waits until all its hosts answer.
+        List<PlannedHost> available = new ArrayList<>(staying);
+        available.addAll(candidates);
+        boolean grows = Math.min(wanted, Zones.placementVoters(available).size()) > voters.size();
+        if (voters.size() > wanted || (voters.size() == 4 && !grows)) {
             return List.of(unchanged.demote(
-                    leaving.isEmpty() ? leastNeeded(staying, staying, leader).node() : leader.leastNeeded(leaving)));
+                    leaving.isEmpty() ? leader.leastNeeded(staying, staying) : leader.leastNeeded(leaving)));
         }
         List<MembershipEdits> changes = new ArrayList<>();
-        for (PlannedHost learner : candidates(placement, staying, leader)) {
+        for (PlannedHost learner : candidates) {
             MembershipEdits promotion = unchanged.promote(learner.node());
             if (!leaving.isEmpty()) {
                 changes.add(promotion.demote(leader.leastNeeded(leaving)));
-            } else if (voters.size() < wanted) {
+            } else if (grows) {
                 changes.add(promotion);
             } else {
                 List<PlannedHost> crowded = staying.stream()
                         .filter(voter -> Zones.neighbours(voter, staying) > Zones.neighbours(learner, staying))
                         .toList();
                 if (!crowded.isEmpty()) {
-                    changes.add(promotion.demote(
-                            leastNeeded(crowded, staying, leader).node()));
+                    changes.add(promotion.demote(leader.leastNeeded(crowded, staying)));
                 }
             }
         }
@@ -123,14 +126,5 @@ public final class PlacementMembers {
                 .filter(host -> leader.history().current().isLearner(host.node()) && leader.followsLog(host.node()))
                 .sorted(Comparator.comparingLong(host -> Zones.neighbours(host, voters)))
                 .toList();
-    }
-
-    /** Returns a silent voter, or else one in the fullest zone. Among equal ones, the leader stays. */
-    private static PlannedHost leastNeeded(List<PlannedHost> choices, List<PlannedHost> voters, LeaderView leader) {
-        return Collections.min(
-                choices,
-                Comparator.<PlannedHost, Boolean>comparing(voter -> leader.answers(voter.node()))
-                        .thenComparingLong(voter -> -Zones.neighbours(voter, voters))
-                        .thenComparing(voter -> voter.node().equals(leader.self())));
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.placement;
 
 import io.paxos.model.NodeId;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -71,6 +72,16 @@ public record Placement(
     public boolean isBeingReplaced(NodeId host) {
         HostRecord found = hosts.get(host);
         return found != null && found.isBeingReplaced();
+    }
+
+    /** Returns the plans of these hosts. A host that has left the placement has no zone. */
+    public List<PlannedHost> plansOf(List<NodeId> nodes) {
+        List<PlannedHost> plans = new ArrayList<>();
+        for (NodeId node : nodes) {
+            HostRecord host = hosts.get(node);
+            plans.add(host == null ? new PlannedHost(node, "", "", PlannedHost.Goal.DRAIN) : host.plan());
+        }
+        return plans;
     }
 
     /** Returns the hosts that are not being drained, in ascending order. */

@@ -5,11 +5,12 @@ import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Names the zones whose loss would stop a log, once all groups have reached their targets. */
+/** Names the zones whose loss would stop a log. */
 public final class ZoneWarnings {
     private static final int GROUPS_NAMED_MAX = 10;
 
@@ -25,7 +26,15 @@ public final class ZoneWarnings {
         Zones.withMajority(Zones.placementVoters(hosts))
                 .ifPresent(zone -> warnings.add("zone " + zone + " has the majority of the placement, so no group could"
                         + " move after its loss; add a host in a third zone"));
-        groupsByZone(placement).forEach((zone, groups) -> warnings.add(describe(zone, groups, hosts)));
+        Map<String, List<GroupRecord>> planned = groupsByZone(placement, GroupRecord::target);
+        planned.forEach((zone, groups) -> warnings.add(describe(zone, groups) + "; " + remedy(groups, hosts)));
+        groupsByZone(placement, GroupRecord::voters).forEach((zone, groups) -> {
+            groups.removeIf(group ->
+                    Zones.withMajority(placement.plansOf(group.target())).equals(Optional.of(zone)));
+            if (!groups.isEmpty()) {
+                warnings.add(describe(zone, groups) + ", until the move ends");
+            }
+        });
         List<NodeId> unknown = hosts.stream()
                 .filter(host -> host.zone().isEmpty())
                 .map(PlannedHost::node)
@@ -37,27 +46,25 @@ public final class ZoneWarnings {
         return warnings;
     }
 
-    private static Map<String, List<GroupRecord>> groupsByZone(Placement placement) {
+    private static Map<String, List<GroupRecord>> groupsByZone(
+            Placement placement, Function<GroupRecord, List<NodeId>> hostsOf) {
         Map<String, List<GroupRecord>> groups = new TreeMap<>();
         for (GroupRecord group : placement.groups().values()) {
-            List<PlannedHost> target = group.target().stream()
-                    .map(node ->
-                            Objects.requireNonNull(placement.hosts().get(node)).plan())
-                    .toList();
-            Zones.withMajority(target).ifPresent(zone -> groups.computeIfAbsent(zone, key -> new ArrayList<>())
-                    .add(group));
+            Zones.withMajority(placement.plansOf(hostsOf.apply(group)))
+                    .ifPresent(zone -> groups.computeIfAbsent(zone, key -> new ArrayList<>())
+                            .add(group));
         }
         return groups;
     }
 
-    private static String describe(String zone, List<GroupRecord> groups, List<PlannedHost> hosts) {
+    private static String describe(String zone, List<GroupRecord> groups) {
         String named = groups.stream()
                 .limit(GROUPS_NAMED_MAX)
                 .map(group -> String.valueOf(group.number()))
                 .collect(Collectors.joining(", "));
         int more = groups.size() - GROUPS_NAMED_MAX;
         return "zone " + zone + " has the majority of " + (groups.size() == 1 ? "group " : "groups ") + named
-                + (more > 0 ? " and " + more + " more" : "") + ", which would stop with it; " + remedy(groups, hosts);
+                + (more > 0 ? " and " + more + " more" : "") + ", which would stop with it";
     }
 
     private static String remedy(List<GroupRecord> groups, List<PlannedHost> hosts) {

@@ -4,6 +4,7 @@ package io.paxos.host;
 import static io.paxos.placement.Placements.accepted;
 import static io.paxos.placement.Placements.formatted;
 import static io.paxos.placement.Placements.founded;
+import static io.paxos.placement.Placements.inZones;
 import static io.paxos.placement.Placements.membership;
 import static io.paxos.placement.Placements.n;
 import static io.paxos.placement.Placements.nodes;
@@ -108,5 +109,15 @@ class ChangeRequestsTest {
         assertEquals(
                 List.of("REPLACE n3", "PROMOTE n4, REMOVE n2", "REPLACE n3"),
                 requestsIn(membership(2, nodes(1, 2, 3), nodes(4))));
+    }
+
+    @Test
+    void successorTakesTheVoteOfItsOwnZone() {
+        placement = inZones(1, 3, "a", "c", "b", "b", "c");
+        placement = plan(placement, planner -> planner.pinGroup(1, nodes(4, 1, 5)));
+        placement = accepted(placement, reports(formatted(placement, 1, 4, 4)));
+        assertEquals(
+                "PROMOTE n4, REMOVE n3",
+                requestsIn(membership(2, nodes(1, 2, 3), nodes(4, 5))).get(0));
     }
 }

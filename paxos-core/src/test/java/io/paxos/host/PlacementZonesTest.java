@@ -102,6 +102,20 @@ class PlacementZonesTest {
     }
 
     @Test
+    void placementDoesNotGrowWhileTheFifthVoterIsAbsent() {
+        down.add(n(5));
+        Placement placement = inZones(1, 3, "a", "b", "c", "b", "c");
+        assertEquals("abc", zonesAfterChanges(placement, 1, 2, 3));
+        assertEquals("abc", zonesAfterChanges(placement, 1, 2, 3, 4));
+    }
+
+    @Test
+    void absentHostOfTheThirdZoneCausesNoEndlessGrowth() {
+        down.add(n(6));
+        assertEquals("aab", zonesAfterChanges(inZones(1, 3, "a", "a", "a", "a", "b", "c"), 1, 2, 5));
+    }
+
+    @Test
     void drainComesBeforeTheReplacementOfTheDrainedHost() {
         Placement replacing = plan(inZones(1, 3, "", "", "", ""), planner -> planner.replaceHost(n(3)));
         MembershipEdits unchanged = MembershipEdits.basedOn(2).forHosts();

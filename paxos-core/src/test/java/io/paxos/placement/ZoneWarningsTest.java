@@ -63,6 +63,8 @@ class ZoneWarningsTest {
                 List.of(
                         "zone a has the majority of groups 1, 2, 3, which would stop with it; add a host in another zone"),
                 ZoneWarnings.of(first));
-        assertEquals(List.of(), ZoneWarnings.of(plan(first, planner -> planner.addHost(n(6), "b", ""))));
+        assertEquals(
+                List.of("zone a has the majority of groups 1, 2, 3, which would stop with it, until the move ends"),
+                ZoneWarnings.of(plan(first, planner -> planner.addHost(n(6), "b", ""))));
     }
 }
