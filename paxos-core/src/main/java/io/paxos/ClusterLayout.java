@@ -36,6 +36,7 @@ public final class ClusterLayout {
     private final TreeMap<Integer, GroupLayout> byFirstHashSlot = new TreeMap<>();
     private final List<String> pendingWork = new ArrayList<>();
     private final Map<Integer, String> capacityWaits;
+    private final List<NodeId> fullHosts;
     private final List<String> zoneWarnings;
 
     /** @param members the members of group 0; null if this host has not joined it */
@@ -43,7 +44,9 @@ public final class ClusterLayout {
         this.revision = placement.revision();
         PlacementSettings settings = placement.settings();
         this.hashSlotGroups = settings == null ? 0 : settings.groups();
-        this.capacityWaits = new Capacities(placement).waitingGroups();
+        Capacities capacities = new Capacities(placement);
+        this.capacityWaits = capacities.waitingGroups();
+        this.fullHosts = capacities.fullHosts();
         this.zoneWarnings = List.copyOf(ZoneWarnings.of(placement));
         if (settings == null || members == null) {
             pendingWork.add("this host waits for the first plan, which needs all of the cluster's first hosts");
@@ -166,8 +169,16 @@ public final class ClusterLayout {
     }
 
     /**
-     * Returns a sentence for each zone whose loss would stop a group or the placement, once the pending work is done.
-     * Empty if all hosts are in one zone, or none has a zone.
+     * Returns the hosts that have reported states of at least their {@link HostBuilder#stateBytesMax}. An application
+     * can refuse the commands that would enlarge their groups. A report takes about two election timeouts.
+     */
+    public List<NodeId> fullHosts() {
+        return fullHosts;
+    }
+
+    /**
+     * Returns a sentence for each zone whose loss would stop a group or the placement. Empty if all hosts are in one
+     * zone, or none has a zone.
      */
     public List<String> zoneWarnings() {
         return zoneWarnings;

@@ -175,7 +175,8 @@ public final class HostBuilder<M extends StateMachine> {
 
     /**
      * Limits the states of all replicas on this host together. Plans avoid a full host, and a move waits while it would
-     * take this host more than 5 % beyond the limit; see {@link ClusterLayout#capacityWaits}. Commands are not limited.
+     * take this host more than 5 % beyond the limit; see {@link ClusterLayout#capacityWaits}. Commands are not limited;
+     * see {@link ClusterLayout#fullHosts}.
      *
      * <p>By default there is no limit, and a state's size is that of its last snapshot. A move always waits until the
      * host's volume has space for twice that size.

@@ -66,7 +66,14 @@ final class UsageMeter {
         measured = HostUsage.of(capacity.stateBytesMax(), capacity.diskFreeBytes(), sizes);
         boolean isUsed = placement.hosts().values().stream()
                 .anyMatch(other -> other.services().containsKey(HostUsage.SERVICE));
-        toReport = hasOtherSizes(reported, sizes) || (isUsed && hasOtherLimits(reported)) ? measured : null;
+        boolean isDue = hasOtherSizes(reported, sizes)
+                || isFull(reported, sizes.keySet()) != isFull(measured, sizes.keySet())
+                || (isUsed && hasOtherLimits(reported));
+        toReport = isDue ? measured : null;
+    }
+
+    private static boolean isFull(HostUsage usage, Set<Integer> groups) {
+        return groups.stream().mapToLong(usage::bytesOf).sum() >= usage.stateBytesMax();
     }
 
     private boolean hasOtherSizes(HostUsage reported, SortedMap<Integer, Long> sizes) {

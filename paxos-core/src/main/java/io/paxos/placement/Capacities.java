@@ -93,6 +93,17 @@ public final class Capacities {
         return group.voters().stream().anyMatch(placement::isAbandoned);
     }
 
+    /** Returns the hosts whose voters have reached the host's limit, by its own report. */
+    public List<NodeId> fullHosts() {
+        Map<NodeId, Long> used = new TreeMap<>();
+        for (GroupRecord group : placement.groups().values()) {
+            group.voters().forEach(voter -> used.merge(voter, usageOf(voter).bytesOf(group.number()), Long::sum));
+        }
+        used.entrySet()
+                .removeIf(host -> host.getValue() < usageOf(host.getKey()).stateBytesMax());
+        return List.copyOf(used.keySet());
+    }
+
     /** Returns why moves wait for capacity, by group. */
     public Map<Integer, String> waitingGroups() {
         Map<Integer, String> reasons = new TreeMap<>();

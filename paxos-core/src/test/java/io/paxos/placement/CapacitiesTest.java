@@ -138,4 +138,9 @@ class CapacitiesTest {
         assertEquals(HostUsage.BYTES_MAX, usage.bytesOf(PlacementSettings.GROUP_NUMBER_MAX - 9));
         assertEquals(5_000_000_000L, usage.bytesOf(PlacementSettings.GROUP_NUMBER_MAX - 1));
     }
+
+    @Test
+    void hostIsFullAtItsLimit() {
+        assertEquals(nodes(2), new Capacities(hostsWith(999, 1_000)).fullHosts());
+    }
 }

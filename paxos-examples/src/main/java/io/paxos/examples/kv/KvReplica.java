@@ -13,6 +13,7 @@ final class KvReplica implements AutoCloseable {
     final PaxosNode node;
     final KvStateMachine machine;
     final NodeLog log;
+    final StoreGate storeGate;
     private final OnceSessions once;
 
     /** @param storeBytes returns the size of the stores of all groups of the host */
@@ -24,11 +25,12 @@ final class KvReplica implements AutoCloseable {
             ReadCounts reads) {
         node = group.node();
         machine = group.stateMachine();
-        log = new NodeLog(machine, bound, storeBytes, reads);
+        storeGate = new StoreGate(bound, storeBytes);
+        log = new NodeLog(machine, storeGate, reads);
         once = new OnceSessions(
                 node.clients(),
                 () -> node.read(ReadLevel.LINEARIZABLE, machine::storeBytes),
-                command -> bound.refusal(command, storeBytes.getAsLong()),
+                command -> storeGate.refusal(command, storeGate.usedBytes()),
                 sessions);
         log.startServingGroup(node, once);
     }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.ClusterLayout;
 import io.paxos.HostedGroup;
 import io.paxos.PaxosHost;
+import io.paxos.model.NodeId;
 import io.paxos.session.SessionCensus;
 import java.util.List;
 import java.util.Map;
@@ -72,9 +74,26 @@ final class KvReplicas implements AutoCloseable {
             refreshDueNanos = nowNanos + REFRESH_NANOS;
             byGroup.keySet().forEach(this::find);
             host.groups().forEach(group -> find(group.number()));
+            findFullVoters();
             refreshTasks.forEach(Runnable::run);
         }
         byGroup.values().forEach(replica -> replica.log.poll(nowNanos));
+    }
+
+    /** A host that is down cannot report that it has space again, so it does not count. */
+    private void findFullVoters() {
+        ClusterLayout layout = host.layout();
+        List<NodeId> full = layout.fullHosts().stream()
+                .filter(other -> !other.equals(host.node()) && host.isReachable(other))
+                .toList();
+        byGroup.forEach((group, replica) -> replica.storeGate.setFullVoter(
+                full.isEmpty()
+                        ? null
+                        : layout.group(group).stream()
+                                .flatMap(known -> known.voters().stream())
+                                .filter(full::contains)
+                                .findFirst()
+                                .orElse(null)));
     }
 
     long storeBytes() {

@@ -28,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,8 +67,7 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
             long startupCommitIndex) {}
 
     private final KvStateMachine stateMachine;
-    private final StoreBound storeBound;
-    private final LongSupplier storeBytes;
+    private final StoreGate storeGate;
     private final ReadCounts readCounts;
     private final Map<Executor, KvLog> views = new ConcurrentHashMap<>();
     private volatile @Nullable Running running;
@@ -81,15 +79,13 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
     /** Creates the only log of a server. */
     NodeLog(KvStateMachine stateMachine, StoreBound storeBound) {
-        this(stateMachine, storeBound, stateMachine::storeBytes, new ReadCounts());
+        this(stateMachine, new StoreGate(storeBound, stateMachine::storeBytes), new ReadCounts());
     }
 
-    /** @param storeBytes returns the size of all stores of the server, which the bound limits */
-    NodeLog(KvStateMachine stateMachine, StoreBound storeBound, LongSupplier storeBytes, ReadCounts readCounts) {
-        this.storeBytes = storeBytes;
+    NodeLog(KvStateMachine stateMachine, StoreGate storeGate, ReadCounts readCounts) {
         this.readCounts = readCounts;
         this.stateMachine = stateMachine;
-        this.storeBound = storeBound;
+        this.storeGate = storeGate;
     }
 
     /**
@@ -192,7 +188,7 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
         }
         List<@Nullable CompletableFuture<byte[]>> separate = new ArrayList<>(commands.size());
         List<byte[]> together = new ArrayList<>(commands.size());
-        long usedBytes = storeBytes.getAsLong();
+        long usedBytes = storeGate.usedBytes();
         for (KvCommand command : commands) {
             byte[] encoded = command.encode();
             CompletableFuture<byte[]> result = refuseOrDelay(current, command.operation(), encoded, usedBytes);
@@ -216,7 +212,7 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
     /** Returns null if the write can enter the log now. */
     private @Nullable CompletableFuture<byte[]> refuseOrDelay(
             Running current, Operation operation, byte[] encoded, long usedBytes) {
-        byte[] refusal = storeBound.refusal(encoded, usedBytes);
+        byte[] refusal = storeGate.refusal(encoded, usedBytes);
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }

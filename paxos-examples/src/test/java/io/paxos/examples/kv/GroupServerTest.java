@@ -370,4 +370,22 @@ class GroupServerTest {
             KvCluster.await("the restart", () -> hosts.ask(4, "GET " + key).equals("$1 2"));
         }
     }
+
+    @Test
+    void writeIsRefusedWhileAnotherVoterIsFull() throws Exception {
+        try (KvHosts hosts = new KvHosts(home, 3, "--groups=1")) {
+            hosts.embed(1);
+            hosts.embed(2);
+            hosts.embed(3, "--store-bytes-max=1000");
+            hosts.awaitReady();
+            assertEquals("+OK", hosts.ask(1, "SET large " + "v".repeat(1_000)));
+            KvCluster.await("n1 refuses", () -> hosts.ask(1, "SET small v").startsWith("-OOM"));
+            assertEquals(
+                    "-OOM command not allowed: n3 holds this key's group, and has reached its --store-bytes-max,"
+                            + " delete keys or raise it",
+                    hosts.ask(1, "SET small v"));
+            assertEquals(":1", hosts.ask(1, "DEL large"));
+            KvCluster.await("n1 accepts", () -> hosts.ask(1, "SET small v").equals("+OK"));
+        }
+    }
 }
