@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 record GroupRestore(
         HostRuntime<?> host, PlanSubmitter plans, int group, long attempt, Duration timeout, BackupListener listener) {
 
+    /** How many election timeouts a restore waits for a host that it does not reach. */
+    private static final int RECONNECT_TIMEOUTS = 10;
+
     private static final String ADVICE_FOR_SILENT_HOSTS =
             " Start them, or run host drain --force for each that never starts again. Then repeat the restore";
 
@@ -184,7 +187,10 @@ record GroupRestore(
     }
 
     private void stopReplicas() throws IOException, InterruptedException {
-        if (!isStopped() && !host.thread.await(() -> silentHosts().isEmpty(), timeout.toMillis())) {
+        // A long wait would let the restore begin after its operator has given up.
+        long reconnectMillis = Math.min(
+                timeout.toMillis(), RECONNECT_TIMEOUTS * host.configuration.agentSettings.electionTimeoutMillis());
+        if (!isStopped() && !host.thread.await(() -> silentHosts().isEmpty(), reconnectMillis)) {
             throw new IOException("group " + group + " is unchanged, because " + silentHosts() + " cannot be reached"
                     + " to stop it." + ADVICE_FOR_SILENT_HOSTS);
         }

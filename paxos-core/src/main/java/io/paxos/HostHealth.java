@@ -88,7 +88,7 @@ final class HostHealth {
             reasons.add("the groups are planned once all of the cluster's first hosts run");
         }
         List<NodeId> silent = placement.hosts().keySet().stream()
-                .filter(node -> !host.isReachable(node))
+                .filter(node -> !host.isReachable(node) && !placement.isAbandoned(node))
                 .toList();
         if (!silent.isEmpty()) {
             reasons.add("hosts " + silent + " cannot be reached: start them, or run host drain");
@@ -99,6 +99,13 @@ final class HostHealth {
                 .ifPresent(first ->
                         reasons.add(name(List.copyOf(layout.capacityWaits().keySet()))
                                 + ": the move waits for capacity: " + first.getValue()));
+        List<Integer> held = layout.groups().stream()
+                .filter(group -> !group.holds().blocking().isEmpty())
+                .map(GroupLayout::number)
+                .toList();
+        if (!held.isEmpty()) {
+            reasons.add(name(held) + ": the move waits for the holds that group list names");
+        }
         reasons.addAll(layout.zoneWarnings());
     }
 

@@ -29,7 +29,8 @@ public final class LogTrimmedException extends PaxosException {
                 + (unchecked.isEmpty()
                         ? ". Read"
                         : " there. Not reached: " + namesOf(unchecked) + ", which may still have it. Otherwise read")
-                + " the state again. To keep more log, raise logRetainedBytes or set a hold");
+                + " the state again. To keep more log, raise logRetainedBytes or set a hold, which"
+                + " logRetainedBytesMax bounds");
         this.firstSlot = firstSlot;
         this.uncheckedNumbers = unchecked.stream().mapToInt(NodeId::number).toArray();
     }

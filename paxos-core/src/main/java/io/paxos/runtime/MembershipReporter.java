@@ -56,6 +56,11 @@ final class MembershipReporter {
         this.nextReminderMillis = stored == null ? 0 : REPEAT_MILLIS;
     }
 
+    /** Returns the operator's command that changes this node's membership. */
+    String command() {
+        return command;
+    }
+
     void onStatus(DriverStatus status, long nowMillis) {
         MembersView members = status.cluster().members();
         if (members != null) {
@@ -71,7 +76,10 @@ final class MembershipReporter {
         checkLostVote(status);
         boolean nowRemoved = status.replica().role() == ReplicaStatus.Role.REMOVED;
         if (nowRemoved && !removed) {
-            advice.warn("{}: this node was removed from the cluster. Stop it and delete its directory", node);
+            String next = command.equals("host")
+                    ? "Stop it. Delete its directory only if no restore needs the replicas there"
+                    : "Stop it and delete its directory";
+            advice.warn("{}: this node was removed from the cluster. {}", node, next);
             callbacks.notifyListener("removed", callbacks.listener()::removed);
         }
         removed = nowRemoved;

@@ -94,6 +94,7 @@ final class LogServers {
                 .replace("start a new reader with reader()", "start again, and copy into a new file")
                 .replace("call forKey or group", "choose one with --group")
                 .replace("this node needs a login", "this node needs a login; set --user and --password-file")
+                .replace("logRetainedBytesMax", "--log-retained-bytes-max")
                 .replace("logRetainedBytes", "--log-retained-bytes");
     }
 }

@@ -45,7 +45,7 @@ sealed interface LayoutGoal {
 
         @Override
         public MemberReply progress(LayoutProgress layout) {
-            return layout.ofLeaving(node);
+            return isForced ? layout.ofAbandoned(node) : layout.ofLeaving(node);
         }
 
         @Override

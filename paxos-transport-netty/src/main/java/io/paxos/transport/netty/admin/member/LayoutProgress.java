@@ -105,6 +105,19 @@ record LayoutProgress(
                 .orElse(MemberReply.pending(node + " leaves group 0, which stores the placement"));
     }
 
+    /** An abandoned host must never start again, and its directory may hold the last copy of some commands. */
+    MemberReply ofAbandoned(NodeId node) {
+        if (report.host(node).isEmpty()) {
+            return MemberReply.done("the cluster runs without " + node + "; keep it stopped, and keep its directory"
+                    + " while a restore may need it" + HoldNotices.ofAbandoned(report.groups(), node::equals));
+        }
+        List<GroupLayout> stuck = groupsWhere(group -> group.voters().contains(node) && !report.hasMajority(group));
+        return stuck.isEmpty()
+                ? ofLeaving(node)
+                : MemberReply.blocked("no majority in " + nameAll(stuck) + "; " + node
+                        + " must stay stopped, so start the other missing voters, or run group restore");
+    }
+
     MemberReply ofPinned(int number, List<NodeId> hosts) {
         GroupLayout group = report.group(number).orElse(null);
         if (group == null || !group.isPinned() || !group.target().equals(hosts)) {

@@ -193,4 +193,14 @@ class LayoutProgressTest {
                 new LayoutProgress(done.report(), done.members(), Map.of(), List.of("zone a is crowded"))
                         .towards(new LayoutGoal.AddHost(N4, "", "a")));
     }
+
+    @Test
+    void aForcedDrainNeverAdvisesToStartTheHost() {
+        assertEquals(
+                "BLOCKED no majority in group 7; n4 must stay stopped, so start the other missing voters, or run group"
+                        + " restore",
+                layout(HostLayout.State.DRAINING, nodes(1, 2, 4), nodes(1, 2, 3), 2, 4)
+                        .ofAbandoned(N4)
+                        .text());
+    }
 }
