@@ -101,8 +101,9 @@ class ClusterClientsIT {
                 startClients(hosts.port(1));
                 assertEquals(List.of(), awaitRounds());
 
-                hosts.move(1, 4, 1, 3); // the owner loses its replica
+                // In this order no host regains slots. redis-benchmark cannot follow to a master that had none.
                 hosts.move(2, 2, 1, 4);
+                hosts.move(1, 4, 1, 3); // the owner loses its replica
                 assertEquals(List.of(), awaitRounds());
 
                 hosts.kill(4); // it owns groups 1 and 3
