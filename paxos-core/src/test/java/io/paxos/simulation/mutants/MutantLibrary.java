@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -47,8 +46,7 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.slf4j.Logger;
 
 /**
- * The whole library with one planted bug: its changed classes compiled in memory, and others loaded again around them.
- * Seeds share the packages that the change cannot affect, because the JIT has already compiled those.
+ * The whole library with one planted bug: its changed classes compiled in memory, all others loaded again around them.
  */
 final class MutantLibrary {
 
@@ -62,8 +60,6 @@ final class MutantLibrary {
 
     /** The unchanged class files by class name. Each planted bug loads hundreds of them. */
     private static final Map<String, byte[]> CLASS_FILES = new ConcurrentHashMap<>();
-
-    private static final PackageDependencies DEPENDENCIES = new PackageDependencies(SOURCES);
 
     private final ClassLoader loader;
     private final RunKind runs;
@@ -84,9 +80,7 @@ final class MutantLibrary {
             String source = changed.containsKey(edit.file()) ? changed.get(edit.file()) : read(edit.file());
             changed.put(edit.file(), change(mutant, edit, source));
         }
-        // A named test may be in a shared package, and still use a changed one.
-        Set<String> shared = mutant.hasWitness() ? Set.of() : DEPENDENCIES.unaffectedBy(changed.keySet());
-        return new MutantLibrary(new Loader(compile(mutant, changed), shared), mutant.runs());
+        return new MutantLibrary(new Loader(compile(mutant, changed)), mutant.runs());
     }
 
     static MutantLibrary withoutBug() {
@@ -196,15 +190,13 @@ final class MutantLibrary {
 
     // ---- loading --------------------------------------------------------------------------------------------
 
-    /** Loads {@code io.paxos} with its tests, except the shared packages. Leaves the rest to this class's loader. */
+    /** Loads {@code io.paxos} itself, tests included, and leaves the rest to the loader of this class. */
     private static final class Loader extends ClassLoader {
         private final Map<String, byte[]> changed;
-        private final Set<String> sharedPackages;
 
-        Loader(Map<String, byte[]> changed, Set<String> sharedPackages) {
+        Loader(Map<String, byte[]> changed) {
             super(MutantLibrary.class.getClassLoader());
             this.changed = changed;
-            this.sharedPackages = sharedPackages;
         }
 
         @Override
@@ -214,9 +206,7 @@ final class MutantLibrary {
                 if (loaded != null) {
                     return loaded;
                 }
-                boolean isOwn = name.startsWith("io.paxos.")
-                        && !sharedPackages.contains(name.substring(0, name.lastIndexOf('.')));
-                return isOwn ? findClass(name) : super.loadClass(name, resolve);
+                return name.startsWith("io.paxos.") ? findClass(name) : super.loadClass(name, resolve);
             }
         }
 
