@@ -4,7 +4,11 @@ package io.paxos.simulation;
 import io.paxos.build.Effort;
 import java.io.PrintStream;
 
-/** Prints the fingerprints of some seeds, for a test that compares them with those of its own JVM. */
+/**
+ * Prints the fingerprints of the first seeds, to compare two JVMs or two commits.
+ *
+ * <p>Usage: {@code java … io.paxos.simulation.SimulationFingerprints [plain|stores|hosts seeds]}.
+ */
 final class SimulationFingerprints {
 
     static final int SEEDS = Effort.of(8, 25);
@@ -13,8 +17,11 @@ final class SimulationFingerprints {
 
     /** Returns one line per seed, with the fingerprint of all events and the length and hash of the trace text. */
     static String of(int seeds) {
-        Simulation<?, ?, ?> simulation =
-                Simulation.of(new KeyValueWorkload(4)).with(SimulationOptions.DEFAULT.withTrace(50, 2_000));
+        return of("plain", seeds);
+    }
+
+    private static String of(String kind, int seeds) {
+        Simulation<?, ?, ?> simulation = TestRuns.ofKind(kind, SimulationOptions.DEFAULT.withTrace(50, 2_000));
         StringBuilder lines = new StringBuilder();
         for (long seed = 1; seed <= seeds; seed++) {
             SimulationResult result = simulation.run(seed);
@@ -30,6 +37,6 @@ final class SimulationFingerprints {
         PrintStream result = System.out;
         // Simulated nodes log their disk faults to the console.
         System.setOut(System.err);
-        result.print(of(SEEDS));
+        result.print(arguments.length == 0 ? of(SEEDS) : of(arguments[0], Integer.parseInt(arguments[1])));
     }
 }

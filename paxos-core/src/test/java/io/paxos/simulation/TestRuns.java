@@ -45,6 +45,17 @@ public final class TestRuns {
 
     private TestRuns() {}
 
+    /** Returns the simulation for {@code plain}, {@code stores} or {@code hosts}. */
+    static Simulation<?, ?, ?> ofKind(String kind, SimulationOptions options) {
+        Simulation<?, ?, ?> plain = Simulation.of(new KeyValueWorkload(4)).with(options);
+        return switch (kind) {
+            case "plain" -> plain;
+            case "stores" -> plain.with(options.withFaults(options.faults().with(FaultClass.STORES_ON_DISK)));
+            case "hosts" -> plain.withHosts();
+            default -> throw new IllegalArgumentException(kind + " is none of plain, stores and hosts");
+        };
+    }
+
     /**
      * Returns the options that {@code -Dsimulation.members=fixed} or {@code =changing} selects, or the default ones.
      */
