@@ -80,22 +80,22 @@ class ExploredBugsTest {
                 new ChangeCase(OUTLIVES_REVERSAL, "missed reversal", CHOSEN_SLOT, 24),
                 new ChangeCase(OUTLIVES_REVERSAL, "missed reversal with snapshot", CHOSEN_SLOT, 24),
                 new ChangeCase(IGNORES_VOTERS, "reversal", SCOPE, 10),
-                new ChangeCase(planted("complete-after-one"), "reversal", COMPLETION, 18),
+                new ChangeCase(Ledger.named("complete-after-one"), "reversal", COMPLETION, 18),
                 new ChangeCase(EARLY_REPORT, "reversal", COMPLETION, 25));
     }
 
     static List<Case> cases() {
         return List.of(
                 new Case(OWN_VOTE, majority(3, 1, 1, 0, 1), LOG, 8),
-                new Case(planted("accept-below-promise"), majority(3, 2, 2, 0, 1), WORD, 9),
-                new Case(planted("accept-raises-no-promise"), majority(3, 2, 2, 0, 1), WORD, 13),
-                new Case(planted("prepare-before-own-promise"), majority(3, 1, 1, 0, 1), WORD, 1),
-                new Case(planted("notice-without-ballot"), majority(3, 2, 2, 0, 1), LOG, 15),
-                new Case(planted("promise-of-another-ballot"), majority(3, 2, 2, 0, 1), WORD, 6),
-                new Case(planted("acceptor-counted-twice"), majority(3, 1, 1, 0, 1), LOG, 9),
-                new Case(planted("leads-before-it-fetched"), reduced(majority(3, 2, 2, 0, 1)), STOPS, 12),
+                new Case(Ledger.named("accept-below-promise"), majority(3, 2, 2, 0, 1), WORD, 9),
+                new Case(Ledger.named("accept-raises-no-promise"), majority(3, 2, 2, 0, 1), WORD, 13),
+                new Case(Ledger.named("prepare-before-own-promise"), majority(3, 1, 1, 0, 1), WORD, 1),
+                new Case(Ledger.named("notice-without-ballot"), majority(3, 2, 2, 0, 1), LOG, 15),
+                new Case(Ledger.named("promise-of-another-ballot"), majority(3, 2, 2, 0, 1), WORD, 6),
+                new Case(Ledger.named("acceptor-counted-twice"), majority(3, 1, 1, 0, 1), LOG, 9),
+                new Case(Ledger.named("leads-before-it-fetched"), reduced(majority(3, 2, 2, 0, 1)), STOPS, 12),
                 new Case(
-                        planted("quorums-miss-each-other"),
+                        Ledger.named("quorums-miss-each-other"),
                         reduced(new int[] {4, 3, 2, 2, 2, 0, 1, STATES_MAX, 0}),
                         LOG,
                         10));
@@ -104,8 +104,8 @@ class ExploredBugsTest {
     /** These searches are long. PlantedBugsTest finds both bugs in the simulator as well. */
     static List<Case> longCases() {
         return List.of(
-                new Case(planted("first-reply-preferred"), reduced(majority(3, 2, 3, 0, 1)), LOG, 15),
-                new Case(planted("fetched-value-not-journalled"), reduced(majority(3, 2, 2, 1, 1)), STOPS, 15));
+                new Case(Ledger.named("first-reply-preferred"), reduced(majority(3, 2, 3, 0, 1)), LOG, 15),
+                new Case(Ledger.named("fetched-value-not-journalled"), reduced(majority(3, 2, 2, 1, 1)), STOPS, 15));
     }
 
     private static int[] majority(int members, int proposers, int attempts, int crashes, int slots) {
@@ -117,13 +117,6 @@ class ExploredBugsTest {
         int[] reduced = configuration.clone();
         reduced[8] = 1;
         return reduced;
-    }
-
-    private static Mutant planted(String id) {
-        return Ledger.all().stream()
-                .filter(each -> each.id().equals(id))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no planted bug " + id));
     }
 
     @ParameterizedTest

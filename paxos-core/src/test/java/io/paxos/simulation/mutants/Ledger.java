@@ -3,11 +3,27 @@ package io.paxos.simulation.mutants;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** All planted bugs. */
 final class Ledger {
 
     private Ledger() {}
+
+    /** The bugs that {@code -Dmutants.only=id,id} names, or all bugs without that option. */
+    static List<Mutant> selected() {
+        String only = System.getProperty("mutants.only", "");
+        return only.isEmpty()
+                ? all()
+                : Stream.of(only.split(",", -1)).map(Ledger::named).toList();
+    }
+
+    static Mutant named(String id) {
+        return all().stream()
+                .filter(each -> each.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no planted bug " + id));
+    }
 
     static List<Mutant> all() {
         List<Mutant> all = new ArrayList<>();

@@ -75,12 +75,17 @@ final class MutantLibrary {
      * @throws AssertionError if the source has moved on, or the change does not compile; the message says what to do
      */
     static MutantLibrary with(Mutant mutant) {
+        return new MutantLibrary(new Loader(compile(mutant, changedSources(mutant))), mutant.runs());
+    }
+
+    /** Returns the changed text by file. Fails unless each snippet occurs once. */
+    static Map<String, String> changedSources(Mutant mutant) {
         Map<String, String> changed = new TreeMap<>();
         for (Mutant.Edit edit : mutant.edits()) {
             String source = changed.containsKey(edit.file()) ? changed.get(edit.file()) : read(edit.file());
             changed.put(edit.file(), change(mutant, edit, source));
         }
-        return new MutantLibrary(new Loader(compile(mutant, changed)), mutant.runs());
+        return changed;
     }
 
     static MutantLibrary withoutBug() {

@@ -41,7 +41,7 @@ class PlantedBugsTest {
     void everyPlantedBugIsFoundAsRecorded() throws IOException {
         Map<String, Kill> recorded = Kill.readAll();
         List<String> wrong = new ArrayList<>();
-        for (Mutant mutant : Ledger.all()) {
+        for (Mutant mutant : Ledger.selected()) {
             String problem = replay(mutant, recorded.get(mutant.id()));
             if (problem != null) {
                 wrong.add(mutant.id() + ": " + problem);
@@ -90,7 +90,7 @@ class PlantedBugsTest {
     @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
     void everyNamedTestPassesWithoutItsBug() {
         MutantLibrary library = MutantLibrary.withoutBug();
-        assertAll(Ledger.all().stream()
+        assertAll(Ledger.selected().stream()
                 .filter(Mutant::hasWitness)
                 .map(Mutant::witness)
                 .distinct()
@@ -110,6 +110,11 @@ class PlantedBugsTest {
     }
 
     @Test
+    void everySnippetOccursOnce() {
+        assertAll(Ledger.all().stream().map(mutant -> () -> MutantLibrary.changedSources(mutant)));
+    }
+
+    @Test
     void aMissingSnippetIsReported() {
         Mutant stale = Mutant.of("stale", "S1", "no bug at all").in("protocol/Acceptor", "no such line", "");
         AssertionError said = assertThrows(AssertionError.class, () -> MutantLibrary.with(stale));
@@ -120,7 +125,7 @@ class PlantedBugsTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     @EnabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "runs only with -Dmutants.search=true")
     void record() throws IOException {
-        List<String> only = List.of(System.getProperty("mutants.only", "").split(",", -1));
+        List<Mutant> selected = Ledger.selected();
         int budget = Integer.getInteger("mutants.budget", BUDGET);
         List<Mutant> simulated =
                 Ledger.all().stream().filter(mutant -> !mutant.hasWitness()).toList();
@@ -128,7 +133,7 @@ class PlantedBugsTest {
         recorded.keySet().retainAll(simulated.stream().map(Mutant::id).toList());
         List<String> problems = new ArrayList<>();
         for (Mutant mutant : simulated) {
-            if (only.equals(List.of("")) || only.contains(mutant.id())) {
+            if (selected.contains(mutant)) {
                 try {
                     Kill kill = search(mutant, recorded.remove(mutant.id()), budget);
                     recorded.put(mutant.id(), kill);
