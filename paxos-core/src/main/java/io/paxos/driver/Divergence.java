@@ -35,12 +35,7 @@ public record Divergence(Subject subject, long slot, long ownHash, MemberId memb
      *
      * @param voters the number of voters that reported the hash {@link #otherHash}
      */
-    String reasonToStop(int voters, boolean isStateOnDisk) {
-        String remedy = isStateOnDisk
-                ? "The node does not start on this store again. Move store/current away and start the node, which then"
-                        + " fetches the state"
-                : "To replace this node's state, write and call snapshot() on the healthy nodes until their logs begin"
-                        + " after this node's last slot. Then start this node";
+    String reasonToStop(int voters, String remedy) {
         return "this member's state differs from the majority's: " + subject.label + " " + Long.toHexString(ownHash)
                 + " at slot " + slot + " here, " + Long.toHexString(otherHash) + " on " + voters + " members. "
                 + causes() + ". " + remedy + ". See docs/operations.md";

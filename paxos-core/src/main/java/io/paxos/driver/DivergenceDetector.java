@@ -115,7 +115,7 @@ final class DivergenceDetector {
     private void forget(StateDigest oldest) {
         completeAbove = Math.max(completeAbove, oldest.slot());
         Membership membership = membershipOf(oldest.slot());
-        if (membership != null && comparison.isStateOnDisk()) {
+        if (membership != null && comparison.rules().answersOldSlots()) {
             awaited.onForgotten(oldest, self, membership);
         }
     }
@@ -144,7 +144,7 @@ final class DivergenceDetector {
 
     /** Records that this member has trimmed its log up to and including the slot. */
     void onFloor(long slot) {
-        floor = comparison.isStateOnDisk() ? 0 : slot;
+        floor = comparison.rules().answersOldSlots() ? 0 : slot;
     }
 
     /**

@@ -164,12 +164,6 @@ public final class Driver {
                 options.timing().retransmitMillis(),
                 new SplittableRandom(~seed).nextLong(1, 1L << 62));
         this.load = new LoadTracker(recovered, restored, options.timing().electionTimeoutMaxMillis());
-        this.divergenceDetector = new DivergenceDetector(
-                self,
-                options.retryMillis(),
-                outbox::send,
-                new HashComparison(self, workers.snapshots().isStateOnDisk(), ports::onDiverged, this::stopAsDiverged));
-        divergenceDetector.onRestored(restored.slot());
         LongSupplier lowestLostSlot = () -> replica.status().unknownSlot();
         this.log = new RetainedLog(recovered, options.retention(), ports, workers, mark, feed, lowestLostSlot);
         this.logReads = new LogReads(self.node(), log, feed, workers, clock, options.limits());
@@ -186,6 +180,12 @@ public final class Driver {
                 log,
                 mark,
                 seed);
+        this.divergenceDetector = new DivergenceDetector(
+                self,
+                options.retryMillis(),
+                outbox::send,
+                new HashComparison(self, snapshots.divergenceRules(), ports::onDiverged, this::stopAsDiverged));
+        divergenceDetector.onRestored(restored.slot());
         var lostSlot = new LostSlotProbe(core::stepAndDrain, lowestLostSlot, clock, heartbeatMillis);
         this.chosenDispatcher =
                 new ChosenValueDispatcher(options, workers, clock, feed, snapshots, logReads, lostSlot, outbox);

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class HashComparison {
 
     private final MemberId self;
-    private final boolean isStateOnDisk;
+    private final DivergenceRules rules;
     private final Consumer<Divergence> report;
     private final Consumer<String> stop;
     private final List<Finding> findings =
@@ -64,9 +64,9 @@ final class HashComparison {
         }
     }
 
-    HashComparison(MemberId self, boolean isStateOnDisk, Consumer<Divergence> report, Consumer<String> stop) {
+    HashComparison(MemberId self, DivergenceRules rules, Consumer<Divergence> report, Consumer<String> stop) {
         this.self = self;
-        this.isStateOnDisk = isStateOnDisk;
+        this.rules = rules;
         this.report = report;
         this.stop = stop;
     }
@@ -97,7 +97,7 @@ final class HashComparison {
                     divergences++;
                 }
                 if (voters >= majority && (subject != Subject.RESULTS || own.release() > 0)) {
-                    stop.accept(difference.reasonToStop(voters, isStateOnDisk));
+                    stop.accept(difference.reasonToStop(voters, rules.remedy()));
                     return false;
                 }
             } else if (subject != Subject.LOG && own.slot() >= finding.slot) {
@@ -150,14 +150,14 @@ final class HashComparison {
 
     /** Whether the slot is a restart's comparison, and a report about the results of an earlier interval must stay. */
     private boolean outlastsAgreement(Finding finding, long slot) {
-        return isStateOnDisk
+        return rules.outlastsRestart()
                 && finding.subject == Subject.RESULTS
                 && slot % StateDigest.EVERY_SLOTS != 0
                 && slot > finding.slot;
     }
 
-    boolean isStateOnDisk() {
-        return isStateOnDisk;
+    DivergenceRules rules() {
+        return rules;
     }
 
     private void recordDifference(Finding finding, Divergence difference) {

@@ -2,8 +2,6 @@
 package io.paxos.driver;
 
 import io.paxos.apply.AppliedReport;
-import io.paxos.apply.ApplyTask;
-import io.paxos.apply.ApplyTask.Flush.Copy;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogIndex;
 import io.paxos.apply.RestorePoint;
@@ -32,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Coordinates the snapshots of a driver. It takes them when they are due, trims the log, and serves them to other
  * members. It fetches one if the others have trimmed the log that this member needs.
  *
- * <p>A node with a store flushes it when a snapshot is due, and takes a snapshot only on demand: see {@link
- * StoreCopies}.
+ * <p>The {@link StatePolicy} makes the decisions that depend on where the state lives.
  *
  * <p>The core learns only two facts: that snapshots cover the log up to a slot, and that the state was replaced.
  *
@@ -58,9 +55,7 @@ public final class SnapshotCoordinator {
     private final SnapshotSchedule schedule;
     private final SnapshotServer server;
     private final SnapshotFetch fetch;
-
-    /** Null if the state is in memory. */
-    private final @Nullable StoreCopies copies;
+    private final StatePolicy policy;
 
     private final int pieceBytes;
     private final long knownChosenAtStart;
@@ -76,12 +71,6 @@ public final class SnapshotCoordinator {
     private NodeId trimmedBy = NodeId.NONE;
 
     private long nowMillis;
-
-    /** The slot of the store's durable base. */
-    private long flushedSlot;
-
-    /** The highest floor that the snapshots or the store allow. With a store, it is 0 until the first flush. */
-    private long coveredSlot;
 
     SnapshotCoordinator(
             DurableState recovered,
@@ -119,32 +108,14 @@ public final class SnapshotCoordinator {
             fetch.preferOldest();
         }
         this.pieceBytes = options.snapshots().pieceBytes();
-        this.copies = ports.isStateOnDisk()
-                ? new StoreCopies(
-                        outbox::send,
-                        options.timing().electionTimeoutMaxMillis(),
-                        options.snapshots().copyKeptMillis())
-                : null;
-        if (copies != null) {
-            schedule.serveCopies();
-            fetch.orderFrom(node -> outbox.canRead(node, new SnapshotOrder(1, 0)));
-        }
-        recordRestore(restored);
+        this.policy = StatePolicy.of(ports, schedule, fetch, outbox, options, this::retainServed);
+        policy.onRestored(restored);
         if (restored.slot() < log.floor()) {
             feed.suspend(); // The log cannot be applied until a snapshot provides the earlier state.
         }
         Founding adopted = recovered.founding();
         if (adopted != null) {
             setFounding(adopted);
-        }
-    }
-
-    private void recordRestore(RestorePoint point) {
-        if (copies == null) {
-            schedule.installed(point.slot(), point.bytes());
-        } else {
-            schedule.installed(0, 0);
-            flushedSlot = point.slot();
         }
     }
 
@@ -159,7 +130,7 @@ public final class SnapshotCoordinator {
 
     /** Records the slot of the older snapshot from an earlier start. Call before the first iteration. */
     public void restoreCoveredSlot(long slot) {
-        coveredSlot = copies == null ? Math.min(slot, restored.slot()) : 0;
+        policy.onOlderSnapshotFound(Math.min(slot, restored.slot()));
     }
 
     // ---- iterations -----------------------------------------------------------------------------------------
@@ -170,9 +141,7 @@ public final class SnapshotCoordinator {
 
     /** Reports the restored state to the core, in the first iteration. */
     void begin() {
-        if (copies != null) {
-            copies.onUsed(nowMillis);
-        }
+        policy.onSnapshotUsed(nowMillis);
         boolean knowsMore = restored.slot() > knownChosenAtStart;
         // If the log starts right after the snapshot, it may be empty. The core then needs the snapshot to learn the
         // latest timestamp.
@@ -193,15 +162,13 @@ public final class SnapshotCoordinator {
             }
         }
         fetch.onTime(nowMillis);
-        if (log.pollVolume(
-                nowMillis, coveredSlot, copies == null && !schedule.isTaking() ? schedule.newestBytes() : 0)) {
+        if (log.pollVolume(nowMillis, policy.coveredSlot(), policy.nextSaveBytes())) {
             giveWay();
         }
-        if (copies != null) {
-            maintainStore(copies);
-        } else if (schedule.begin()) {
-            ports.take(requireFounding(), log.floor());
+        if (policy.beginIfDue()) {
+            save();
         }
+        policy.expireSnapshots(nowMillis);
         retainServed();
     }
 
@@ -248,7 +215,7 @@ public final class SnapshotCoordinator {
     }
 
     void onSnapshotNeeded(Notice.SnapshotNeeded needed) {
-        if ((log.isWanted() || copies != null) && feed.applied() >= log.floor()) {
+        if ((log.isWanted() || policy.prefersLog()) && feed.applied() >= log.floor()) {
             trimmedPeers.add(needed, nowMillis);
         } else {
             fetchSnapshot(needed);
@@ -274,31 +241,15 @@ public final class SnapshotCoordinator {
      * @return false if this node belongs to no cluster yet
      */
     public boolean takeNow() {
-        if (founding != null && copies != null) {
-            copies.request();
-        } else if (founding != null && schedule.beginNow()) {
-            ports.take(founding, log.floor());
+        if (founding != null && policy.request()) {
+            save();
         }
         return founding != null;
     }
 
-    private Founding requireFounding() {
-        return Objects.requireNonNull(founding, "slots were applied before there was a founding");
-    }
-
-    /** Flushes the store when that is due or a copy is wanted, and deletes expired copies. */
-    private void maintainStore(StoreCopies storeCopies) {
-        Copy copy = storeCopies.wanted();
-        if (copy == Copy.NONE ? schedule.begin() : schedule.beginNow()) {
-            boolean isThrottled = copy == Copy.REQUESTED || leader.equals(self.node());
-            ports.flush(
-                    new ApplyTask.Flush(requireFounding(), log.floor(), copy, storeCopies.orderedSlot(), isThrottled));
-            storeCopies.onFlushBegun(copy, nowMillis);
-        }
-        if (storeCopies.pollExpiry(nowMillis)) {
-            ports.deleteObsolete();
-            schedule.deleted();
-        }
+    private void save() {
+        Founding adopted = Objects.requireNonNull(founding, "slots were applied before there was a founding");
+        policy.save(adopted, log.floor(), leader.equals(self.node()), nowMillis);
     }
 
     /** Counts results that the store keeps until its next flush. */
@@ -307,69 +258,30 @@ public final class SnapshotCoordinator {
     }
 
     /**
-     * Records a durable base, and trims the log up to the previous one. A member that lags a little then needs no copy.
+     * Records a durable, verified snapshot or a flush, and trims the log.
      *
-     * @param index the index at the base
-     * @param copy the snapshot that the flush has provided, or {@link SnapshotId#NONE}
+     * @param snapshot the snapshot that the save has provided, or {@link SnapshotId#NONE}
+     * @param durableSlot the slot up to which a restart needs no log: that of the store's base, or of the oldest
+     *     retained snapshot. It is 0 if the whole log is still needed
+     * @param index the index at the saved state
      */
-    public void onFlushed(long slot, LogIndex index, SnapshotId copy) {
-        Copy reason = Objects.requireNonNull(copies).onFlushEnded(copy, nowMillis);
-        if (copy.isNone()) {
-            schedule.notTaken();
-        } else {
-            if (reason == Copy.ORDERED) {
-                schedule.notTaken(); // an offered checkpoint is no file that a backup could use
-                schedule.onPieceSent(copy, nowMillis);
-            } else {
-                schedule.taken(copy.slot(), copy.bytes());
-                schedule.onCopiedForBackup(copy, nowMillis);
-            }
-            retainServed();
-        }
-        coveredSlot = Math.min(slot, flushedSlot);
-        if (slot > flushedSlot) {
-            trim(index);
-            flushedSlot = slot;
-        }
-    }
-
-    /**
-     * Records a durable, verified snapshot and trims the log.
-     *
-     * @param allowedFloor the slot of the oldest retained snapshot, or 0 if the whole log is still needed
-     * @param index the index at the snapshot
-     */
-    public void onTaken(SnapshotId id, long allowedFloor, LogIndex index) {
-        schedule.taken(id.slot(), id.bytes());
-        coveredSlot = allowedFloor;
-        trim(index);
-    }
-
-    private void trim(LogIndex index) {
-        if (log.trim(allowedFloor(), index)) {
+    public void onSaved(SnapshotId snapshot, long durableSlot, LogIndex index) {
+        if (policy.onSaved(snapshot, durableSlot, nowMillis) && log.trim(policy.allowedFloor(nowMillis), index)) {
             core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
         }
-    }
-
-    private long allowedFloor() {
-        return copies == null
-                ? schedule.floorWithin(coveredSlot, nowMillis)
-                : schedule.floorWithinCopy(coveredSlot, nowMillis);
     }
 
     /** Frees optional data without a new snapshot, because an idle or paused node takes none. */
     private void giveWay() {
         if (log.shortage() != VolumeLimits.Shortage.NONE) {
             // The base of a restored store is known to be durable only after a flush.
-            schedule.hasten(coveredSlot == 0 && flushedSlot > log.floor());
+            schedule.hasten(policy.coveredSlot() == 0 && policy.flushedSlot() > log.floor());
         }
         if (log.shortage() == VolumeLimits.Shortage.SEVERE) {
             schedule.releaseServed();
-            if (copies != null) {
-                copies.expireSoon(nowMillis);
-            }
+            policy.onSevereShortage(nowMillis);
         }
-        if (log.trim(allowedFloor())) {
+        if (log.trim(policy.allowedFloor(nowMillis))) {
             core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
         }
     }
@@ -382,9 +294,7 @@ public final class SnapshotCoordinator {
     /** Records an attempt that produced no snapshot. The log is kept until the next one is due. */
     public void onNotTaken() {
         schedule.notTaken();
-        if (copies != null) {
-            copies.onFlushEnded(SnapshotId.NONE, nowMillis);
-        }
+        policy.onNotSaved(nowMillis);
     }
 
     // ---- serving --------------------------------------------------------------------------------------------
@@ -398,13 +308,10 @@ public final class SnapshotCoordinator {
         return read != null;
     }
 
-    /** A node whose state is in memory takes its snapshots anyway, and offers the newest. */
     void onOrder(NodeId from, SnapshotOrder order) {
-        if (copies == null) {
+        boolean canServe = founding != null && feed.applied() >= Math.max(1, Math.max(order.slot(), log.floor()));
+        if (!policy.takeOrder(from, order, canServe, nowMillis)) {
             onRequest(from, new SnapshotRequest(order.nonce(), SnapshotId.NONE, 0, pieceBytes));
-        } else {
-            boolean canServe = founding != null && feed.applied() >= Math.max(1, Math.max(order.slot(), log.floor()));
-            copies.onOrder(from, order, canServe, nowMillis);
         }
     }
 
@@ -419,9 +326,7 @@ public final class SnapshotCoordinator {
             if (!id.isNone()) {
                 schedule.onPieceSent(id, nowMillis);
                 retainServed();
-                if (copies != null) {
-                    copies.onUsed(nowMillis);
-                }
+                policy.onSnapshotUsed(nowMillis);
             }
             outbox.send(answer.to(), answer.piece());
         }
@@ -429,11 +334,7 @@ public final class SnapshotCoordinator {
 
     /** Records that another member reads the log from the given slot. */
     public void onCatchUpRead(long first) {
-        if (copies == null) {
-            schedule.onLogRead(first, nowMillis);
-        } else {
-            schedule.onLogReadAfterCopy(first, flushedSlot, nowMillis);
-        }
+        policy.onLogRead(first, nowMillis);
     }
 
     /** Retains the snapshot that a member is fetching, even if newer ones replace it. */
@@ -487,7 +388,7 @@ public final class SnapshotCoordinator {
         feed.onSnapshotInstalled(report.restored().slot());
         trimmedPeers.onInstalled(report.restored().slot());
         log.onSnapshotReceived(report.restored().slot());
-        recordRestore(report.restored());
+        policy.onRestored(report.restored());
         session.onSnapshotInstalled(report.ownNextSequence(), report.ownResults(), nowMillis);
         if (report.restored().slot() >= log.floor()) {
             reportInstalled(report.restored(), false);
@@ -505,6 +406,10 @@ public final class SnapshotCoordinator {
 
     // ---- status ---------------------------------------------------------------------------------------------
 
+    DivergenceRules divergenceRules() {
+        return policy.divergenceRules();
+    }
+
     long floor() {
         return log.floor();
     }
@@ -518,12 +423,12 @@ public final class SnapshotCoordinator {
         return new SnapshotStatus(
                 schedule.newest(),
                 schedule.newestBytes(),
-                copies == null ? schedule.isTaking() : copies.isCopying(),
+                policy.isTakingSnapshot(),
                 fetch.fetching(),
                 fetch.source(),
                 fetch.storedBytes(),
                 fetch.bytesPerSecond(nowMillis),
                 fetch.bufferedBytes(),
-                flushedSlot);
+                policy.flushedSlot());
     }
 }

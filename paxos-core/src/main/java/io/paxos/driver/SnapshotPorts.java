@@ -15,18 +15,18 @@ public interface SnapshotPorts {
 
     /**
      * Captures the state after all slots queued so far, and writes it durably. Then calls
-     * {@link SnapshotCoordinator#onTaken} or {@link SnapshotCoordinator#onNotTaken}.
+     * {@link SnapshotCoordinator#onSaved} or {@link SnapshotCoordinator#onNotTaken}.
      *
      * @param founding the id and initial membership of the cluster
      * @param floor the last slot that is trimmed from the journal
      */
     void take(Founding founding, long floor);
 
-    /** Returns whether the state lives in a store. The driver then calls {@link #flush} in place of {@link #take}. */
-    boolean isStateOnDisk();
+    /** Returns where the state lives. For a store, the driver calls {@link #flush} in place of {@link #take}. */
+    StateKind stateKind();
 
     /**
-     * Makes the store durable up to all slots queued so far. Then calls {@link SnapshotCoordinator#onFlushed} or
+     * Makes the store durable up to all slots queued so far. Then calls {@link SnapshotCoordinator#onSaved} or
      * {@link SnapshotCoordinator#onNotTaken}.
      */
     void flush(ApplyTask.Flush flush);

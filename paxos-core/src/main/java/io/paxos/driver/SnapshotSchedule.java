@@ -4,6 +4,7 @@ package io.paxos.driver;
 import io.paxos.apply.LogIndex;
 import io.paxos.model.SnapshotId;
 import java.util.SplittableRandom;
+import java.util.function.ToLongFunction;
 
 /**
  * Decides when this member takes a snapshot, and how far it trims the log.
@@ -41,7 +42,7 @@ final class SnapshotSchedule {
     private long bytesSinceServed;
     private boolean isFetched;
 
-    private boolean servesCopies;
+    private ToLongFunction<SnapshotId> retainedBytesMin = snapshot -> 0;
 
     SnapshotSchedule(SnapshotOptions options, long seed) {
         this.options = options;
@@ -49,9 +50,9 @@ final class SnapshotSchedule {
         scheduleNext();
     }
 
-    /** Treats the snapshots as copies of a store. A copy is retained until the log after it exceeds its own size. */
-    void serveCopies() {
-        servesCopies = true;
+    /** Retains this many bytes of log after a served snapshot, even if the options allow fewer. */
+    void retainAtLeast(ToLongFunction<SnapshotId> logBytes) {
+        retainedBytesMin = logBytes;
     }
 
     private void scheduleNext() {
@@ -201,7 +202,7 @@ final class SnapshotSchedule {
     }
 
     private boolean isLogWithinBound() {
-        return bytesSinceServed <= Math.max(options.retainedBytesMax(), servesCopies ? served.bytes() : 0);
+        return bytesSinceServed <= Math.max(options.retainedBytesMax(), retainedBytesMin.applyAsLong(served));
     }
 
     boolean isTaking() {

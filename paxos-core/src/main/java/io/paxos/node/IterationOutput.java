@@ -5,6 +5,7 @@ import io.paxos.apply.ApplyTask;
 import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.driver.JournalRead;
 import io.paxos.driver.SnapshotPorts;
+import io.paxos.driver.StateKind;
 import io.paxos.driver.WorkerPorts;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
@@ -134,8 +135,8 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
     }
 
     @Override
-    public boolean isStateOnDisk() {
-        return workers.applier().diskState() != null;
+    public StateKind stateKind() {
+        return workers.snapshots().keeper().kind();
     }
 
     @Override

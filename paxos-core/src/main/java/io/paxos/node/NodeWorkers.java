@@ -2,7 +2,6 @@
 package io.paxos.node;
 
 import io.paxos.apply.DiskApplication;
-import io.paxos.apply.DiskState;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.StartupState;
@@ -11,7 +10,6 @@ import io.paxos.journal.Journal;
 import io.paxos.model.DurableState;
 import io.paxos.model.Slots;
 import io.paxos.model.SnapshotId;
-import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.Storage;
 import java.io.IOException;
@@ -62,36 +60,26 @@ public record NodeWorkers(
             Consumer<StartupState> startupObserver)
             throws IOException {
         DurableState recovered = journal.recovered();
-        DivergenceMarker.discardMarkedState(
-                directory, logApplier.application() instanceof DiskApplication onDisk ? onDisk.tree() : null);
-        SnapshotStore store = SnapshotStore.open(directory);
-        if (retention.isLogTheState()) {
-            store.pin(slot -> slot >= recovered.floor());
+        StateKeeper keeper;
+        if (logApplier.application() instanceof DiskApplication application) {
+            StateFiles files = StateFiles.open(directory, application.tree(), retention, recovered.floor());
+            keeper = new StoreKeeper(application, logApplier, files, inbox, snapshotHost);
+        } else {
+            StateFiles files = StateFiles.open(directory, null, retention, recovered.floor());
+            keeper = new MemoryKeeper(files, retention, inbox, snapshotHost);
         }
-        SnapshotTasks snapshots = new SnapshotTasks(store, directory, retention, inbox, snapshotHost);
         StartupState startup;
         RestorePoint restored;
-        if (logApplier.application() instanceof DiskApplication application) {
-            DiskState state = new DiskState(application, logApplier, snapshots.files());
-            snapshots.useStore(state);
-            boolean isStarted = false;
-            try {
-                startup = state.open(recovered);
-                startupObserver.accept(startup);
-                restored = state.start(startup.snapshot(), recovered.floor());
-                snapshots.logFiles().load(recovered, logApplier, snapshotHost::onLogFileUnusable);
-                isStarted = true;
-            } finally {
-                if (!isStarted) {
-                    state.closeAfterFailure();
-                }
-            }
-        } else {
-            startup = StartupState.find(store, recovered);
+        try {
+            startup = keeper.open(recovered);
             startupObserver.accept(startup);
-            restored = startup.restore(logApplier, snapshots.files(), recovered);
-            snapshots.logFiles().load(recovered, logApplier, snapshotHost::onLogFileUnusable);
+            restored = keeper.restore(startup, recovered, logApplier);
+            keeper.files().log().load(recovered, logApplier, snapshotHost::onLogFileUnusable);
+        } catch (Throwable thrown) {
+            keeper.abortStart();
+            throw thrown;
         }
+        SnapshotTasks snapshots = new SnapshotTasks(keeper, inbox, snapshotHost);
         return new NodeWorkers(
                 new JournalTasks(journal, inbox, clockMillis),
                 new TaskApplier(logApplier, snapshots, inbox, clockMillis),

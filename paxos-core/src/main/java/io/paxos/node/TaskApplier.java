@@ -67,7 +67,7 @@ public final class TaskApplier {
 
     private final LogApplier logApplier;
     private final SnapshotTasks snapshots;
-    private final @Nullable StoreTasks store;
+    private final StateKeeper keeper;
     private final ReportInbox inbox;
     private final LongSupplier clockMillis;
 
@@ -77,7 +77,7 @@ public final class TaskApplier {
     public TaskApplier(LogApplier logApplier, SnapshotTasks snapshots, ReportInbox inbox, LongSupplier clockMillis) {
         this.logApplier = logApplier;
         this.snapshots = snapshots;
-        this.store = snapshots.store();
+        this.keeper = snapshots.keeper();
         this.inbox = inbox;
         this.clockMillis = clockMillis;
     }
@@ -89,15 +89,13 @@ public final class TaskApplier {
 
     /** Returns the state on disk, or null if the state is in memory. */
     public @Nullable DiskState diskState() {
-        return store == null ? null : store.state();
+        return keeper.diskState();
     }
 
     /** Sets the cluster. Any thread may call this, before the first slot. */
     void setFounding(Founding founding) {
         logApplier.setFoundingMembership(founding.membership());
-        if (store != null) {
-            store.state().setFounding(founding);
-        }
+        keeper.setFounding(founding);
     }
 
     /** Sets whether each report wakes the core, because readers of the log wait. Any thread may call this. */
@@ -141,9 +139,7 @@ public final class TaskApplier {
             host.beforeSlots(chunk);
             AppliedReport report = applyOrMark(chunk);
             host.afterSlots(report);
-            if (store != null) {
-                store.onSlotsApplied();
-            }
+            keeper.onSlotsApplied();
             // The core completes the futures, so it must run at once if a caller waits for these results.
             if ((report.concernsOwnSession() || reportsAtOnce) && !host.runsCoreNext()) {
                 inbox.putAndRun(driver -> driver.onApplied(report));
@@ -174,20 +170,8 @@ public final class TaskApplier {
     }
 
     private void runTask(ApplyTask task, Host host) throws IOException {
-        if (task instanceof ApplyTask.Take take) {
-            host.beforeCall("snapshot()");
-            logApplier.trimLogIndex(take.floor());
-            snapshots.capture(take.founding(), logApplier);
-            host.afterCall();
-        } else if (store != null && task instanceof ApplyTask.Flush flush) {
-            logApplier.trimLogIndex(flush.floor());
-            store.capture(flush);
-        } else if (store != null && task instanceof ApplyTask.CommitBase commit) {
-            host.beforeCall("commit()");
-            store.commitBase(commit.flush());
-            host.afterCall();
-        } else if (task instanceof ApplyTask.Install install) {
-            host.beforeCall(store == null ? "restore()" : "the installation of a store");
+        if (task instanceof ApplyTask.Install install) {
+            host.beforeCall(keeper.installName());
             host.readFiles(() -> install(install, host));
             host.afterCall();
         } else if (task instanceof ApplyTask.Reads reads) {
@@ -203,14 +187,12 @@ public final class TaskApplier {
             CommandStatus status = logApplier.statusOf(lookup.session(), lookup.boot(), lookup.sequence());
             inbox.put(driver -> driver.completeLookup(lookup.id(), status));
         } else {
-            throw new IllegalArgumentException("unknown task: " + task);
+            keeper.runApplyStep(task, logApplier, host);
         }
     }
 
     private void install(ApplyTask.Install install, Host host) throws IOException {
-        InstallResult report = store == null
-                ? snapshots.files().restore(install.id(), null, logApplier)
-                : store.state().install(install.id(), null);
+        InstallResult report = keeper.install(install.id(), logApplier);
         host.afterInstall(report);
         inbox.put(driver -> driver.snapshots().onInstallFinished(report));
     }

@@ -12,6 +12,8 @@
  *
  * <p>In: inputs for the driver, and batches of tasks. Out: tasks for the host's queues, and reports for its inbox.
  *
+ * <p>{@code NodeWorkers} selects a {@code StateKeeper}, for memory or for a store. The workers treat all keepers alike.
+ *
  * <p>The core and each worker are serial: one thread at a time may run them, but it need not be the same thread. They
  * keep no queue, lock or timer, so a pool can run the workers of many nodes.
  *

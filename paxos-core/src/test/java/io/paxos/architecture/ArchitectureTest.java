@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -15,7 +18,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -48,6 +53,36 @@ class ArchitectureTest {
                 .map(call -> call.getOriginOwner().getName())
                 .toList();
         assertEquals(List.of(NodeCore.class.getName()), callers);
+    }
+
+    /** Another kind of state must need only a policy, a keeper, and one more case in each of the two classes. */
+    @Test
+    void twoClassesChooseBetweenMemoryAndStore() {
+        assertEquals(Set.of("StatePolicy"), usersOf("driver.MemoryPolicy"));
+        assertEquals(Set.of("StatePolicy"), usersOf("driver.StorePolicy"));
+        assertEquals(Set.of("NodeWorkers"), usersOf("node.MemoryKeeper"));
+        assertEquals(Set.of("NodeWorkers"), usersOf("node.StoreKeeper"));
+        assertEquals(Set.of("NodeWorkers", "StoreKeeper"), usersOf("apply.DiskApplication"));
+        assertEquals(Set.of("StatePolicy"), callersOf("driver.SnapshotPorts", "stateKind"));
+        assertEquals(Set.of("IterationOutput"), callersOf("node.StateKeeper", "kind"));
+        assertEquals(Set.of("TaskApplier"), callersOf("node.StateKeeper", "diskState"));
+        assertEquals(Set.of(), callersOf("node.TaskApplier", "diskState"));
+    }
+
+    private static Set<String> usersOf(String type) {
+        return inDriverOrNode(library.get("io.paxos." + type).getDirectDependenciesToSelf().stream()
+                .map(Dependency::getOriginClass));
+    }
+
+    private static Set<String> callersOf(String type, String method) {
+        return inDriverOrNode(library.get("io.paxos." + type).getMethod(method).getAccessesToSelf().stream()
+                .map(JavaAccess::getOriginOwner));
+    }
+
+    private static Set<String> inDriverOrNode(Stream<JavaClass> classes) {
+        return classes.filter(JavaClass.Predicates.resideInAnyPackage("io.paxos.driver", "io.paxos.node"))
+                .map(JavaClass::getSimpleName)
+                .collect(Collectors.toSet());
     }
 
     @Test

@@ -22,8 +22,8 @@ final class AskedOfSnapshots implements SnapshotPorts {
     }
 
     @Override
-    public boolean isStateOnDisk() {
-        return false;
+    public StateKind stateKind() {
+        return StateKind.MEMORY;
     }
 
     @Override

@@ -37,12 +37,12 @@ class DivergenceDetectorTest {
     private long nowMillis;
 
     DivergenceDetectorTest() {
-        start(false);
+        start(MemoryPolicy.DIVERGENCE);
     }
 
-    private void start(boolean isStateOnDisk) {
+    private void start(DivergenceRules rules) {
         divergenceDetector = new DivergenceDetector(
-                A, REPEAT_MILLIS, this::send, new HashComparison(A, isStateOnDisk, reports::add, stops::add));
+                A, REPEAT_MILLIS, this::send, new HashComparison(A, rules, reports::add, stops::add));
         divergenceDetector.setMembers(
                 MemberTable.founded(new Membership(1, List.of(A, B, C), List.of(), new QuorumSystem.Majority(), 64)));
     }
@@ -105,14 +105,14 @@ class DivergenceDetectorTest {
 
     @Test
     void aMemberWithAStoreNamesTheRemedyForAStore() {
-        start(true);
+        start(StorePolicy.DIVERGENCE);
         compare(results(256, 1, 0xa), results(256, 1, 0xb));
         assertStopped("Move store/current away and start the node");
     }
 
     @Test
     void theComparisonOfARestartDoesNotEndTheReportAboutAStore() {
-        start(true);
+        start(StorePolicy.DIVERGENCE);
         compare(results(300, 0, 7), results(300, 0, 7));
         compare(results(256, 0, 0xa), results(256, 0, 0xb));
         compare(results(310, 0, 7), results(310, 0, 7));
@@ -133,7 +133,7 @@ class DivergenceDetectorTest {
 
     @Test
     void aVoterThatReturnsLateGetsTheHashesOfTheFirstSlotsThatItMissed() {
-        start(true);
+        start(StorePolicy.DIVERGENCE);
         for (long slot = 256; slot <= 256 * 1_000; slot += 256) {
             divergenceDetector.onApplied(results(slot, 1, 7));
             receive(B, results(slot, 1, 7));

@@ -14,7 +14,6 @@ import io.paxos.apply.ApplyTask;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
-import io.paxos.driver.LogRetention;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
@@ -25,7 +24,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
-import io.paxos.node.SnapshotTasks;
+import io.paxos.node.MemorySnapshotTasks;
 import io.paxos.node.TaskApplier;
 import io.paxos.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -88,8 +87,7 @@ class ApplyWorkerTest {
     }
 
     private void start() throws IOException {
-        var snapshots = new SnapshotTasks(
-                SnapshotStore.open(new MemoryStorage()), new MemoryStorage(), LogRetention.DEFAULT, inbox, write -> {});
+        var snapshots = MemorySnapshotTasks.on(SnapshotStore.open(new MemoryStorage()), inbox, write -> {});
         var clock = new NodeClock();
         var applier = new TaskApplier(new LogApplier(machine, OWN, BOOT), snapshots, inbox, clock::nowMillis);
         applyWorker =

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.paxos.apply.CapturedState;
 import io.paxos.apply.LogIndex;
 import io.paxos.apply.SnapshotContent;
-import io.paxos.driver.LogRetention;
-import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -16,8 +14,8 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
+import io.paxos.node.MemorySnapshotTasks;
 import io.paxos.node.SnapshotTask;
-import io.paxos.node.SnapshotTasks;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.DataOutput;
@@ -76,7 +74,7 @@ class CaptureReleaseTest {
 
     private void runUntil(String lastCall) throws Exception {
         FutureTask<Boolean> running = new FutureTask<>(() -> {
-            var tasks = new SnapshotTasks(store, new MemoryStorage(), LogRetention.DEFAULT, report -> {}, worker);
+            var tasks = MemorySnapshotTasks.on(store, report -> {}, worker);
             DedicatedThread.run(
                     "snapshot", new SnapshotRunner(worker, tasks, install -> {}, new WritePermits(1), stop), stop);
             return true;

@@ -6,13 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
-import io.paxos.driver.LogRetention;
-import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Ballot;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
+import io.paxos.node.MemorySnapshotTasks;
 import io.paxos.node.SnapshotTask;
-import io.paxos.node.SnapshotTasks;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;
@@ -51,7 +49,7 @@ class SnapshotWorkerTest {
                 new SnapshotTask.Store(first, 20, Value.of(new byte[10]))); // not answered: its file is closed
         snapshotWorker.put(new SnapshotTask.Receive(first));
         Thread thread = new Thread(() -> {
-            var tasks = new SnapshotTasks(store, new MemoryStorage(), LogRetention.DEFAULT, inbox, snapshotWorker);
+            var tasks = MemorySnapshotTasks.on(store, inbox, snapshotWorker);
             DedicatedThread.run(
                     "snapshot",
                     new SnapshotRunner(snapshotWorker, tasks, install -> {}, new WritePermits(1), stop),

@@ -60,7 +60,7 @@ final class StoreMutants {
                         .in(STATE, "advanceBase(floor);", "advanceBase(storeSlot());")
                         .caughtBy(CRASHES + "storeAheadOfTheLogNeedsNoCopy", "a needless copy breaks no property"),
                 Mutant.of("floor-rises-without-flush", "R10", "the log is trimmed although the store is not durable")
-                        .in("node/StoreTasks", "state.flush(flush.base());", "")
+                        .in("node/StoreKeeper", "state.flush(flush.base());", "")
                         .inRunsWithStores(),
                 Mutant.of("old-tables-become-the-base", "R10", "tables from before an installation replace its base")
                         .in(STATE, "if (base.slot() > baseSlot) {", "if (base.slot() != baseSlot) {")

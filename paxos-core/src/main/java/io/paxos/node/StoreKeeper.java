@@ -3,13 +3,21 @@ package io.paxos.node;
 
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.ApplyTask.Flush.Copy;
+import io.paxos.apply.DiskApplication;
 import io.paxos.apply.DiskState;
+import io.paxos.apply.InstallResult;
+import io.paxos.apply.LogApplier;
+import io.paxos.apply.RestorePoint;
 import io.paxos.apply.SnapshotFiles;
+import io.paxos.apply.SnapshotReadRequest;
+import io.paxos.apply.StartupState;
 import io.paxos.apply.StoreFailedException;
 import io.paxos.apply.StoreFlush;
+import io.paxos.driver.StateKind;
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.WriteThrottle;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -30,11 +38,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A start with a base above the journal's mark would trim the whole log, so the base waits for the mark. The driver
  * begins one flush at a time.
  */
-final class StoreTasks {
+final class StoreKeeper implements StateKeeper {
     private final DiskState state;
-    private final SnapshotFiles files;
-    private final Storage directory;
-    private final LogFiles logFiles;
+    private final StateFiles files;
+    private final SnapshotFiles snapshots;
     private final ReportInbox inbox;
     private final SnapshotTasks.Host host;
     private final LogActivity activity = new LogActivity();
@@ -42,28 +49,92 @@ final class StoreTasks {
     /** The flush that waits for the journal's mark. */
     private @Nullable StoreFlush postponed;
 
-    StoreTasks(
-            DiskState state,
-            SnapshotFiles files,
-            Storage directory,
-            LogFiles logFiles,
+    StoreKeeper(
+            DiskApplication application,
+            LogApplier logApplier,
+            StateFiles files,
             ReportInbox inbox,
             SnapshotTasks.Host host) {
-        this.state = state;
+        this.state = new DiskState(application, logApplier, files.snapshots());
         this.files = files;
-        this.directory = directory;
-        this.logFiles = logFiles;
+        this.snapshots = files.snapshots();
         this.inbox = inbox;
         this.host = host;
     }
 
-    DiskState state() {
+    @Override
+    public StateKind kind() {
+        return StateKind.STORE;
+    }
+
+    @Override
+    public StateFiles files() {
+        return files;
+    }
+
+    @Override
+    public DiskState diskState() {
         return state;
+    }
+
+    @Override
+    public void setFounding(Founding founding) {
+        state.setFounding(founding);
+    }
+
+    @Override
+    public boolean mayServe(SnapshotReadRequest read, SnapshotId found) throws IOException {
+        if (read.wanted().isNone()
+                && (found.isNone() || snapshots.store().metaOf(found).isArchive())) {
+            host.onArchiveRefused(); // a node with a store would have sent an order
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    public StartupState open(DurableState recovered) throws IOException {
+        return state.open(recovered);
+    }
+
+    @Override
+    public RestorePoint restore(StartupState startup, DurableState recovered, LogApplier logApplier)
+            throws IOException {
+        return state.start(startup.snapshot(), recovered.floor());
+    }
+
+    @Override
+    public void abortStart() {
+        state.closeAfterFailure();
     }
 
     // ---- the apply thread -----------------------------------------------------------------------------------
 
-    void capture(ApplyTask.Flush request) {
+    @Override
+    public InstallResult install(SnapshotId id, LogApplier logApplier) throws IOException {
+        return state.install(id, null);
+    }
+
+    @Override
+    public String installName() {
+        return "the installation of a store";
+    }
+
+    @Override
+    public void runApplyStep(ApplyTask task, LogApplier logApplier, TaskApplier.Host calls) {
+        if (task instanceof ApplyTask.Flush flush) {
+            logApplier.trimLogIndex(flush.floor());
+            capture(flush);
+        } else if (task instanceof ApplyTask.CommitBase commit) {
+            calls.beforeCall("commit()");
+            commitBase(commit.flush());
+            calls.afterCall();
+        } else {
+            throw new IllegalArgumentException("unknown task: " + task);
+        }
+    }
+
+    private void capture(ApplyTask.Flush request) {
         StoreFlush flush = state.capture(request);
         if (flush.base().slot() == 0) {
             reportFailure(request, null);
@@ -74,7 +145,7 @@ final class StoreTasks {
         }
     }
 
-    void commitBase(StoreFlush flush) {
+    private void commitBase(StoreFlush flush) {
         if (state.commitBase(flush.base())) {
             if (flush.request().copy() != Copy.NONE) {
                 state.shrinkForCopy();
@@ -86,7 +157,8 @@ final class StoreTasks {
     }
 
     /** Brings the next flush forward, because only a flush bounds the stored results and the time of a restart. */
-    void onSlotsApplied() {
+    @Override
+    public void onSlotsApplied() {
         activity.onSlotsApplied();
         long bytes = state.takeFlushWeight();
         if (bytes > 0) {
@@ -96,9 +168,33 @@ final class StoreTasks {
 
     // ---- the snapshot thread --------------------------------------------------------------------------------
 
-    void prepare(StoreFlush flush) {
+    @Override
+    public @Nullable StateWrite writeOf(SnapshotTask task) {
+        if (task instanceof SnapshotTask.Flush flush) {
+            return flush.flush().request().copy() == Copy.NONE ? StateWrite.FLUSH : StateWrite.COPY;
+        }
+        return null;
+    }
+
+    @Override
+    public void runFileStep(SnapshotTask task, Consumer<ApplyTask> applyQueue) {
+        if (task instanceof SnapshotTask.PrepareFlush prepare) {
+            prepare(prepare.flush());
+        } else if (task instanceof SnapshotTask.ResumeWrite) {
+            applyQueue.accept(new ApplyTask.CommitBase(Objects.requireNonNull(postponed)));
+            postponed = null;
+        } else if (task instanceof SnapshotTask.Flush flush) {
+            flush(flush.flush());
+        } else if (task instanceof SnapshotTask.DeleteObsolete) {
+            deleteSnapshots();
+        } else {
+            throw new IllegalArgumentException("unknown task: " + task);
+        }
+    }
+
+    private void prepare(StoreFlush flush) {
         try {
-            logFiles.beforeSnapshot(flush.request().founding().id(), flush.logIndex());
+            files.log().beforeSnapshot(flush.request().founding().id(), flush.logIndex());
         } catch (IOException failure) {
             host.onWriteFailed(flush.base().slot(), failure);
             reportFailure(flush.request(), failure);
@@ -108,19 +204,14 @@ final class StoreTasks {
         inbox.put(driver -> driver.snapshots().awaitMark(flush.base().slot()));
     }
 
-    void resume(Consumer<ApplyTask> applyQueue) {
-        applyQueue.accept(new ApplyTask.CommitBase(Objects.requireNonNull(postponed)));
-        postponed = null;
-    }
-
     /** @throws StoreFailedException if the flush fails; the node must stop */
-    void flush(StoreFlush flush) {
+    private void flush(StoreFlush flush) {
         state.flush(flush.base());
         long slot = flush.base().slot();
         try {
             SnapshotId copy = flush.request().copy() == Copy.NONE ? SnapshotId.NONE : copy(flush);
             inbox.put(driver -> {
-                driver.snapshots().onFlushed(slot, flush.logIndex(), copy);
+                driver.snapshots().onSaved(copy, slot, flush.logIndex());
                 if (flush.request().copy() == Copy.REQUESTED) {
                     host.onTaken(copy.slot());
                 }
@@ -128,7 +219,7 @@ final class StoreTasks {
         } catch (IOException failure) {
             host.onWriteFailed(slot, failure);
             inbox.put(driver -> {
-                driver.snapshots().onFlushed(slot, flush.logIndex(), SnapshotId.NONE);
+                driver.snapshots().onSaved(SnapshotId.NONE, slot, flush.logIndex());
                 notifyCallers(flush.request(), failure);
             });
         }
@@ -140,8 +231,8 @@ final class StoreTasks {
         long slot = flush.base().slot();
         long slotMin =
                 request.copy() == Copy.ORDERED ? Math.max(1, Math.max(request.orderedSlot(), request.floor())) : slot;
-        if (files.newest().slot() >= slotMin) {
-            SnapshotId intact = files.store().newest().id(); // nothing else would ever replace a damaged copy
+        if (snapshots.newest().slot() >= slotMin) {
+            SnapshotId intact = snapshots.store().newest().id(); // nothing else would ever replace a damaged copy
             if (intact != null && intact.slot() >= slotMin) {
                 return intact;
             }
@@ -155,17 +246,17 @@ final class StoreTasks {
             return offered;
         }
         state.deleteCopies(slot);
-        SnapshotId packed = state.pack(flush, directory, throttle);
+        SnapshotId packed = state.pack(flush, files.directory(), throttle);
         host.afterWrite(packed);
         return packed;
     }
 
-    void deleteSnapshots() {
+    private void deleteSnapshots() {
         state.deleteCopies(state.baseSlot());
         try {
-            files.store().deletePartUpTo(state.baseSlot());
+            snapshots.store().deletePartUpTo(state.baseSlot());
             if (state.baseSlot() > 0) { // otherwise the damaged file may be all that remains of the state
-                files.store().deleteDamaged();
+                snapshots.store().deleteDamaged();
             }
         } catch (IOException unlisted) {
             return; // the next expiry tries again

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import io.paxos.apply.SnapshotFiles;
+import io.paxos.driver.LogRetention;
+import io.paxos.journal.MemoryStorage;
+import io.paxos.snapshot.SnapshotStore;
+
+/** Creates the snapshot worker of a state in memory, without the rest of a node. */
+public final class MemorySnapshotTasks {
+    private MemorySnapshotTasks() {}
+
+    public static SnapshotTasks on(SnapshotStore store, ReportInbox inbox, SnapshotTasks.Host host) {
+        var directory = new MemoryStorage();
+        var files = new StateFiles(directory, new SnapshotFiles(store), new LogFiles(directory, LogRetention.DEFAULT));
+        return new SnapshotTasks(new MemoryKeeper(files, LogRetention.DEFAULT, inbox, host), inbox, host);
+    }
+}
