@@ -17,6 +17,7 @@ import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,11 +50,11 @@ final class EffectExecutor {
     private final ForcedMark mark;
     private final DriverPorts ports;
     private final WorkerPorts workers;
-    private final Host host;
 
     private final ReleaseQueue releaseQueue = new ReleaseQueue();
     private final ArrayDeque<Message> messagesToSelf = new ArrayDeque<>();
     private Consumer<NodeId> forwardListener = hop -> {};
+    private @Nullable Host host;
     private boolean stopped;
 
     EffectExecutor(
@@ -63,8 +64,7 @@ final class EffectExecutor {
             DiskMonitor disk,
             ForcedMark mark,
             DriverPorts ports,
-            WorkerPorts workers,
-            Host host) {
+            WorkerPorts workers) {
         this.replica = replica;
         this.self = self;
         this.outbox = outbox;
@@ -72,7 +72,15 @@ final class EffectExecutor {
         this.mark = mark;
         this.ports = ports;
         this.workers = workers;
-        this.host = host;
+    }
+
+    /** Sets the receiver of the callbacks, whose parts need this object. Call it before the first step. */
+    void setHost(Host receiver) {
+        host = receiver;
+    }
+
+    private Host host() {
+        return Objects.requireNonNull(host);
     }
 
     /** Sets the listener for the receiver of each {@link Message.Forward}. */
@@ -90,7 +98,7 @@ final class EffectExecutor {
     void step(Event event) {
         List<Notice> notices = execute(event);
         for (int i = 0; i < notices.size(); i++) {
-            host.onNotice(notices.get(i));
+            host().onNotice(notices.get(i));
         }
     }
 
@@ -108,7 +116,7 @@ final class EffectExecutor {
                     && refused.session().equals(session)) {
                 refusal = refused.reason();
             } else {
-                host.onNotice(notices.get(i));
+                host().onNotice(notices.get(i));
             }
         }
         return refusal;
@@ -116,7 +124,7 @@ final class EffectExecutor {
 
     /** Refuses commands as the core would, without passing them to it. */
     void refuseAsOverloaded(List<Command> commands) {
-        Notice.CommandsRefused.ofAll(commands, RefusalReason.OVERLOADED).forEach(host::onNotice);
+        Notice.CommandsRefused.ofAll(commands, RefusalReason.OVERLOADED).forEach(host()::onNotice);
     }
 
     /** Steps the core and executes its effects, except for the notices, which it returns. */
@@ -132,7 +140,7 @@ final class EffectExecutor {
         for (int i = 0; i < effects.sendNow().size(); i++) {
             Effects.Envelope envelope = effects.sendNow().get(i);
             if (envelope.message() instanceof Heartbeat heartbeat) {
-                host.onHeartbeatSent(heartbeat);
+                host().onHeartbeatSent(heartbeat);
             } else if (envelope.message() instanceof Message.Forward) {
                 forwardListener.accept(envelope.to());
             }
@@ -143,7 +151,7 @@ final class EffectExecutor {
             releaseHeld();
         }
         if (!effects.chosen().isEmpty()) {
-            host.onChosen(effects.chosen());
+            host().onChosen(effects.chosen());
         }
         return effects.notices();
     }
@@ -159,7 +167,7 @@ final class EffectExecutor {
         for (int i = 0; i < records.size(); i++) {
             if (records.get(i) instanceof DurableRecord.FoundingAdopted adopted) {
                 outbox.onFoundingWrite(adopted.founding(), sequence);
-                host.onAdopting(adopted.founding());
+                host().onAdopting(adopted.founding());
             } else if (records.get(i) instanceof DurableRecord.KnownChosen known) {
                 mark.onWrite(sequence, known);
             }

@@ -73,28 +73,23 @@ public final class SnapshotCoordinator {
     private long nowMillis;
 
     SnapshotCoordinator(
+            DriverParts parts,
             DurableState recovered,
             RestorePoint restored,
             DriverOptions options,
-            SnapshotPorts ports,
-            EffectExecutor core,
-            FrameSender outbox,
-            Consumer<InstallResult> onInstalled,
-            ApplyFeed feed,
-            NodeSession session,
             RetainedLog log,
-            ForcedMark mark,
+            Consumer<InstallResult> onInstalled,
             long seed) {
         this.self = recovered.self();
         this.restored = restored;
-        this.ports = ports;
-        this.core = core;
-        this.outbox = outbox;
+        this.ports = parts.workers.snapshots();
+        this.core = parts.core;
+        this.outbox = parts.outbox;
         this.onInstalled = onInstalled;
-        this.feed = feed;
-        this.session = session;
+        this.feed = parts.feed;
+        this.session = parts.session;
         this.log = log;
-        this.mark = mark;
+        this.mark = parts.mark;
         this.trimmedPeers =
                 new TrimmedPeers(feed, outbox::send, options.timing().electionTimeoutMaxMillis());
         this.knownChosenAtStart = Math.max(recovered.floor(), recovered.knownChosen());

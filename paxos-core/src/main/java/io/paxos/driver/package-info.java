@@ -12,6 +12,9 @@
  *                  NodeSession ◀── applied ── LogApplier ◀── ApplyFeed
  * </pre>
  *
+ * <p>Begin with {@code Driver}, which holds the order of an iteration. A {@code StatePolicy} decides everything that
+ * differs between a state in memory and a store.
+ *
  * <p>One thread at a time uses these classes. Only {@link io.paxos.driver.SubmissionLimiter} is thread-safe.
  *
  * <p>What must never happen here: using a clock, thread, file or logger; blocking; sending a message before the writes

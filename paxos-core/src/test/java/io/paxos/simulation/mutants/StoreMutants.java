@@ -44,7 +44,7 @@ final class StoreMutants {
                                 "diverged-store-not-marked",
                                 "C2",
                                 "a node that stopped as diverged starts on its store again")
-                        .in("driver/Driver", "workers.markAsDiverged();", "")
+                        .in("driver/Driver", "parts.workers.markAsDiverged();", "")
                         .caughtBy(DIVERGED + "divergedStoreIsRefusedUntilItIsReplaced", SCRIPTED),
                 Mutant.of("diverged-snapshot-kept", "C2", "a node that stopped as diverged restores its own snapshot")
                         .in("snapshot/DivergenceMarker", "directory.rename(name, newName);", "")

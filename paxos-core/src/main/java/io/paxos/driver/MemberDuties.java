@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.apply.RestorePoint;
+import io.paxos.message.Message;
+import io.paxos.model.DurableState;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.protocol.Event;
+import io.paxos.protocol.Notice;
+import io.paxos.protocol.ReplicaStatus;
+import io.paxos.protocol.Timing;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The duties of a node as a member, besides the log. It exchanges addresses and member states, runs membership changes,
+ * transfers leadership to a preferred member, and watches for rival clusters. It also judges the readiness.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class MemberDuties {
+    private final DriverParts parts;
+    private final EffectExecutor core;
+    private final PauseAwareClock clock;
+    private final ApplyFeed feed;
+    private final LeaderMonitor leaderMonitor;
+    private final SnapshotCoordinator snapshots;
+    private final ReadScheduler reads;
+    private final int release;
+    private final long heartbeatMillis;
+
+    private final KnownMembers members;
+    private final PendingChanges changes;
+    private final UncertainVoters uncertainVoters;
+    private final RivalClusters rivals;
+    private final MemberStates memberStates;
+    private final FetchingMembers fetchingMembers;
+    private final LeaderPreference preference;
+    private final FutureVoters futureVoters;
+    private final ApplyLag applyLag;
+
+    private boolean removed;
+    private @Nullable MemberId refusedBy;
+    private @Nullable Membership refusingMembership;
+
+    MemberDuties(
+            DriverParts parts,
+            DurableState recovered,
+            RestorePoint restored,
+            int release,
+            DriverOptions options,
+            SnapshotCoordinator snapshots,
+            DivergenceDetector divergenceDetector,
+            ReadScheduler reads) {
+        this.parts = parts;
+        this.core = parts.core;
+        this.clock = parts.clock;
+        this.feed = parts.feed;
+        this.leaderMonitor = parts.leaderMonitor;
+        this.snapshots = snapshots;
+        this.reads = reads;
+        this.release = release;
+        Timing timing = options.timing();
+        this.heartbeatMillis = timing.heartbeatMillis();
+        var reports = new ProgressReports(parts.self, clock, 2 * timing.electionTimeoutMaxMillis());
+        var exchange = new AddressExchange(parts.ports, parts.outbox::send, timing);
+        this.members = new KnownMembers(
+                parts.self, parts.ports, parts.filter, snapshots, divergenceDetector, reports, exchange);
+        this.rivals = new RivalClusters(parts.ports, parts.outbox, members, clock, timing);
+        this.changes = new PendingChanges(members, core, parts.outbox, parts.session, feed, clock, timing);
+        this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
+        this.memberStates =
+                new MemberStates(parts.self.node(), release, this::ownState, parts.ports, parts.outbox::send, timing);
+        this.fetchingMembers = new FetchingMembers(timing.electionTimeoutMaxMillis());
+        this.preference = new LeaderPreference(parts.self.node(), options.preferredLeaders(), timing);
+        this.futureVoters = new FutureVoters(memberStates, feed, clock, timing);
+        this.applyLag = new ApplyLag(timing);
+        members.recover(recovered, restored);
+    }
+
+    KnownMembers members() {
+        return members;
+    }
+
+    PendingChanges changes() {
+        return changes;
+    }
+
+    RivalClusters rivals() {
+        return rivals;
+    }
+
+    // ---- input ----------------------------------------------------------------------------------------------
+
+    /** Handles a message about members. Returns false if the caller must still pass the message to the core. */
+    boolean take(MemberId from, Message message) {
+        if (message instanceof Message.Addresses addresses) {
+            members.onAddresses(from.node(), addresses);
+        } else if (message instanceof Message.MemberState state) {
+            var report = new MemberStates.Report(from, parts.filter.bootOf(from), state, clock.iterationMillis());
+            memberStates.onReport(report, members.others());
+        } else if (message instanceof Message.DurableProgress progress) {
+            members.reports().add(from, progress, feed.knownChosen());
+            Message counted =
+                    leaderMonitor.isSelfElected() ? futureVoters.discount(from, progress, members.history()) : progress;
+            core.stepAndDrain(new Event.MessageArrived(from, counted));
+        } else {
+            return message instanceof Message.ChangeRequest request
+                    && changes.deferIfUpgradeRequired(from.node(), request);
+        }
+        return true;
+    }
+
+    void onPeerStarted(NodeId peer) {
+        memberStates.forget(peer);
+    }
+
+    /** Records the notices that concern members, and ignores the others. */
+    void onNotice(Notice notice) {
+        if (notice instanceof Notice.LeaderChanged changed) {
+            preference.onLeaderChanged(changed, clock.iterationMillis());
+        } else if (notice instanceof Notice.MembershipChanged changed) {
+            members.onChosen(changed.history());
+        } else if (notice instanceof Notice.Refused refused) {
+            refusedBy = refused.by();
+            refusingMembership = refused.membership();
+        }
+    }
+
+    // ---- iterations -----------------------------------------------------------------------------------------
+
+    /** Notifies the core of what the applied slots reveal about the voters. */
+    void reportVoters() {
+        uncertainVoters.update();
+    }
+
+    /** Checks for rivals. Call it before commands reach the core, because a node with a rival must not propose them. */
+    void pollRivals() {
+        rivals.onTime();
+        if (!rivals.permitLeading()) {
+            reportHealth();
+        }
+    }
+
+    /** Notifies the core if this member's ability to vote or to lead has changed. */
+    void reportHealth() {
+        Event.HealthChanged change = parts.disk.takeChange(!rivals.permitLeading());
+        if (change != null) {
+            core.stepAndDrain(change);
+        }
+        Event.ApplyPaceChanged pace = applyLag.takeChange(feed.applied(), feed.knownChosen(), clock.coreMillis());
+        if (pace != null) {
+            core.stepAndDrain(pace);
+        }
+    }
+
+    /** Advances removal, addresses, changes and the exchange of member states. */
+    void endIteration() {
+        // Wait until all chosen slots are applied, so that callers get the results that precede the removal.
+        removed = members.isOutsideMembership()
+                && feed.applied() == feed.knownChosen()
+                && parts.replica.status().role() == ReplicaStatus.Role.REMOVED;
+        if (removed) {
+            parts.session.onRemoved();
+            reads.onRemoved();
+        }
+        members.publishPeers();
+        members.pollConnections(clock.iterationMillis(), heartbeatMillis);
+        members.announceAddress(parts.session);
+        changes.endIteration(removed);
+        // Before the first leader, a member may not have stored the founding, and would count the frame as foreign.
+        if (leaderMonitor.isKnown() && !removed && memberStates.isPollDue(clock.iterationMillis())) {
+            pollMemberStates(clock.iterationMillis());
+        }
+    }
+
+    private void pollMemberStates(long nowMillis) {
+        boolean leads = leaderMonitor.isSelfLeading();
+        boolean isFull = !parts.disk.report().mayVote();
+        memberStates.poll(members.others(), node -> isFull || (leads && preference.ranksAboveSelf(node)), nowMillis);
+        if (leads && snapshots.floor() > 0) {
+            pollFetchingMembers(nowMillis);
+        }
+        NodeId successor = leads
+                ? preference.poll(memberStates::reportOf, members.history(), feed.knownChosen(), nowMillis)
+                : null;
+        if (successor != null) {
+            parts.ports.onPreferredLeaderReady(successor);
+            core.stepAndDrain(new Event.TransferRequested(successor));
+        }
+    }
+
+    private void pollFetchingMembers(long nowMillis) {
+        List<NodeId> learners = members.history().current().learners().stream()
+                .filter(parts.ports::isReachable)
+                .toList();
+        for (NodeId member :
+                fetchingMembers.poll(parts.replica.memberProgress(), learners, snapshots.floor(), nowMillis)) {
+            parts.outbox.send(member, new Message.ProgressRequest(feed.knownChosen()));
+        }
+    }
+
+    private Message.MemberState ownState(boolean wantsReply) {
+        boolean canLead = isReady() && parts.disk.report().fitToLead();
+        return new Message.MemberState(release, feed.applied(), canLead, wantsReply);
+    }
+
+    // ---- status ---------------------------------------------------------------------------------------------
+
+    /** Whether a leader is known, and this node can receive values from it. */
+    boolean canCatchUp() {
+        return leaderMonitor.isKnown() && parts.disk.mayVote() && !removed;
+    }
+
+    boolean isReady() {
+        return !core.isStopped()
+                && canCatchUp()
+                && parts.session.isOpen()
+                && rivals.permitLeading()
+                && feed.isCaughtUp();
+    }
+
+    @Nullable
+    MemberId refusedBy() {
+        return refusedBy;
+    }
+
+    ClusterView clusterView(List<NodeId> slowPeers) {
+        MembersView view = parts.outbox.founding() == null
+                ? null
+                : members.view(
+                        parts.replica.memberProgress(),
+                        memberStates.releases(),
+                        memberStates.recentSenders(clock.iterationMillis()));
+        Membership membership = view == null ? null : view.history().current();
+        List<NodeId> replaced =
+                membership == null || leaderMonitor.isKnown() ? List.of() : parts.filter.replacedVoters(membership);
+        return new ClusterView(membership, refusingMembership, replaced, view, slowPeers, rivals.refusal());
+    }
+}
