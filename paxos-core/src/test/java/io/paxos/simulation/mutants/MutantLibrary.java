@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -64,7 +65,7 @@ final class MutantLibrary {
     private final ClassLoader loader;
     private final RunKind runs;
 
-    private MutantLibrary(ClassLoader loader, RunKind runs) {
+    MutantLibrary(ClassLoader loader, RunKind runs) {
         this.runs = runs;
         this.loader = loader;
     }
@@ -75,7 +76,7 @@ final class MutantLibrary {
      * @throws AssertionError if the source has moved on, or the change does not compile; the message says what to do
      */
     static MutantLibrary with(Mutant mutant) {
-        return new MutantLibrary(new Loader(compile(mutant, changedSources(mutant))), mutant.runs());
+        return new MutantLibrary(new Loader(compile(mutant)), mutant.runs());
     }
 
     /** Returns the changed text by file. Fails unless each snippet occurs once. */
@@ -123,12 +124,15 @@ final class MutantLibrary {
 
     // ---- compiling ------------------------------------------------------------------------------------------
 
-    private static Map<String, byte[]> compile(Mutant mutant, Map<String, String> sources) {
+    /** Returns the class files of the changed sources, by class name. */
+    static Map<String, byte[]> compile(Mutant mutant) {
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
         List<Source> units = new ArrayList<>();
-        sources.forEach((file, text) -> units.add(new Source(file, text)));
+        changedSources(mutant).forEach((file, text) -> units.add(new Source(file, text)));
         Classes classes = new Classes(FILES);
-        List<String> options = List.of("-proc:none", "-nowarn", "-g", "-classpath", classPath());
+        // With the options of the build, unchanged classes keep their members.
+        List<String> options = List.of(
+                "-proc:none", "-nowarn", "-g", "-parameters", "--source=17", "--target=17", "-classpath", classPath());
         boolean compiled = COMPILER.getTask(null, classes, diagnostics, options, null, units)
                 .call();
         if (!compiled) {
@@ -148,7 +152,7 @@ final class MutantLibrary {
         return path.toString();
     }
 
-    private static Path placeOf(Class<?> type) {
+    static Path placeOf(Class<?> type) {
         try {
             return Path.of(
                     type.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -171,12 +175,26 @@ final class MutantLibrary {
         }
     }
 
-    /** Keeps what the compiler writes. */
+    /** Keeps what the compiler writes, and lists each package only once. */
     private static final class Classes extends ForwardingJavaFileManager<JavaFileManager> {
+        private static final Map<List<Object>, Iterable<JavaFileObject>> LISTINGS = new ConcurrentHashMap<>();
+
         private final Map<String, ByteArrayOutputStream> written = new TreeMap<>();
 
         Classes(JavaFileManager files) {
             super(files);
+        }
+
+        @Override
+        public Iterable<JavaFileObject> list(
+                Location location, String name, Set<JavaFileObject.Kind> kinds, boolean recurse) throws IOException {
+            List<Object> key = List.of(location.getName(), name, Set.copyOf(kinds), recurse);
+            Iterable<JavaFileObject> files = LISTINGS.get(key);
+            if (files == null) {
+                files = super.list(location, name, kinds, recurse);
+                LISTINGS.put(key, files);
+            }
+            return files;
         }
 
         @Override
@@ -195,8 +213,24 @@ final class MutantLibrary {
 
     // ---- loading --------------------------------------------------------------------------------------------
 
+    static byte[] classFile(String name) throws ClassNotFoundException {
+        byte[] bytes = CLASS_FILES.get(name);
+        if (bytes == null) {
+            try (InputStream in = MutantLibrary.class.getResourceAsStream("/" + name.replace('.', '/') + ".class")) {
+                if (in == null) {
+                    throw new ClassNotFoundException(name);
+                }
+                bytes = in.readAllBytes();
+                CLASS_FILES.put(name, bytes);
+            } catch (IOException unreadable) {
+                throw new ClassNotFoundException(name, unreadable);
+            }
+        }
+        return bytes;
+    }
+
     /** Loads {@code io.paxos} itself, tests included, and leaves the rest to the loader of this class. */
-    private static final class Loader extends ClassLoader {
+    static final class Loader extends ClassLoader {
         private final Map<String, byte[]> changed;
 
         Loader(Map<String, byte[]> changed) {
@@ -217,18 +251,7 @@ final class MutantLibrary {
 
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
-            byte[] bytes = changed.getOrDefault(name, CLASS_FILES.get(name));
-            if (bytes == null) {
-                try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
-                    if (in == null) {
-                        throw new ClassNotFoundException(name);
-                    }
-                    bytes = in.readAllBytes();
-                    CLASS_FILES.put(name, bytes);
-                } catch (IOException unreadable) {
-                    throw new ClassNotFoundException(name, unreadable);
-                }
-            }
+            byte[] bytes = changed.containsKey(name) ? changed.get(name) : classFile(name);
             return defineClass(name, bytes, 0, bytes.length);
         }
     }

@@ -3,6 +3,7 @@ package io.paxos.simulation.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,10 +36,12 @@ class PlantedBugsTest {
     private static final int BUDGET = 10_000;
     private static final int BLOCK_SEEDS_MAX = 64;
 
+    private final WarmLibrary warm = new WarmLibrary();
+
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
-    void everyPlantedBugIsFoundAsRecorded() throws IOException {
+    void everyPlantedBugIsFoundAsRecorded() throws Exception {
         Map<String, Kill> recorded = Kill.readAll();
         List<String> wrong = new ArrayList<>();
         for (Mutant mutant : Ledger.selected()) {
@@ -53,26 +56,27 @@ class PlantedBugsTest {
                         + String.join("\n", wrong));
     }
 
-    private static @Nullable String replay(Mutant mutant, @Nullable Kill kill) {
+    private @Nullable String replay(Mutant mutant, @Nullable Kill kill) throws Exception {
         long began = System.nanoTime();
-        MutantLibrary library = MutantLibrary.with(mutant);
         String by;
         if (mutant.hasWitness()) {
-            if (library.failureOf(mutant.witness()) == null) {
+            if (MutantLibrary.with(mutant).failureOf(mutant.witness()) == null) {
                 return mutant.witness() + " passes with it";
             }
             by = mutant.witness();
         } else if (kill == null) {
             return "no seed is recorded";
+        } else if (warm.shows(MutantLibrary.compile(mutant), mutant.runs(), kill)) {
+            by = kill.property() + " in seed " + kill.seed();
         } else {
-            String[] violation = library.seeds().apply(kill.seed());
+            String[] violation = MutantLibrary.with(mutant).seeds().apply(kill.seed());
             if (violation.length == 0) {
                 return "seed " + kill.seed() + " is good with it";
             }
             if (!violation[0].equals(kill.property())) {
                 return "seed " + kill.seed() + " violates " + violation[0] + " and not " + kill.property();
             }
-            by = violation[0] + " in seed " + kill.seed();
+            by = violation[0] + " in seed " + kill.seed() + ", in a new copy of the library";
         }
         System.out.printf(
                 "%-36s %-4s %s, %d ms%n", mutant.id(), mutant.hazard(), by, (System.nanoTime() - began) / 1_000_000);
@@ -112,6 +116,15 @@ class PlantedBugsTest {
     @Test
     void everySnippetOccursOnce() {
         assertAll(Ledger.all().stream().map(mutant -> () -> MutantLibrary.changedSources(mutant)));
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
+    void aBugDoesNotStayInTheWarmLibrary() throws Exception {
+        Mutant mutant = Ledger.named("prepare-before-own-promise");
+        Kill kill = Kill.readAll().get(mutant.id());
+        assertTrue(warm.shows(MutantLibrary.compile(mutant), mutant.runs(), kill));
+        assertFalse(warm.shows(Map.of(), mutant.runs(), kill));
     }
 
     @Test

@@ -4,7 +4,7 @@
  * finds it. A simulator that lets one live has a hole.
  *
  * <pre>
- *   Ledger: Mutants ──▶ MutantLibrary: compiles the changed classes, loads the whole library anew around them
+ *   Ledger: Mutants ──▶ MutantLibrary: compiles the changed classes, for the WarmLibrary or a new copy of the library
  *                            │
  *        seeds.txt ──▶ SeedRunner or a named test, in there ──▶ must fail, by the recorded property
  * </pre>
