@@ -5,7 +5,6 @@ import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
 import io.paxos.examples.cli.ClusterOption;
-import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.ClusterId;
 import io.paxos.model.HashSlots;

@@ -4,7 +4,6 @@ package io.paxos.examples.kv;
 import io.netty.channel.Channel;
 import io.paxos.GroupLayout;
 import io.paxos.ReadLevel;
-import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.resp.RespReply;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -3,7 +3,6 @@ package io.paxos.examples.kv;
 
 import io.netty.channel.Channel;
 import io.paxos.ReadLevel;
-import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.KvCommand.Operation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

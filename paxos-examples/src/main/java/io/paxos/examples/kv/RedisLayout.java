@@ -2,7 +2,6 @@
 package io.paxos.examples.kv;
 
 import io.netty.channel.Channel;
-import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.transport.netty.admin.member.LayoutRequest;
 import io.paxos.transport.netty.admin.member.LayoutService;
 import io.paxos.transport.netty.admin.member.MemberListing;

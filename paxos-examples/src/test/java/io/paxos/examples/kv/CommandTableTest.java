@@ -131,8 +131,7 @@ class CommandTableTest {
             INCRBY n -9223372036854775808 | ADD n -9223372036854775808
             """)
     void writesThroughTheLog(String call, String command) {
-        CommandTable.Action.Submit submit =
-                assertInstanceOf(CommandTable.Action.Submit.class, table.interpret(words(call)));
+        Action.Submit submit = assertInstanceOf(Action.Submit.class, table.interpret(words(call)));
         assertEquals(command, shown(submit.command()));
     }
 
@@ -144,14 +143,13 @@ class CommandTableTest {
             DBSIZE          | DBSIZE
             """)
     void readsWithoutTheLog(String call, String command) {
-        CommandTable.Action.Read read = assertInstanceOf(CommandTable.Action.Read.class, table.interpret(words(call)));
+        Action.Read read = assertInstanceOf(Action.Read.class, table.interpret(words(call)));
         assertEquals(command, shown(read.command()));
     }
 
     @Test
     void onceNamesTheCommandThatItCarries() {
-        OnceCommand once = assertInstanceOf(
-                        CommandTable.Action.Once.class, table.interpret(words("once me 17 set k v nx")))
+        OnceCommand once = assertInstanceOf(Action.Once.class, table.interpret(words("once me 17 set k v nx")))
                 .command();
         assertEquals("me", once.client());
         assertEquals(17, once.sequence());
@@ -163,18 +161,17 @@ class CommandTableTest {
 
     @Test
     void switchesAndHandOversAreToldFromCommands() {
-        assertEquals(new CommandTable.Action.SetReadLevel(ReadLevel.LOCAL), table.interpret(words("READONLY")));
-        assertEquals(new CommandTable.Action.SetReadLevel(ReadLevel.LINEARIZABLE), table.interpret(words("readwrite")));
-        assertEquals(new CommandTable.Action.TransferLeadership(null), table.interpret(words("FAILOVER")));
-        assertEquals(
-                new CommandTable.Action.TransferLeadership(new NodeId(3)), table.interpret(words("FAILOVER to n3")));
+        assertEquals(new Action.SetReadLevel(ReadLevel.LOCAL), table.interpret(words("READONLY")));
+        assertEquals(new Action.SetReadLevel(ReadLevel.LINEARIZABLE), table.interpret(words("readwrite")));
+        assertEquals(new Action.TransferLeadership(null), table.interpret(words("FAILOVER")));
+        assertEquals(new Action.TransferLeadership(new NodeId(3)), table.interpret(words("FAILOVER to n3")));
     }
 
     @Test
     void keysAreRefusedAboveTheirLimit() {
         byte[] longest = new byte[KvCommand.KEY_BYTES_MAX];
         byte[] tooLong = new byte[KvCommand.KEY_BYTES_MAX + 1];
-        assertInstanceOf(CommandTable.Action.Read.class, table.interpret(List.of(bytes("GET"), longest)));
+        assertInstanceOf(Action.Read.class, table.interpret(List.of(bytes("GET"), longest)));
         String error = "-ERR key is too large: 65537 bytes, the limit is 65536";
         assertEquals(
                 error, answer(table.interpret(List.of(bytes("GET"), tooLong))).strip());
@@ -190,9 +187,8 @@ class CommandTableTest {
         byte[] longest = new byte[100_000];
         byte[] tooLong = new byte[100_001];
         String error = "-ERR value is too large: 100001 bytes, the limit is 100000";
-        assertInstanceOf(CommandTable.Action.Submit.class, table.interpret(List.of(bytes("SET"), key, longest)));
-        assertInstanceOf(
-                CommandTable.Action.Submit.class, table.interpret(List.of(bytes("CAS"), key, longest, longest)));
+        assertInstanceOf(Action.Submit.class, table.interpret(List.of(bytes("SET"), key, longest)));
+        assertInstanceOf(Action.Submit.class, table.interpret(List.of(bytes("CAS"), key, longest, longest)));
         assertEquals(
                 error,
                 answer(table.interpret(List.of(bytes("SET"), key, tooLong))).strip());
@@ -209,8 +205,7 @@ class CommandTableTest {
     @Test
     void quitAndHttpEndTheConnection() {
         for (String call : List.of("QUIT", "POST / HTTP/1.1", "Host: localhost")) {
-            CommandTable.Action.Answer answer =
-                    assertInstanceOf(CommandTable.Action.Answer.class, table.interpret(words(call)));
+            Action.Answer answer = assertInstanceOf(Action.Answer.class, table.interpret(words(call)));
             assertTrue(answer.close(), call);
         }
     }
@@ -235,16 +230,16 @@ class CommandTableTest {
         return answer(table.interpret(words(call)));
     }
 
-    private String answer(CommandTable.Action action) {
+    private String answer(Action action) {
         byte[] reply;
-        if (action instanceof CommandTable.Action.Reject reject) {
+        if (action instanceof Action.Reject reject) {
             reply = RespReply.error(reject.error());
-        } else if (action instanceof CommandTable.Action.Local local) {
+        } else if (action instanceof Action.Local local) {
             reply = local.reply().apply(client);
-        } else if (action instanceof CommandTable.Action.Describe describe) {
+        } else if (action instanceof Action.Describe describe) {
             reply = describe.reply().apply(client);
         } else {
-            reply = assertInstanceOf(CommandTable.Action.Answer.class, action).reply();
+            reply = assertInstanceOf(Action.Answer.class, action).reply();
         }
         return new String(reply, StandardCharsets.ISO_8859_1).replace("\r\n", " ");
     }

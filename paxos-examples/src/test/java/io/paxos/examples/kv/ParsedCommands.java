@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.KvCommand.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

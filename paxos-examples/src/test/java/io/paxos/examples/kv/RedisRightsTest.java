@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.resp.RespDecoder;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.login.UsersFile;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.KvCommand.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
