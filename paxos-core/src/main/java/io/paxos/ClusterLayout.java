@@ -11,6 +11,7 @@ import io.paxos.model.range.AllowedRange;
 import io.paxos.placement.Capacities;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.HostRecord;
+import io.paxos.placement.KeyRanges;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.placement.ZoneWarnings;
@@ -33,7 +34,7 @@ public final class ClusterLayout {
     private final int hashSlotGroups;
     private final SortedMap<NodeId, HostLayout> hosts = new TreeMap<>();
     private final SortedMap<Integer, GroupLayout> groups = new TreeMap<>();
-    private final TreeMap<Integer, GroupLayout> byFirstHashSlot = new TreeMap<>();
+    private final KeyRanges<GroupLayout> keys;
     private final List<String> pendingWork = new ArrayList<>();
     private final Map<Integer, String> capacityWaits;
     private final List<NodeId> fullHosts;
@@ -50,8 +51,13 @@ public final class ClusterLayout {
         this.zoneWarnings = List.copyOf(ZoneWarnings.of(placement));
         if (settings == null || members == null) {
             pendingWork.add("this host waits for the first plan, which needs all of the cluster's first hosts");
-            return;
+        } else {
+            addAll(placement, members);
         }
+        this.keys = new KeyRanges<>(groups.values(), GroupLayout::firstHashSlot, GroupLayout::hashSlotCount);
+    }
+
+    private void addAll(Placement placement, MembershipHistory members) {
         placement.groups().values().forEach(this::add);
         for (NodeId member : MemberTable.nodesOf(members.current())) {
             boolean votes = members.voterNodes().contains(member);
@@ -97,9 +103,6 @@ public final class ClusterLayout {
                         group.holds().blocking(),
                         log == null ? Map.of() : log.abandonedHolds()));
         groups.put(group.number(), layout);
-        if (layout.hashSlotCount() > 0) {
-            byFirstHashSlot.put(layout.firstHashSlot(), layout);
-        }
         if (layout.state() == GroupLayout.State.MOVING) {
             String wait = layout.holds().blocking().entrySet().stream()
                     .map(host -> ", and waits for the holds " + host.getValue() + " on " + host.getKey())
@@ -147,7 +150,7 @@ public final class ClusterLayout {
     /** Returns the owner of one of the {@link HashSlots}. Empty if no group owns any. */
     public Optional<GroupLayout> groupOfHashSlot(int hashSlot) {
         AllowedRange.require("hash slot", hashSlot, 0, HashSlots.COUNT - 1);
-        return Optional.ofNullable(byFirstHashSlot.floorEntry(hashSlot)).map(Map.Entry::getValue);
+        return Optional.ofNullable(keys.ownerOf(hashSlot));
     }
 
     /** Returns how many groups share the hash slots. They are numbered from 1. */

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  *
  * @param cluster the name of the whole cluster, with at most {@link #CLUSTER_LENGTH_MAX} characters
  * @param group the group's number, from 1
- * @param hashSlotGroups how many groups share the hash slots
+ * @param hashSlotGroups how many groups shared the hash slots at the founding. Keys are never routed by it
  */
 public record GroupName(ClusterId cluster, int group, int hashSlotGroups) {
     /** Maximum length of the name of a cluster with groups. */

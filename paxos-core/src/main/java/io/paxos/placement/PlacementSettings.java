@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
-import io.paxos.model.HashSlots;
 import io.paxos.model.Membership;
 import io.paxos.model.range.AllowedRange;
 
@@ -25,14 +24,5 @@ public record PlacementSettings(int groups, int replicas, int alpha) {
             throw new IllegalArgumentException("replicas: " + replicas + " is not 1, 3 or 5");
         }
         AllowedRange.require("alpha", alpha, "slots", 1, Membership.ALPHA_MAX);
-    }
-
-    /** Returns the group's share of the hash slots, which is empty for a group that was created later. */
-    HashSlotRange hashSlotsOf(int group) {
-        if (group > groups) {
-            return HashSlotRange.EMPTY;
-        }
-        int first = (group - 1) * HashSlots.COUNT / groups;
-        return new HashSlotRange(first, group * HashSlots.COUNT / groups - first);
     }
 }

@@ -101,7 +101,7 @@ final class PlacementUpdate {
                     || edit.hosts().isEmpty()) {
                 return false;
             }
-            HashSlotRange slots = fixed.hashSlotsOf(number);
+            HashSlotRange slots = KeyRanges.atFounding(number, fixed);
             groups.put(
                     number, new GroupRecord(number, slots, Phase.FOUNDING, edit.hosts(), false, null, new TreeMap<>()));
             return true;

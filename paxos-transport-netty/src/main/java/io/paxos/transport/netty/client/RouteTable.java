@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import io.paxos.model.HashSlots;
+import io.paxos.placement.KeyRanges;
 import io.paxos.transport.netty.client.wire.ClientMessage.Routes;
 import io.paxos.transport.netty.client.wire.GroupRoute;
 import io.paxos.transport.netty.client.wire.HostRoute;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,16 +15,13 @@ final class RouteTable {
     private final long revision;
     private final List<HostRoute> hosts;
     private final Map<Integer, GroupRoute> groups = new HashMap<>();
-    private final int[] groupByHashSlot = new int[HashSlots.COUNT];
+    private final KeyRanges<GroupRoute> keys;
 
     RouteTable(Routes routes) {
         this.revision = routes.revision();
         this.hosts = routes.hosts();
-        for (GroupRoute group : routes.groups()) {
-            groups.put(group.number(), group);
-            int first = group.firstHashSlot();
-            Arrays.fill(groupByHashSlot, first, first + group.hashSlotCount(), group.number());
-        }
+        this.keys = new KeyRanges<>(routes.groups(), GroupRoute::firstHashSlot, GroupRoute::hashSlotCount);
+        routes.groups().forEach(group -> groups.put(group.number(), group));
     }
 
     long revision() {
@@ -43,6 +39,7 @@ final class RouteTable {
 
     /** Returns the number of the group that owns the hash slot, or 0. */
     int ownerOf(int hashSlot) {
-        return groupByHashSlot[hashSlot];
+        GroupRoute owner = keys.ownerOf(hashSlot);
+        return owner == null ? 0 : owner.number();
     }
 }
