@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A command without a final outcome. Once submitted, it is used only by the thread of its {@link ClientSession}. */
-public final class PendingCommand {
+public class PendingCommand {
     private static final byte[] NO_PAYLOAD = {};
 
     private final Command.Kind kind;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.Outcome.Reason;
 import io.paxos.model.NodeId;
-import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Routes;
 import io.paxos.transport.netty.client.wire.GroupRoute;
@@ -38,7 +38,6 @@ final class CallRouter {
     private final ClientSettings settings;
     private final HostConnections hosts;
     private final FutureCompleter completer;
-    private final CallRefuser refuser;
     private final InFlightLimiter rootLimiter;
     private final LogClient root;
     private final BooleanSupplier isRootReady;
@@ -55,7 +54,6 @@ final class CallRouter {
         this.settings = settings;
         this.hosts = hosts;
         this.completer = completer;
-        this.refuser = new CallRefuser(completer);
         this.rootLimiter = new InFlightLimiter(settings);
         this.root = new LogClient(settings, links, rootLimiter, completer, hosts::describe);
         this.routes = new RouteLoader(hosts, settings.nowMillis());
@@ -105,25 +103,31 @@ final class CallRouter {
     }
 
     /** Fails a request of the queue. Other threads may call this once the event loop has ended. */
-    void refuseAsClosed(Object request) {
-        refuser.refuseAsClosed(asCall(request));
+    void refuseAsClosed(QueuedCall call) {
+        refuse(routed(call), Reason.CLOSED, Call.CLOSED_TEXT);
     }
 
-    private RoutedCall asCall(Object request) {
-        return request instanceof RoutedCall call ? call : new RoutedCall(CallTarget.ONLY_LOG, rootLimiter, request);
+    private void refuse(RoutedCall call, Reason reason, String text) {
+        if (call.isRead()) {
+            call.limiter().releaseRead();
+        }
+        call.request().refuse(reason, text, completer);
+    }
+
+    private RoutedCall routed(QueuedCall call) {
+        return call instanceof Call bare ? new RoutedCall(CallTarget.ONLY_LOG, rootLimiter, bare) : (RoutedCall) call;
     }
 
     // ---- calls ------------------------------------------------------------------------------------------------------
 
-    /** Accepts a {@link RoutedCall}, or a request for the only log. */
-    void offer(Object request) {
-        if (!(request instanceof RoutedCall) && parked.isEmpty()) {
-            root.offer(request);
+    void offer(QueuedCall queued) {
+        if (queued instanceof Call bare && parked.isEmpty()) {
+            root.offer(bare);
             return;
         }
-        RoutedCall call = asCall(request);
-        if (isClosing && call.request() instanceof PendingCommand) {
-            refuser.refuseAsClosed(call);
+        RoutedCall call = routed(queued);
+        if (isClosing && call.request() instanceof Call.Submission) {
+            refuseAsClosed(call);
         } else if (!route(call)) {
             parked.add(new Parked(call, routes.lastConfirmation()));
         }
@@ -136,7 +140,7 @@ final class CallRouter {
             return false;
         }
         if (mode == Mode.ONE_LOG && target instanceof CallTarget.NumberedGroup group) {
-            refuser.deny(call, "group " + group.number() + " does not exist, because this cluster has one log");
+            deny(call, "group " + group.number() + " does not exist, because this cluster has one log");
         } else if (mode == Mode.ONE_LOG || target instanceof CallTarget.OnlyLog) {
             root.offer(call);
         } else {
@@ -152,7 +156,7 @@ final class CallRouter {
         }
         int number = groupOf(call.target());
         if (number == 0) {
-            refuser.deny(call, "no group of this cluster owns keys; call group");
+            deny(call, "no group of this cluster owns keys; call group");
             return true;
         }
         GroupClient group = groups.get(number);
@@ -167,6 +171,11 @@ final class CallRouter {
         group.log().offer(call);
         markChanged(group);
         return true;
+    }
+
+    /** Fails a call that no repetition would help. */
+    private void deny(RoutedCall call, String text) {
+        refuse(call, Reason.INVALID, text);
     }
 
     /** Removes the parked calls that the action ends or passes on. */
@@ -199,8 +208,8 @@ final class CallRouter {
     }
 
     private boolean refuseIfOver(RoutedCall call, long nowMillis) {
-        boolean isOver = call.isOver(nowMillis);
-        if (isOver && call.request() instanceof QueryWatch closed) {
+        boolean isOver = nowMillis >= call.request().deadlineMillis();
+        if (isOver && call.request() instanceof Call.WatchUpdate closed) {
             // The watch may have begun before another cluster took over.
             root.offer(closed);
             groups.values().forEach(group -> group.log().offer(closed));
@@ -208,7 +217,7 @@ final class CallRouter {
             String problem = routes.table() != null
                     ? "group " + groupOf(call.target()) + " is unknown, and group 0 did not confirm that in time: "
                     : hasGroups() ? routes.describeAbsence() + ": " : "no node could be reached in time: ";
-            refuser.refuseAsLate(call, problem + hosts.describe());
+            refuse(call, Reason.NO_LEADER, problem + hosts.describe());
         }
         return isOver;
     }
@@ -218,7 +227,7 @@ final class CallRouter {
         if (denials.ofLogin() != null) {
             denyParked(denials.ofLogin());
         }
-        if (isClosing && parked.stream().noneMatch(next -> next.call.request() instanceof PendingCommand)) {
+        if (isClosing && parked.stream().noneMatch(next -> next.call.request() instanceof Call.Submission)) {
             root.close();
             groups.values().forEach(group -> group.log().close());
             groups.values().forEach(this::markChanged);
@@ -242,7 +251,7 @@ final class CallRouter {
             if (next.call.request() instanceof ReadyWaiter waiter) {
                 waiter.onLoginRefused(loginRefusal);
             } else {
-                refuser.deny(next.call, loginRefusal);
+                deny(next.call, loginRefusal);
             }
         }
     }
@@ -273,7 +282,7 @@ final class CallRouter {
     void abandon() {
         root.abandon();
         groups.values().forEach(group -> group.log().abandon());
-        parked.forEach(next -> refuser.refuseAsClosed(next.call));
+        parked.forEach(next -> refuseAsClosed(next.call));
         parked.clear();
     }
 
@@ -353,7 +362,7 @@ final class CallRouter {
     private boolean denyIfOlder(Parked each, long confirmation) {
         boolean isOlder = each.lastConfirmation < confirmation;
         if (isOlder) {
-            refuser.deny(
+            deny(
                     each.call,
                     "group " + groupOf(each.call.target()) + " does not exist; it was deleted, or never created");
         }

@@ -5,8 +5,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
-import io.paxos.session.client.OutcomeQuery;
-import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.wire.HandshakeExecutor;
@@ -51,7 +49,7 @@ final class ClientLoop implements NodeConnection.Owner {
     private final FutureCompleter completer;
 
     // Shared with other threads.
-    private final Queue<Object> submittedRequests = new ConcurrentLinkedQueue<>();
+    private final Queue<QueuedCall> submittedRequests = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean wakeUpPending = new AtomicBoolean();
     private volatile boolean ended;
 
@@ -109,11 +107,8 @@ final class ClientLoop implements NodeConnection.Owner {
         return calls.limiter(target);
     }
 
-    /**
-     * Queues a {@link PendingCommand}, {@link OutcomeQuery}, {@link PendingRead}, {@link LogCall} or
-     * {@link ReadyWaiter}. A {@link QueryWatch} is queued when it begins, and again when it ends.
-     */
-    void submit(CallTarget target, InFlightLimiter limiter, Object request) {
+    /** Queues a call for the event loop. */
+    void submit(CallTarget target, InFlightLimiter limiter, Call request) {
         submittedRequests.add(
                 target instanceof CallTarget.OnlyLog ? request : new RoutedCall(target, limiter, request));
         if (wakeUpPending.compareAndSet(false, true)) {
@@ -146,7 +141,7 @@ final class ClientLoop implements NodeConnection.Owner {
     }
 
     private void refuseSubmitted() {
-        for (Object next = submittedRequests.poll(); next != null; next = submittedRequests.poll()) {
+        for (QueuedCall next = submittedRequests.poll(); next != null; next = submittedRequests.poll()) {
             calls.refuseAsClosed(next);
         }
     }
@@ -206,7 +201,7 @@ final class ClientLoop implements NodeConnection.Owner {
         if (ended) {
             return;
         }
-        for (Object next = submittedRequests.poll(); next != null; next = submittedRequests.poll()) {
+        for (QueuedCall next = submittedRequests.poll(); next != null; next = submittedRequests.poll()) {
             calls.offer(next);
         }
     }

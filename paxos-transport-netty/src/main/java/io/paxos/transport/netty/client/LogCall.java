@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.HoldResult;
 import io.paxos.LogPage;
+import io.paxos.Outcome;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
 import io.paxos.model.Position;
@@ -10,14 +11,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A call of the client's {@link LogReader}, which the caller passes to the event loop. */
-sealed interface LogCall {
+sealed interface LogCall extends Call {
 
     ReaderBinding reader();
 
     CompletableFuture<?> future();
 
-    /** Returns when the call fails, on the client's clock. */
-    long deadlineMillis();
+    @Override
+    default void refuse(Outcome.Reason reason, String text, FutureCompleter completer) {
+        RuntimeException failure = reason == Outcome.Reason.INVALID
+                ? RemoteReadException.permanent(text)
+                : LogCompleter.exceptionOf(reason, text);
+        completer.add(() -> future().completeExceptionally(failure));
+    }
 
     /** Reads a page. From {@code waitUntilMillis} on, an empty page completes the call. */
     record Read(

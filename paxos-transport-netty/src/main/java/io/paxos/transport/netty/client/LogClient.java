@@ -6,14 +6,11 @@ import io.paxos.ReadLevel;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.ClientSession;
 import io.paxos.session.client.CommandOutcome;
-import io.paxos.session.client.OutcomeQuery;
-import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
 import io.paxos.transport.netty.client.wire.FramePacker;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,26 +99,25 @@ final class LogClient implements RemoteReads.Port {
 
     /** Accepts a call whose capacity may have been reserved before its log was known. */
     void offer(RoutedCall call) {
-        if (call.limiter() != limiter && (call.request() instanceof PendingRead || call.request() instanceof LogCall)) {
+        if (call.limiter() != limiter && call.isRead()) {
             limiter.takeOverRead(call.limiter());
         }
         offer(call.request());
     }
 
-    /** Accepts a request of a type that {@link ClientLoop#submit} lists. */
-    void offer(Object request) {
-        if (request instanceof PendingCommand command) {
+    void offer(Call request) {
+        if (request instanceof Call.Submission command) {
             session.submit(command);
-        } else if (request instanceof OutcomeQuery query) {
-            session.query(query);
+        } else if (request instanceof Call.Lookup lookup) {
+            session.query(lookup.query());
         } else if (request instanceof PendingRead read) {
             reads.offer(read);
         } else if (request instanceof LogCall call) {
             log.offer(call);
         } else if (request instanceof ReadyWaiter waiter) {
             readyWaiters.add(waiter);
-        } else if (request instanceof QueryWatch watch) {
-            watches.update(watch);
+        } else {
+            watches.update(((Call.WatchUpdate) request).watch());
         }
     }
 
@@ -207,7 +203,7 @@ final class LogClient implements RemoteReads.Port {
     /** Ends all calls at once. */
     void abandon() {
         session.abandon();
-        reads.abandon(CallRefuser.CLOSED_ANSWER);
+        reads.abandon(PendingRead.refusal(ReadStatus.CLOSED, Call.CLOSED_TEXT));
         watches.abandon();
         log.abandon();
         readyWaiters.forEach(ReadyWaiter::onClosed);
@@ -292,7 +288,6 @@ final class LogClient implements RemoteReads.Port {
     }
 
     private ReadAnswer timeoutAnswer() {
-        String text = "no node answered in time: " + describeLinks.get();
-        return new ReadAnswer(0, ReadStatus.NO_LEADER, 0, -1, text.getBytes(StandardCharsets.US_ASCII));
+        return PendingRead.refusal(ReadStatus.NO_LEADER, "no node answered in time: " + describeLinks.get());
     }
 }

@@ -16,7 +16,6 @@ import io.paxos.callback.CallbackDispatcher;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.OutcomeQuery;
-import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.connect.SettingRange;
 import java.time.Duration;
 import java.util.List;
@@ -205,7 +204,7 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
 
     private CompletableFuture<Outcome> enqueue(InFlightLimiter limiter, byte[] command, long deadlineMillis) {
         CommandCompletion completion = loop.newCompletion(limiter, command.length);
-        loop.submit(target, limiter, new PendingCommand(command.clone(), deadlineMillis, completion));
+        loop.submit(target, limiter, new Call.Submission(command.clone(), deadlineMillis, completion));
         return completion.future();
     }
 
@@ -299,14 +298,12 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
         }
         CommandCompletion completion = loop.newCompletion(limiter, 0);
         long deadlineMillis = loop.nowMillis() + timeoutMillis;
-        loop.submit(
-                target,
-                limiter,
-                new OutcomeQuery(token.session(), token.boot(), token.sequence(), deadlineMillis, completion));
+        var query = new OutcomeQuery(token.session(), token.boot(), token.sequence(), deadlineMillis, completion);
+        loop.submit(target, limiter, new Call.Lookup(query));
         return completion.future();
     }
 
-    private void submitUnlimited(Object request) {
+    private void submitUnlimited(Call request) {
         loop.submit(target, loop.limiter(target), request);
     }
 
@@ -399,9 +396,9 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
      */
     @Override
     public QueryWatch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        QueryWatch watch =
-                new QueryWatch(query.clone(), Objects.requireNonNull(listener, "listener"), this::submitUnlimited);
-        submitUnlimited(watch);
+        Consumer<QueryWatch> report = changed -> submitUnlimited(new Call.WatchUpdate(changed));
+        QueryWatch watch = new QueryWatch(query.clone(), Objects.requireNonNull(listener, "listener"), report);
+        report.accept(watch);
         return watch;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
@@ -12,12 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A read without a final answer. The I/O thread owns it. Once it has its answer, {@link #run} completes its future. */
-final class PendingRead implements Runnable {
+final class PendingRead implements Call, Runnable {
     private static final Optional<Duration> ZERO_AGE = Optional.of(Duration.ZERO);
 
     /** The placeholder that {@link #lastAnswer()} returns until a node has answered. */
-    static final ReadAnswer UNANSWERED = new ReadAnswer(
-            0, ReadStatus.NO_LEADER, 0, -1, "no node answered in time".getBytes(StandardCharsets.US_ASCII));
+    static final ReadAnswer UNANSWERED = refusal(ReadStatus.NO_LEADER, "no node answered in time");
 
     private final ReadLevel level;
     private final byte[] query;
@@ -45,7 +45,8 @@ final class PendingRead implements Runnable {
         return query;
     }
 
-    long deadlineMillis() {
+    @Override
+    public long deadlineMillis() {
         return deadlineMillis;
     }
 
@@ -97,6 +98,12 @@ final class PendingRead implements Runnable {
     }
 
     @Override
+    public void refuse(Outcome.Reason reason, String text, FutureCompleter completer) {
+        ReadStatus status = reason == Outcome.Reason.CLOSED ? ReadStatus.CLOSED : ReadStatus.NO_LEADER;
+        completer.add(withAnswer(reason == Outcome.Reason.INVALID ? denial(text) : refusal(status, text)));
+    }
+
+    @Override
     public void run() {
         ReadAnswer answer = lastAnswer;
         if (answer.status() == ReadStatus.ANSWERED) {
@@ -108,6 +115,11 @@ final class PendingRead implements Runnable {
 
     static ReadResult<byte[]> resultOf(ReadAnswer answer) {
         return new ReadResult<>(answer.bytes(), answer.slot(), ageOf(answer));
+    }
+
+    /** Returns an answer that the client gives itself. */
+    static ReadAnswer refusal(ReadStatus status, String text) {
+        return new ReadAnswer(0, status, 0, -1, text.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Returns the answer for a client whose login is refused. No node sends a negative slot. */

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
  *
  * @param failure completes on the event loop: empty if the client is ready, and with the reason otherwise
  */
-record ReadyWaiter(long deadlineMillis, CompletableFuture<Optional<Outcome>> failure) {
+record ReadyWaiter(long deadlineMillis, CompletableFuture<Optional<Outcome>> failure) implements Call {
 
     /** Blocks until the client is ready, or throws the {@link PaxosException} that explains why it is not. */
     void await() {
@@ -42,7 +42,12 @@ record ReadyWaiter(long deadlineMillis, CompletableFuture<Optional<Outcome>> fai
     }
 
     void onClosed() {
-        fail(Outcome.Reason.CLOSED, "the client is closed");
+        fail(Outcome.Reason.CLOSED, CLOSED_TEXT);
+    }
+
+    @Override
+    public void refuse(Outcome.Reason reason, String text, FutureCompleter completer) {
+        fail(reason, text);
     }
 
     void fail(Outcome.Reason reason, String detail) {

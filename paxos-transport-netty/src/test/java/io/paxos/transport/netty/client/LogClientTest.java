@@ -12,7 +12,6 @@ import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.session.client.NodeLimits;
-import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.wire.ClientMessage.LogStatus;
@@ -110,7 +109,7 @@ class LogClientTest {
         flush();
     }
 
-    private void offer(Object request) {
+    private void offer(Call request) {
         client.offer(request);
         flush();
     }
@@ -120,7 +119,7 @@ class LogClientTest {
     }
 
     private void submit() {
-        offer(new PendingCommand(BYTES, deadlineMillis, outcome -> {}));
+        offer(new Call.Submission(BYTES, deadlineMillis, outcome -> {}));
     }
 
     @Test
@@ -143,7 +142,7 @@ class LogClientTest {
         openNextNode(true);
         submit();
         offer(new PendingRead(ReadLevel.LOCAL, BYTES, deadlineMillis, new CompletableFuture<>()));
-        offer(new QueryWatch(BYTES, result -> {}, watch -> {}));
+        offer(new Call.WatchUpdate(new QueryWatch(BYTES, result -> {}, watch -> {})));
         assertEquals(List.of(), sent);
 
         links.set(0, new RecordingLink(new NodeId(1), false, sent));

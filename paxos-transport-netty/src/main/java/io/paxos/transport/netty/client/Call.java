@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.Outcome;
+import io.paxos.session.client.ClientRefusals;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.OutcomeQuery;
+import io.paxos.session.client.PendingCommand;
+import java.util.function.Consumer;
+
+/** A request that a caller passes to the event loop. {@link LogClient} executes it. */
+sealed interface Call extends QueuedCall
+        permits Call.Submission, Call.Lookup, Call.WatchUpdate, PendingRead, LogCall, ReadyWaiter {
+    String CLOSED_TEXT = "the client is closed";
+
+    /** Returns when the call fails, on the client's clock. */
+    long deadlineMillis();
+
+    /**
+     * Fails a call that has reached no {@link LogClient}. Runs on the event loop, or on any thread after its end.
+     *
+     * @param reason {@code CLOSED}, {@code NO_LEADER} after the deadline, or {@code INVALID} if no repetition helps
+     */
+    void refuse(Outcome.Reason reason, String text, FutureCompleter completer);
+
+    /** Submits a command. It extends the session's type, so that a command needs no further object. */
+    final class Submission extends PendingCommand implements Call {
+        Submission(byte[] payload, long deadlineMillis, Consumer<CommandOutcome> callback) {
+            super(payload, deadlineMillis, callback);
+        }
+
+        @Override
+        public void refuse(Outcome.Reason reason, String text, FutureCompleter completer) {
+            CommandOutcome.Reason own = CommandOutcome.Reason.valueOf(reason.name());
+            complete(reason == Outcome.Reason.CLOSED ? ClientRefusals.CLOSED : new CommandOutcome.Refused(own, text));
+        }
+    }
+
+    /** Asks for the outcome of an earlier command. */
+    record Lookup(OutcomeQuery query) implements Call {
+        @Override
+        public long deadlineMillis() {
+            return query.deadlineMillis();
+        }
+
+        @Override
+        public void refuse(Outcome.Reason reason, String text, FutureCompleter completer) {
+            query.completeAsUnknown();
+        }
+    }
+
+    /** Reports that a watch has begun or ended. An open watch has no deadline. */
+    record WatchUpdate(QueryWatch watch) implements Call {
+        @Override
+        public long deadlineMillis() {
+            return watch.isClosed() ? Long.MIN_VALUE : Long.MAX_VALUE;
+        }
+
+        @Override
+        public void refuse(Outcome.Reason reason, String text, FutureCompleter completer) {
+            if (!watch.isClosed()) {
+                completer.add(
+                        () -> watch.end(reason == Outcome.Reason.CLOSED ? null : RemoteReadException.permanent(text)));
+            }
+        }
+    }
+}
