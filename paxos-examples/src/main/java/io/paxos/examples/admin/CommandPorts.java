@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import io.paxos.examples.kv.resp.FixedErrors;
+import io.paxos.examples.admin.PortReply.Code;
 import io.paxos.examples.login.ServerLogin;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import java.io.IOException;
@@ -18,14 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends one of the commands {@code MEMBER}, {@code HOST} and {@code GROUP} to Redis ports or admin ports. */
 public final class CommandPorts {
-    /** Begins the reply if the login has failed. The request has certainly not reached its server. */
-    public static final String NOT_ADMITTED = "-not admitted: ";
-
-    /** Begins the reply if no connection was made. */
-    public static final String NOT_CONNECTED = "-cannot connect: ";
-
-    /** Begins the reply to a request that is impossible. */
-    public static final String INVALID = "-ERR INVALID ";
 
     private static final int REPLY_TIMEOUT_MILLIS = 10_000;
 
@@ -46,7 +38,7 @@ public final class CommandPorts {
     }
 
     /** Returns all servers, beginning with the one in use. */
-    public List<ServerAddress> servers() {
+    List<ServerAddress> servers() {
         return List.copyOf(servers);
     }
 
@@ -56,7 +48,7 @@ public final class CommandPorts {
     }
 
     /** Uses the next server from now on. */
-    public void rotate() {
+    void rotate() {
         Collections.rotate(servers, -1);
     }
 
@@ -72,11 +64,11 @@ public final class CommandPorts {
         StringJoiner failures = new StringJoiner("; ");
         boolean reachedMember = false;
         for (ServerAddress server : servers) {
-            String reply = ask(server, null);
-            MemberListing listing = listingOf(server, reply).orElse(null);
+            PortReply reply = ask(server, null);
+            MemberListing listing = listingOf(server, reply.line()).orElse(null);
             if (listing == null) {
                 failures.add(describeFailure(server, reply));
-                reachedMember |= reply.startsWith(NOT_ADMITTED) || reply.startsWith(INVALID);
+                reachedMember |= reply.is(Code.NOT_ADMITTED, Code.INVALID);
             } else if (newest == null || listing.isConfirmed() || listing.version() > newest.version()) {
                 newest = listing;
                 source = server;
@@ -96,8 +88,15 @@ public final class CommandPorts {
         return newest;
     }
 
+    /** Returns the listing of each server that provides one. */
+    public List<MemberListing> listEach() {
+        return servers.stream()
+                .flatMap(server -> listingOf(server, ask(server, null).line()).stream())
+                .toList();
+    }
+
     /** Returns empty for any other reply, and for a truncated one. */
-    public static Optional<MemberListing> listingOf(ServerAddress server, String reply) {
+    private static Optional<MemberListing> listingOf(ServerAddress server, String reply) {
         if (server.isHttp()) {
             return MemberListing.parse(reply.substring(1).lines().toList());
         }
@@ -109,45 +108,42 @@ public final class CommandPorts {
     }
 
     /**
-     * Returns the reply in the form of the Redis protocol, without its line end. A network failure results in an error.
+     * Sends a request. A network failure results in a reply too.
      *
      * @param change the arguments of a change, or null for the listing
      */
-    public String ask(ServerAddress server, @Nullable String change) {
+    public PortReply ask(ServerAddress server, @Nullable String change) {
         try {
             if (server.isHttp()) {
                 AdminClient client = new AdminClient(server, REPLY_TIMEOUT_MILLIS);
                 var reply = change == null ? client.get(path()) : client.post(path(), change, secret);
-                return (reply.isSuccess() ? "+" : "-") + reply.text();
+                return PortReply.parse((reply.isSuccess() ? "+" : "-") + reply.text());
             }
             String request = command + " " + Objects.requireNonNullElse(change, "LIST");
             String reply = login.exchange(server.resolve(), request, REPLY_TIMEOUT_MILLIS);
-            return reply.endsWith("\r\n")
-                    ? reply.replaceAll("[\\p{Cc}&&[^\r\n]]", "?").strip()
-                    : "-no Redis reply";
+            String line = reply.replaceAll("[\\p{Cc}&&[^\r\n]]", "?").strip();
+            return PortReply.parse(reply.endsWith("\r\n") ? line : "-no Redis reply");
         } catch (ServerLogin.NotAdmittedException e) {
-            return NOT_ADMITTED + e.getMessage();
+            return new PortReply(Code.NOT_ADMITTED, "-not admitted: " + e.getMessage());
         } catch (UnknownHostException e) {
-            return NOT_CONNECTED + "unknown host";
+            return new PortReply(Code.NOT_CONNECTED, "-cannot connect: unknown host");
         } catch (ConnectException e) {
-            return NOT_CONNECTED + e.getMessage();
+            return new PortReply(Code.NOT_CONNECTED, "-cannot connect: " + e.getMessage());
         } catch (IOException e) {
-            return "-" + e.getMessage();
+            return new PortReply(Code.OTHER, "-" + e.getMessage());
         }
     }
 
-    public String describeFailure(ServerAddress server, String reply) {
-        if (FixedErrors.matches(reply, FixedErrors.UNKNOWN_COMMAND)) {
+    public String describeFailure(ServerAddress server, PortReply reply) {
+        if (reply.is(Code.UNKNOWN_COMMAND)) {
             return server + " runs a version without "
                     + (command.equals("MEMBER") ? "membership changes: upgrade it first" : "groups");
         }
-        return server + ": "
-                + (reply.startsWith("-")
-                        ? reply.substring(reply.startsWith(INVALID) ? INVALID.length() : 1)
-                                .lines()
-                                .findFirst()
-                                .orElse("")
-                        : "unexpected reply");
+        if (!reply.line().startsWith("-")) {
+            return server + ": unexpected reply";
+        }
+        String text = reply.is(Code.INVALID) ? reply.text() : reply.line().substring(1);
+        return server + ": " + text.lines().findFirst().orElse("");
     }
 
     private String path() {

@@ -27,19 +27,12 @@ public final class ConnectionOptions {
     LoginOptions login = new LoginOptions();
 
     /**
-     * Returns the servers in the given order.
+     * Returns the ports for {@code MEMBER}, {@code HOST} or {@code GROUP}, in the given order.
      *
-     * @throws IllegalArgumentException if an address is malformed
+     * @throws IllegalArgumentException if an address, the secret or the login is unusable
      */
-    public List<ServerAddress> servers() {
-        return ServerAddress.parseList("--server", servers == null ? DEFAULT_SERVER : servers);
-    }
-
-    public SecretOption secret() {
-        return secret;
-    }
-
-    public LoginOptions login() {
-        return login;
+    public CommandPorts ports(String command) {
+        List<ServerAddress> addresses = ServerAddress.parseList("--server", servers == null ? DEFAULT_SERVER : servers);
+        return new CommandPorts(command, addresses, secret.value(), login.read());
     }
 }

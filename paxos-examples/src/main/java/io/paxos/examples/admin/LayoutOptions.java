@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import io.paxos.examples.admin.ChangeClient.ChangeEnd;
+import io.paxos.examples.admin.ChangeClient.ChangeKind;
+import io.paxos.examples.admin.ChangeClient.ChangeReport;
 import io.paxos.transport.netty.admin.member.LayoutRequest;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import java.io.IOException;
@@ -75,23 +78,24 @@ final class LayoutOptions {
             throw usageError("--server: name only the host that has the files");
         }
         var unused = ports.list(); // fails at once if no host answers, and selects one that has a quorum
-        GoalClient client = new GoalClient(ports, String.join(" ", words), request.isRepeatable());
-        GoalClient.GoalReport report = client.run(
+        ChangeKind kind = request.isRepeatable() ? ChangeKind.GOAL : ChangeKind.RESTORE;
+        ChangeClient client = new ChangeClient(ports, String.join(" ", words), kind);
+        ChangeReport report = client.run(
                 wait.seconds == null ? null : Duration.ofSeconds(wait.seconds),
                 text -> printToError("waiting: " + text));
-        if (report.end() == GoalClient.GoalEnd.DONE) {
+        if (report.end() == ChangeEnd.DONE) {
             spec.commandLine().getOut().println(report.text());
             spec.commandLine().getOut().flush();
             return 0;
         }
-        if (report.end() == GoalClient.GoalEnd.OPEN) {
+        if (report.end() == ChangeEnd.OPEN) {
             printToError(adviceFor(request, client));
         }
         printToError(spec.qualifiedName() + " " + words.get(0) + ": " + report.end().label + ": " + report.text());
         return report.end().exitCode;
     }
 
-    private static String adviceFor(LayoutRequest request, GoalClient client) {
+    private static String adviceFor(LayoutRequest request, ChangeClient client) {
         if (!request.isRepeatable()) {
             return "The restore may continue. Check 'group list' first: a second restore discards newer writes.";
         }
@@ -101,11 +105,7 @@ final class LayoutOptions {
     }
 
     private CommandPorts ports() {
-        return checked(() -> new CommandPorts(
-                spec.name().toUpperCase(Locale.ROOT),
-                connection.servers(),
-                connection.secret().value(),
-                connection.login().read()));
+        return checked(() -> connection.ports(spec.name().toUpperCase(Locale.ROOT)));
     }
 
     private <T> T checked(Supplier<T> value) {

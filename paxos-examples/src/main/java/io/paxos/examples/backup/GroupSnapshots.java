@@ -2,6 +2,8 @@
 package io.paxos.examples.backup;
 
 import io.paxos.examples.admin.CommandPorts;
+import io.paxos.examples.admin.PortReply;
+import io.paxos.examples.admin.PortReply.Code;
 import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.login.ServerLogin;
 import io.paxos.model.NodeId;
@@ -20,9 +22,6 @@ final class GroupSnapshots {
             super(message);
         }
     }
-
-    private static final String STALE = "-STALE ";
-    private static final String FAILED = "-ERR FAILED ";
 
     private final CommandPorts port;
     private final Duration timeout;
@@ -50,32 +49,31 @@ final class GroupSnapshots {
      * @param allowsStale whether to continue if the replica cannot confirm that it is up to date
      */
     boolean requestAndAwait(int group, boolean allowsStale, BackupConsole console) throws IOException {
-        String reply = await("SNAPSHOT " + group, console);
-        if (reply.startsWith(STALE)) {
-            String doubt =
-                    port.current() + " cannot confirm that it is up to date (" + reply.substring(STALE.length()) + ")";
+        PortReply reply = await("SNAPSHOT " + group, console);
+        if (reply.is(Code.STALE)) {
+            String doubt = port.current() + " cannot confirm that it is up to date (" + reply.text() + ")";
             if (!allowsStale) {
                 throw new IOException(doubt + "; back up another host, or use --allow-stale if the majority is lost");
             }
             console.warning(doubt + "; the backup may lack recent writes");
             reply = await("SNAPSHOT " + group + " STALE", console);
         }
-        if (reply.startsWith(FAILED)) {
-            throw new IOException(reply.substring(FAILED.length()));
+        if (reply.is(Code.FAILED)) {
+            throw new IOException(reply.text());
         }
-        if (reply.startsWith("-NOTVOTER ")) {
+        if (reply.is(Code.NOTVOTER)) {
             return false;
         }
-        if (!reply.startsWith("+") && !reply.startsWith(STALE)) {
+        if (!reply.is(Code.DONE, Code.STALE)) {
             throw new SilentServerException(port.describeFailure(port.current(), reply));
         }
         return true;
     }
 
-    private String await(String request, BackupConsole console) throws IOException {
+    private PortReply await(String request, BackupConsole console) throws IOException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        String reply = port.ask(port.current(), request + " WAIT 1000");
-        while (reply.startsWith("-PENDING ")) {
+        PortReply reply = port.ask(port.current(), request + " WAIT 1000");
+        while (reply.is(Code.PENDING)) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new IOException(port.current() + " took no snapshot within " + timeout.toSeconds()
                         + " s; raise --wait-seconds");

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.admin.CommandPorts;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.admin.member.MemberListing;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -18,18 +20,27 @@ import java.util.function.Predicate;
 record DepartingHolds(List<String> held, List<String> unchecked) {
 
     /** @param edit a valid change in the syntax of {@code MEMBER} */
-    static DepartingHolds find(List<String> edit, MemberListing before, MemberClient client) {
+    static DepartingHolds find(List<String> edit, MemberListing before, CommandPorts ports) {
         List<String> departing = before.members().stream()
                 .filter(departsIn(edit))
                 .map(member -> member.getOrDefault("node", ""))
                 .toList();
-        Map<String, String> holds = departing.isEmpty() ? Map.of() : client.holdsByNode();
+        Map<String, String> holds = departing.isEmpty() ? Map.of() : holdsByNode(ports);
         return new DepartingHolds(
                 departing.stream()
                         .filter(node -> !holds.getOrDefault(node, "").isEmpty())
                         .map(node -> node + " keeps the log for the holds " + holds.get(node))
                         .toList(),
                 departing.stream().filter(node -> !holds.containsKey(node)).toList());
+    }
+
+    /** Returns the holds of each node that answers, as a list of names. The text is empty if the node has none. */
+    private static Map<String, String> holdsByNode(CommandPorts ports) {
+        Map<String, String> holds = new HashMap<>();
+        for (MemberListing each : ports.listEach()) {
+            holds.put(each.summary().getOrDefault("seen_by", ""), each.summary().getOrDefault("holds", ""));
+        }
+        return holds;
     }
 
     private static Predicate<Map<String, String>> departsIn(List<String> edit) {

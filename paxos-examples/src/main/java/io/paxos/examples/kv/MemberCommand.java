@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.admin.ChangeClient;
+import io.paxos.examples.admin.ChangeClient.ChangeEnd;
+import io.paxos.examples.admin.ChangeClient.ChangeKind;
+import io.paxos.examples.admin.ChangeClient.ChangeReport;
+import io.paxos.examples.admin.CommandPorts;
 import io.paxos.examples.admin.ConnectionOptions;
 import io.paxos.examples.cli.ClusterOption;
-import io.paxos.examples.kv.MemberClient.ChangeEnd;
-import io.paxos.examples.kv.MemberClient.ChangeReport;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import io.paxos.transport.netty.admin.member.MemberRequest;
 import java.io.IOException;
@@ -78,7 +81,7 @@ final class MemberCommand implements Runnable {
 
     @Command(name = "list", description = "Prints the members. Ask the leader to see the lag of all of them.")
     void list() throws IOException {
-        client().list().print(spec.commandLine().getOut());
+        ports().list().print(spec.commandLine().getOut());
     }
 
     @Command(name = "add", description = "Adds a node that runs with --join. It votes once it has caught up.")
@@ -157,12 +160,12 @@ final class MemberCommand implements Runnable {
 
     private int change(List<String> edit, ChangeOptions options) throws IOException, InterruptedException {
         String request = requestOf(edit, options);
-        MemberClient client = client();
-        MemberListing before = client.list();
+        CommandPorts ports = ports();
+        MemberListing before = ports.list();
         long base = options.baseVersion == null ? before.version() : options.baseVersion;
         Duration wait = options.waitSeconds == null ? null : Duration.ofSeconds(options.waitSeconds);
         String name = spec.qualifiedName() + " " + edit.get(0);
-        DepartingHolds holds = DepartingHolds.find(edit, before, client);
+        DepartingHolds holds = DepartingHolds.find(edit, before, ports);
         if (!holds.held().isEmpty() && !options.ignoresHolds) {
             printToError(name + ": refused: " + String.join("; ", holds.held())
                     + ". Let these readers catch up on the remaining members, and then add --ignore-holds");
@@ -177,17 +180,16 @@ final class MemberCommand implements Runnable {
                     + " run 'log copy' before you delete the last old directory");
         }
         printToError("changing version " + base);
-        ChangeReport report = client.change(request + " BASE " + base, wait, text -> printToError("waiting: " + text));
+        ChangeReport report = new ChangeClient(ports, request + " BASE " + base, ChangeKind.MEMBERSHIP)
+                .run(wait, text -> printToError("waiting: " + text));
         if (report.end() == ChangeEnd.DONE) {
-            printResult(report, before, client);
-        } else if (report.end() == ChangeEnd.REFUSED) {
-            printToError(name + ": refused: " + report.text());
-        } else if (report.end() == ChangeEnd.NOT_SENT) {
-            printToError(name + ": not sent: " + report.text());
-        } else {
-            printToError("The change may still take effect. To continue, repeat it with --base-version " + base);
-            printToError(name + ": not done: " + report.text());
+            printResult(report, before, ports);
+            return 0;
         }
+        if (report.end() == ChangeEnd.OPEN) {
+            printToError("The change may still take effect. To continue, repeat it with --base-version " + base);
+        }
+        printToError(name + ": " + report.end().label + ": " + report.text());
         return report.end().exitCode;
     }
 
@@ -217,11 +219,11 @@ final class MemberCommand implements Runnable {
                 .collect(Collectors.joining(" "));
     }
 
-    private void printResult(ChangeReport report, MemberListing before, MemberClient client) {
+    private void printResult(ChangeReport report, MemberListing before, CommandPorts ports) {
         PrintWriter out = spec.commandLine().getOut();
         out.println(report.text());
         try {
-            MemberListing after = client.list();
+            MemberListing after = ports.list();
             for (String node : before.nodes()) {
                 if (after.version() >= before.version() && !after.nodes().contains(node)) {
                     out.println(node + " may be stopped now; delete its directory");
@@ -233,12 +235,9 @@ final class MemberCommand implements Runnable {
         out.flush();
     }
 
-    private MemberClient client() {
+    private CommandPorts ports() {
         try {
-            return new MemberClient(
-                    connection.servers(),
-                    connection.secret().value(),
-                    connection.login().read());
+            return connection.ports("MEMBER");
         } catch (IllegalArgumentException invalid) {
             throw usageError(String.valueOf(invalid.getMessage()));
         }
