@@ -3,7 +3,6 @@ package io.paxos;
 
 import io.paxos.Outcome.Reason;
 import io.paxos.apply.ReadFailure;
-import io.paxos.driver.NodeOutcomes;
 import io.paxos.session.client.CommandOutcome;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +52,7 @@ final class OutcomeMapper {
             String message = "the command was sent as " + unknown.session() + ", boot " + unknown.boot() + ", sequence "
                     + unknown.sequence() + ", and " + unknown.detail();
             return new UnknownOutcomeException(
-                    unknown.detail().equals(NodeOutcomes.DEADLINE_PASSED) ? withHealth(message) : message,
+                    unknown.isNodeTimeout() ? withHealth(message) : message,
                     unknown.session(),
                     unknown.boot(),
                     unknown.sequence());

@@ -103,9 +103,7 @@ public final class BackupFile {
         if (unusable.kind() != SnapshotException.Kind.DAMAGED) {
             return unusable;
         }
-        String place = " at offset " + unusable.offset();
-        String message = String.valueOf(unusable.getMessage());
-        String reason = message.substring(message.lastIndexOf(place + ": ") + place.length() + 2);
-        return new IOException(backup + " is damaged" + place + "; use another backup (" + reason + ")", unusable);
+        String damage = backup + " is damaged at offset " + unusable.offset();
+        return new IOException(damage + "; use another backup (" + unusable.reason() + ")", unusable);
     }
 }

@@ -24,8 +24,7 @@ public final class NodeOutcomes {
     public static final Refused LOST =
             new Refused(Reason.LOST, "the command was not applied before its node restarted, and never will be");
 
-    /** The detail of {@link #timedOut}. */
-    public static final String DEADLINE_PASSED = "its deadline passed before its outcome was known";
+    private static final String DEADLINE_PASSED = "its deadline passed before its outcome was known";
 
     static final String NODE_CLOSED = "the node was closed before its outcome was known";
 
@@ -38,7 +37,7 @@ public final class NodeOutcomes {
 
     /** Returns the outcome of a command that was in flight at its deadline. */
     public static CommandOutcome timedOut(SessionId session, long boot, long sequence) {
-        return new CommandOutcome.Unknown(session, boot, sequence, DEADLINE_PASSED);
+        return new CommandOutcome.Unknown(session, boot, sequence, DEADLINE_PASSED, true);
     }
 
     /**
@@ -59,6 +58,6 @@ public final class NodeOutcomes {
     }
 
     static CommandOutcome closedInFlight(SessionId session, long boot, long sequence) {
-        return new CommandOutcome.Unknown(session, boot, sequence, NODE_CLOSED);
+        return new CommandOutcome.Unknown(session, boot, sequence, NODE_CLOSED, false);
     }
 }

@@ -208,7 +208,9 @@ final class OwnCommands {
     void onRemoved() {
         for (Pending pending : sent) {
             if (pending.completion != null) {
-                finish(pending, new CommandOutcome.Unknown(id, boot, pending.sequence, NodeOutcomes.NODE_REMOVED));
+                finish(
+                        pending,
+                        new CommandOutcome.Unknown(id, boot, pending.sequence, NodeOutcomes.NODE_REMOVED, false));
             }
         }
         for (Iterator<Pending> iterator = waiting.iterator(); iterator.hasNext(); ) {

@@ -32,11 +32,13 @@ public final class SnapshotException extends IOException {
 
     private final Kind kind;
     private final long offset;
+    private final String reason;
 
     SnapshotException(Kind kind, String file, long offset, String reason, @Nullable Throwable cause) {
         super("snapshot file " + file + (offset < 0 ? "" : " at offset " + offset) + ": " + reason, cause);
         this.kind = kind;
         this.offset = offset;
+        this.reason = reason;
     }
 
     SnapshotException(Kind kind, String file, String reason) {
@@ -59,5 +61,10 @@ public final class SnapshotException extends IOException {
     /** Returns the offset in the file, or -1 if none applies. */
     public long offset() {
         return offset;
+    }
+
+    /** Returns the message without the file and the offset. */
+    public String reason() {
+        return reason;
     }
 }

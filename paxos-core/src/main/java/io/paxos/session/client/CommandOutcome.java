@@ -45,8 +45,10 @@ public sealed interface CommandOutcome {
      *
      * @param boot how often the submitting node had been started; always 1 for a remote client
      * @param detail a human-readable explanation
+     * @param isNodeTimeout whether a node's own deadline has passed, which its health may explain
      */
-    record Unknown(SessionId session, long boot, long sequence, String detail) implements CommandOutcome {}
+    record Unknown(SessionId session, long boot, long sequence, String detail, boolean isNodeTimeout)
+            implements CommandOutcome {}
 
     /**
      * The node stopped permanently while the command was in flight. The command may have taken effect.

@@ -17,6 +17,6 @@ public record OutcomeQuery(
     /** Reports that the outcome is still unknown. */
     public void completeAsUnknown() {
         callback.accept(new CommandOutcome.Unknown(
-                session, boot, sequence, "this client does not know the outcome of the command"));
+                session, boot, sequence, "this client does not know the outcome of the command", false));
     }
 }

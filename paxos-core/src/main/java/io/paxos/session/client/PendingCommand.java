@@ -80,6 +80,6 @@ public class PendingCommand {
     /** Reports to the caller that the outcome is unknown. The command must have a sequence number. */
     void completeAsUnknown(String detail) {
         Command sent = numberedCommand();
-        complete(new CommandOutcome.Unknown(sent.session(), sent.boot(), sent.sequence(), detail));
+        complete(new CommandOutcome.Unknown(sent.session(), sent.boot(), sent.sequence(), detail, false));
     }
 }

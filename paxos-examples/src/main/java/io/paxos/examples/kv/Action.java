@@ -47,7 +47,11 @@ sealed interface Action {
     record Answer(byte[] reply, boolean close) implements Action {}
 
     /** Replies with an error that also aborts an open transaction. The text begins with the error code. */
-    record Reject(String error) implements Action {}
+    record Reject(String error, boolean isUnknownCommand) implements Action {
+        Reject(String error) {
+            this(error, false);
+        }
+    }
 
     /** Runs on this node alone, and may change the connection. It is not allowed in a transaction. */
     record Local(Function<ClientOptions, byte[]> reply) implements Action {}

@@ -36,8 +36,6 @@ final class CommandTable {
         KvCommand parse(List<byte[]> arguments) throws InvalidArgumentException;
     }
 
-    static final String UNKNOWN_COMMAND = FixedErrors.UNKNOWN_COMMAND;
-
     private static final int UNLIMITED = Integer.MAX_VALUE;
     private static final long AGE_MILLIS_MAX = 86_400_000;
     private static final byte[] OK = RespReply.status("OK");
@@ -168,7 +166,7 @@ final class CommandTable {
         if (entry == null) {
             return isHttp(name)
                     ? new Action.Answer(RespReply.error("ERR this is not an HTTP server"), true)
-                    : new Action.Reject(unknownCommandError(call));
+                    : new Action.Reject(unknownCommandError(call), true);
         }
         if (arguments.size() < entry.argumentsMin() || arguments.size() > entry.argumentsMax()) {
             return new Action.Reject(wrongArity(name));
@@ -311,7 +309,7 @@ final class CommandTable {
     }
 
     private static String unknownCommandError(List<byte[]> call) {
-        StringBuilder error = new StringBuilder(UNKNOWN_COMMAND + " '")
+        StringBuilder error = new StringBuilder(FixedErrors.UNKNOWN_COMMAND + " '")
                 .append(abbreviate(call.get(0)))
                 .append("', with args beginning with: ");
         for (byte[] argument : call.subList(1, call.size())) {

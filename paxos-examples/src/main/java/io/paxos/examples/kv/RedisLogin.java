@@ -163,8 +163,8 @@ final class RedisLogin {
             return new Action.Once(once.command().withUser(user));
         }
         // The usual error repeats the request, which may be a mistyped AUTH or a password alone.
-        return action instanceof Action.Reject reject && reject.error().startsWith(CommandTable.UNKNOWN_COMMAND)
-                ? new Action.Reject(CommandTable.UNKNOWN_COMMAND)
+        return action instanceof Action.Reject reject && reject.isUnknownCommand()
+                ? new Action.Reject(FixedErrors.UNKNOWN_COMMAND, true)
                 : action;
     }
 }
