@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -10,6 +12,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.management.Attribute;
 import javax.management.AttributeList;
 import javax.management.AttributeNotFoundException;
@@ -27,12 +31,12 @@ import org.slf4j.LoggerFactory;
 final class NodeMBean implements DynamicMBean {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMBean.class);
 
-    private final NodeMetrics metrics;
+    private final Supplier<List<Metric>> metrics;
     private final Map<TimerMetric, TimerTotals> timers = new EnumMap<>(TimerMetric.class);
 
     private record TimerTotals(LongAdder count, LongAdder nanos) {}
 
-    private NodeMBean(NodeMetrics metrics) {
+    private NodeMBean(Supplier<List<Metric>> metrics) {
         this.metrics = metrics;
         for (TimerMetric timer : TimerMetric.values()) {
             timers.put(timer, new TimerTotals(new LongAdder(), new LongAdder()));
@@ -40,10 +44,10 @@ final class NodeMBean implements DynamicMBean {
     }
 
     /** Registers the MBean of a node with the platform's server. Returns an idempotent action that removes it. */
-    static Runnable register(PaxosNode node) {
-        String nameText = "io.paxos:type=Node,cluster=" + node.cluster() + ",node="
-                + node.status().node();
-        NodeMBean bean = new NodeMBean(node.metrics());
+    static Runnable register(
+            ClusterId cluster, NodeId node, Supplier<List<Metric>> metrics, Function<NodeTimings, Runnable> observe) {
+        String nameText = "io.paxos:type=Node,cluster=" + cluster + ",node=" + node;
+        NodeMBean bean = new NodeMBean(metrics);
         ObjectName name;
         try {
             name = new ObjectName(nameText);
@@ -53,7 +57,7 @@ final class NodeMBean implements DynamicMBean {
         } catch (JMException e) {
             throw new IllegalStateException("cannot register the MBean " + nameText + ": " + e, e);
         }
-        Runnable stopObserving = node.observe(TimerMetric.observer(bean::record));
+        Runnable stopObserving = observe.apply(TimerMetric.observer(bean::record));
         AtomicBoolean registered = new AtomicBoolean(true);
         return () -> {
             // A second call must not remove the MBean of a restarted node, which has the same name.
@@ -79,7 +83,7 @@ final class NodeMBean implements DynamicMBean {
     }
 
     private Map<String, Metric> attributes() {
-        List<Metric> all = new ArrayList<>(metrics.all());
+        List<Metric> all = new ArrayList<>(metrics.get());
         timers.forEach((timer, totals) -> {
             all.add(Metric.counter(timer.metricName() + ".count", timer.description(), totals.count()::sum));
             all.add(Metric.seconds(

@@ -531,7 +531,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
      * @throws IllegalStateException if an MBean with this name is already registered
      */
     public Runnable registerMBean() {
-        Runnable unregister = NodeMBean.register(this);
+        Runnable unregister = NodeMBean.register(cluster(), status().node(), metrics()::all, this::observe);
         runtime.runAtEnd(unregister);
         return unregister;
     }
