@@ -3,7 +3,9 @@ package io.paxos;
 
 import io.paxos.host.AgentSettings;
 import io.paxos.host.HostPorts;
+import io.paxos.host.HostSettings;
 import io.paxos.host.PlacementMembers;
+import io.paxos.journal.JournalOptions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingPlan;
@@ -15,7 +17,6 @@ import io.paxos.model.range.AllowedRange;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.placement.PlannedHost;
-import io.paxos.runtime.HostResources;
 import io.paxos.transport.Transport;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,6 +42,9 @@ final class HostConfiguration<M extends StateMachine> {
 
     private static final int PLACEMENT_PAGE_SLOTS_MAX = 256;
     private static final int CONCURRENT_MAX = 64;
+
+    /** Small files and buffers, because a host has many replicas. */
+    static final JournalOptions JOURNAL = new JournalOptions(8 << 20, true, 32 << 10);
 
     final IntFunction<M> stateMachines;
     final ClusterId cluster;
@@ -143,6 +147,10 @@ final class HostConfiguration<M extends StateMachine> {
         return replica;
     }
 
+    HostSettings coreSettings() {
+        return new HostSettings(agentSettings, heartbeatMillis(), backlogBytesMax, snapshotWritersMax, JOURNAL);
+    }
+
     long heartbeatMillis() {
         return template.heartbeat.toMillis();
     }
@@ -169,7 +177,7 @@ final class HostConfiguration<M extends StateMachine> {
                 .batchBytesMax(PLACEMENT_PAGE_BYTES_MAX);
         builder.diskResignAfter = template.diskResignAfter;
         builder.diskWellAfter = template.diskWellAfter;
-        builder.hosting = new Hosting(0, null);
+        builder.foundingLearnersMax = Membership.MEMBERS_MAX;
         FoundingPlan plan = PlacementMembers.foundingPlan(hosts, REPLICA_ALPHA);
         if (join) { // A joining node asks only its voters, and any host may vote by now.
             Stream<NodeId> all = Stream.concat(plan.voters().stream(), plan.learners().stream());
@@ -179,10 +187,9 @@ final class HostConfiguration<M extends StateMachine> {
     }
 
     /** Returns the settings of a replica, which still lack its directory, transport and state machine. */
-    NodeBuilder replica(HostPorts.ReplicaStart start, HostResources resources) {
-        NodeBuilder builder = adjustedBuilder(eachReplica, start.group());
-        builder.hosting = new Hosting(start.group(), resources);
-        return builder.cluster(start.cluster())
+    NodeBuilder replica(HostPorts.ReplicaStart start) {
+        return adjustedBuilder(eachReplica, start.group())
+                .cluster(start.cluster())
                 .node(node)
                 .voters(start.contacts().voters())
                 .alpha(start.contacts().alpha())

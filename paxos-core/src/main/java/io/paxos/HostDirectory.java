@@ -5,12 +5,12 @@ import io.paxos.host.HostIdentity;
 import io.paxos.host.ReplicaDirectories;
 import io.paxos.journal.JournalException;
 import io.paxos.journal.SegmentedJournal;
-import io.paxos.model.FoundingId;
 import io.paxos.runtime.FileHostStorage;
 import io.paxos.storage.FileStorage;
 import io.paxos.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,6 +21,12 @@ record HostDirectory(Storage root, Closeable lock, HostIdentity identity, FileHo
 
     static Path placementIn(Path directory) {
         return directory.resolve(PLACEMENT);
+    }
+
+    /** Returns where the free space of all replicas is measured. They may have a volume of their own. */
+    static Path measuredIn(Path directory) {
+        Path replicas = directory.resolve(FileHostStorage.NAME);
+        return Files.isDirectory(replicas) ? replicas : placementIn(directory);
     }
 
     /** Returns the names of the replicas that only an operator deletes. */
@@ -43,7 +49,10 @@ record HostDirectory(Storage root, Closeable lock, HostIdentity identity, FileHo
         boolean isOpen = false;
         try {
             FileHostStorage replicas = new FileHostStorage(configuration.directory);
-            HostIdentity identity = readOrFormat(configuration, root);
+            if (HostIdentity.read(root) == null) {
+                requireNoData(configuration.directory);
+            }
+            HostIdentity identity = HostIdentity.open(root, configuration.cluster, configuration.node);
             boolean hasPlacement = SegmentedJournal.isFormatted(new FileStorage(placementIn(configuration.directory)));
             if (!identity.founding().isNone() && !hasPlacement && !configuration.join) {
                 throw new JournalException(
@@ -58,25 +67,6 @@ record HostDirectory(Storage root, Closeable lock, HostIdentity identity, FileHo
                 lock.close();
             }
         }
-    }
-
-    private static HostIdentity readOrFormat(HostConfiguration<?> configuration, Storage root) throws IOException {
-        HostIdentity stored = HostIdentity.read(root);
-        if (stored == null) {
-            requireNoData(configuration.directory);
-            HostIdentity fresh = new HostIdentity(configuration.cluster, configuration.node, FoundingId.NONE);
-            fresh.write(root);
-            return fresh;
-        }
-        if (!stored.cluster().equals(configuration.cluster) || !stored.node().equals(configuration.node)) {
-            throw new JournalException(
-                    JournalException.Kind.FOREIGN,
-                    "it belongs to host " + stored.node() + " of cluster " + stored.cluster() + ", not to "
-                            + configuration.node + " of " + configuration.cluster
-                            + "; correct the directory, the node id or the cluster name");
-        }
-        root.force(); // The last process may have died before it forced the identity.
-        return stored;
     }
 
     private static void requireNoData(Path directory) throws IOException {

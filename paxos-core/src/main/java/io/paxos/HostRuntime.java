@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.host.AbandonedHoldWarnings;
 import io.paxos.host.CapacitySource;
-import io.paxos.host.HostAgent;
+import io.paxos.host.HostCore;
+import io.paxos.host.HostLinks;
+import io.paxos.host.HostPlatform;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
-import io.paxos.host.PlacementMachine;
 import io.paxos.instance.UsedMachines;
-import io.paxos.journal.JournalException;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.placement.Placement;
@@ -16,98 +15,90 @@ import io.paxos.placement.PlacementCodec;
 import io.paxos.placement.PlacementCommand;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.runtime.AgentThread;
-import io.paxos.runtime.GroupMultiplexer;
-import io.paxos.runtime.HostResources;
 import io.paxos.runtime.NodeRuntime;
-import io.paxos.session.client.CommandOutcome;
+import io.paxos.runtime.SharedThreads;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Assembles a host, connects its agent to real nodes, and shuts it down. */
-final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThread.Host {
+/** Gives a {@link HostCore} threads, files and the nodes of the API, and shuts it down. */
+final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHandle<M>>, AgentThread.Host {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
 
-    /** A state machine that has not returned for this long may be filling the heap. */
-    private static final long BUSY_MILLIS_MIN = 10;
+    private static final int RESERVE_BYTES = 1 << 20;
 
     final HostConfiguration<M> configuration;
     final HostDirectory directory;
     final AgentThread thread;
-    final PlacementMachine machine;
+    final HostCore<NodeHandle<M>> core;
+    final PlacementStateMachine machine;
     final PaxosNode placementNode;
     final HostReadiness readiness;
 
-    private final GroupMultiplexer multiplexer;
-    private final HostResources resources;
-    private final NodeHandle placementHandle;
-    private final MemoryFailures memory;
-    private final Map<Integer, HostedGroup<M>> running = new ConcurrentHashMap<>();
-    private final Map<Integer, String> problems = new ConcurrentHashMap<>();
-    private final Map<String, String> unlisted = new ConcurrentSkipListMap<>();
-    private final AtomicReference<@Nullable NodeEnd> failure = new AtomicReference<>();
-    private volatile boolean needsOperator;
+    private final SharedThreads threads;
+    private final HostedNode placementHandle;
+
+    @SuppressWarnings("ThreadLocalUsage") // A thread can deliver frames to several hosts of one process.
+    private final ThreadLocal<HostLinks.Pass> passes = ThreadLocal.withInitial(HostLinks.Pass::new);
+
+    /** Leaves space for the shutdown while a state machine fills the heap. */
+    @SuppressWarnings("UnusedVariable")
+    private volatile byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
     /** Receives each replica after its start. */
     volatile Consumer<HostedGroup<?>> startListener = group -> {};
 
-    // Only the agent's thread uses these fields.
-    private final AbandonedHoldWarnings holdWarnings = new AbandonedHoldWarnings();
+    // Only the agent's thread uses this field.
     private boolean hasCheckedSettings;
 
-    private HostRuntime(HostConfiguration<M> configuration, HostDirectory directory, GroupMultiplexer multiplexer)
-            throws IOException {
+    private HostRuntime(HostConfiguration<M> configuration, HostDirectory directory) throws IOException {
         this.configuration = configuration;
         this.directory = directory;
-        this.multiplexer = multiplexer;
-        this.memory = new MemoryFailures(directory.root());
         this.readiness = new HostReadiness(this);
         String name = configuration.node.toString();
         this.thread = new AgentThread(name, 2 * configuration.heartbeatMillis());
-        this.machine = new PlacementMachine(thread::wake);
-        this.placementNode = PaxosNode.start(configuration.placementNode(
-                new PlacementStateMachine(machine),
-                multiplexer.placementTransport(),
-                directory.identity().founding().isNone()));
-        this.resources = new HostResources(
-                name,
-                configuration.heartbeatMillis(),
-                configuration.backlogBytesMax,
-                configuration.snapshotWritersMax,
-                multiplexer,
-                placementNode::diskFreeBytes,
-                this::onFailure);
-        this.placementHandle = new NodeHandle(placementNode, () -> false, () -> {});
+        this.machine = new PlacementStateMachine(thread::wake);
+        this.core = new HostCore<>(
+                configuration.coreSettings(),
+                directory.identity(),
+                directory.root(),
+                directory.replicas(),
+                configuration.transport,
+                this,
+                new SecureRandom());
+        this.threads = new SharedThreads(name, core.ticks(), core.links(), core::onFailure);
+        NodeConfiguration ofPlacement = configuration.placementNode(
+                machine,
+                core.links().placementTransport(),
+                directory.identity().founding().isNone());
+        NodeRuntime started = NodeStarter.start(
+                ofPlacement,
+                core.placementEnvironment(),
+                HostConfiguration.JOURNAL,
+                HostDirectory.measuredIn(configuration.directory));
+        this.placementNode = new PaxosNode(ofPlacement, started, true);
+        this.placementHandle = new NodeHandle<>(new HostedGroup<>(0, placementNode, machine));
     }
 
     static <M extends StateMachine> HostRuntime<M> start(HostConfiguration<M> configuration) {
-        GroupMultiplexer multiplexer;
         try {
-            multiplexer = new GroupMultiplexer(configuration.transport);
+            configuration.transport.carryGroups();
         } catch (UnsupportedOperationException unsupported) {
             throw new IllegalArgumentException("transport: " + unsupported.getMessage(), unsupported);
         }
         try {
-            return start(configuration, HostDirectory.open(configuration), multiplexer);
+            return start(configuration, HostDirectory.open(configuration));
         } catch (IOException failed) {
             throw new NodeStartException(
                     "directory " + configuration.directory + " cannot be opened: " + IoFailures.describe(failed),
@@ -116,19 +107,11 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     }
 
     private static <M extends StateMachine> HostRuntime<M> start(
-            HostConfiguration<M> configuration, HostDirectory directory, GroupMultiplexer multiplexer)
-            throws IOException {
+            HostConfiguration<M> configuration, HostDirectory directory) throws IOException {
         HostRuntime<M> host = null;
         boolean isStarted = false;
         try {
-            host = new HostRuntime<>(configuration, directory, multiplexer);
-            HostAgent agent = new HostAgent(
-                    configuration.agentSettings,
-                    directory.identity(),
-                    directory.root(),
-                    directory.replicas(),
-                    host,
-                    new SecureRandom());
+            host = new HostRuntime<>(configuration, directory);
             List<String> kept = directory.keptReplicas();
             if (!kept.isEmpty()) {
                 LOG.warn(
@@ -137,9 +120,9 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
                         directory.replicas().pathOf(""),
                         kept);
             }
-            host.resources.start();
+            host.threads.start();
             host.placementNode.runtime().runAtEnd(host.thread::wake);
-            host.thread.start(agent, host);
+            host.thread.start(host.core, host);
             isStarted = true;
             return host;
         } finally {
@@ -152,28 +135,27 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     }
 
     Optional<HostedGroup<M>> group(int number) {
-        HostedGroup<M> group = running.get(number);
-        return group == null || hasStopped(group) ? Optional.empty() : Optional.of(group);
+        NodeHandle<M> replica = core.replica(number);
+        return replica == null || replica.runtime().stopOutcome() != null
+                ? Optional.empty()
+                : Optional.of(replica.group());
     }
 
     List<HostedGroup<M>> groups() {
-        return running.values().stream()
-                .filter(group -> !hasStopped(group))
-                .sorted(Comparator.comparingInt(HostedGroup::number))
+        return core.replicas().stream()
+                .filter(replica -> replica.runtime().stopOutcome() == null)
+                .map(NodeHandle::group)
                 .toList();
-    }
-
-    private static boolean hasStopped(HostedGroup<?> group) {
-        return group.node().runtime().stopOutcome() != null;
     }
 
     /** Returns why replicas do not run, by group. */
     SortedMap<Integer, String> problems() {
-        return new TreeMap<>(problems);
+        return core.problems();
     }
 
     /** Describes the directories that the placement does not list, and that the operator has not removed yet. */
     List<String> unlistedDirectories() {
+        SortedMap<String, String> unlisted = core.unlistedDirectories();
         unlisted.keySet().removeIf(name -> Files.notExists(directory.replicas().pathOf(name)));
         return List.copyOf(unlisted.values());
     }
@@ -181,17 +163,38 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     /** Returns why the host has stopped or is stopping, or null while it runs. */
     @Nullable
     NodeEnd end() {
-        NodeEnd failed = failure.get();
-        return failed != null || !thread.isStopping()
-                ? failed
-                : new NodeEnd(false, "the host was closed", Optional.empty());
+        HostedNode.Failure failure = core.failure();
+        if (failure != null) {
+            return new NodeEnd(true, failure.reason(), Optional.ofNullable(failure.cause()));
+        }
+        return thread.isStopping() ? new NodeEnd(false, "the host was closed", Optional.empty()) : null;
     }
 
     boolean needsOperator() {
-        return needsOperator;
+        HostedNode.Failure failure = core.failure();
+        return failure != null && failure.needsOperator();
     }
 
-    // ---- the agent's ports ----
+    boolean isReachable(NodeId host) {
+        return core.isReachable(host);
+    }
+
+    // ---- the core's platform ----
+
+    @Override
+    public long nowNanos() {
+        return SharedThreads.nowNanos();
+    }
+
+    @Override
+    public HostLinks.Pass passOfCurrentThread() {
+        return passes.get();
+    }
+
+    @Override
+    public Logger logger() {
+        return LOG;
+    }
 
     @Override
     public Placement placement() {
@@ -213,11 +216,6 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     }
 
     @Override
-    public boolean isReachable(NodeId host) {
-        return host.equals(configuration.node) || configuration.transport.isReachable(host);
-    }
-
-    @Override
     public CapacitySource capacity() {
         return new MeasuredCapacity<>(this);
     }
@@ -228,32 +226,29 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     }
 
     @Override
-    public HostedNode start(ReplicaStart start) {
-        if (memory.hasStoppedHost(start.group())) {
-            throw new StartRefusedException(
-                    "its state machine was applying a command when the host last ran out of memory");
-        }
+    public NodeHandle<M> start(HostPorts.ReplicaStart start, ReplicaParts parts) {
         M stateMachine = newStateMachine(start.group());
-        PaxosNode node = PaxosNode.start(configuration
-                .replica(start, resources)
+        NodeConfiguration ofReplica = configuration
+                .replica(start)
                 .directory(directory.replicas().pathOf(start.directory()))
-                .transport(multiplexer.replicaTransport(start.group(), start.founding()))
+                .transport(parts.link())
                 .stateMachine(stateMachine)
-                .build());
-        HostedGroup<M> group = new HostedGroup<>(start.group(), node, stateMachine);
-        running.put(group.number(), group);
-        startListener.accept(group);
-        node.runtime().runAtEnd(() -> onReplicaEnded(group));
-        NodeHandle handle = new NodeHandle(
-                node,
-                () -> node.runtime().hasApplyLackedMemory()
-                        && memory.repeats(
-                                group.number(), node.runtime().status().applied()),
-                () -> running.remove(group.number(), group));
+                .build();
+        NodeRuntime started = NodeStarter.startReplica(ofReplica, parts, placementNode::diskFreeBytes, threads);
+        return new NodeHandle<>(
+                new HostedGroup<>(start.group(), new PaxosNode(ofReplica, started, true), stateMachine));
+    }
+
+    @Override
+    public void onStarted(NodeHandle<M> replica) {
+        startListener.accept(replica.group());
+        replica.runtime().runAtEnd(() -> {
+            core.onEnded(replica.group().number(), replica);
+            thread.wake();
+        });
         if (thread.isStopping()) {
-            handle.close(); // The shutdown may have missed it.
+            replica.close(); // The shutdown may have missed it.
         }
-        return handle;
     }
 
     private M newStateMachine(int group) {
@@ -267,48 +262,27 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
         }
     }
 
-    /** Only a copy concerns the whole host, because its other directories may be copies too. */
-    private void onReplicaEnded(HostedGroup<M> group) {
-        NodeRuntime runtime = group.node().runtime();
-        if (runtime.stopOutcome() instanceof CommandOutcome.Failed failed && runtime.isMarkedAsCopy()) {
-            placementNode.runtime().stopAsCopy("group " + group.number() + ": " + failed.reason());
-        }
-        thread.wake();
+    @Override
+    public void stopAsCopy(String reason) {
+        placementNode.runtime().stopAsCopy(reason);
     }
 
     @Override
-    public void onNewDirectory(int group) {
-        memory.forget(group);
+    public void releaseReserve() {
+        reserve = null;
     }
 
     @Override
-    public void onProblem(int group, String problem) {
-        if (problem.isEmpty()) {
-            problems.remove(group);
-        } else {
-            String text = "group " + group + " has stopped on " + configuration.node + ": " + problem;
-            problems.put(group, text);
-            LOG.error("{}", text);
-        }
-    }
-
-    @Override
-    public void onUnlisted(String name, String explanation) {
-        if (explanation.isEmpty()) {
-            unlisted.remove(name);
-        } else {
-            String text = directory.replicas().pathOf(name) + " " + explanation;
-            unlisted.put(name, text);
-            LOG.warn("{}: {}", configuration.node, text);
-        }
+    public void requestStop() {
+        thread.requestStop();
     }
 
     // ---- the agent's thread ----
 
     @Override
-    public boolean afterStep(HostAgent agent, long nowMillis) {
+    public void afterStep(long nowMillis) {
         if (!readiness.hasLoaded()) {
-            readiness.observe(agent.isWorking(), nowMillis);
+            readiness.observe(core.agent().isWorking(), nowMillis);
         }
         PlacementSettings founded = placement().settings();
         if (founded != null && !hasCheckedSettings) {
@@ -316,13 +290,6 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
             warnIfIgnored("groups", configuration.settings.groups(), founded.groups());
             warnIfIgnored("replicas", configuration.settings.replicas(), founded.replicas());
         }
-        holdWarnings.poll(placement()).forEach(warning -> LOG.warn("{}: {}", configuration.node, warning));
-        if (placementNode.runtime().stopOutcome() instanceof CommandOutcome.Failed failed) {
-            memory.releaseReserve();
-            needsOperator = placementNode.needsOperator();
-            fail(failed.reason(), failed.cause());
-        }
-        return failure.get() == null;
     }
 
     private void warnIfIgnored(String setting, int configured, int founded) {
@@ -337,69 +304,23 @@ final class HostRuntime<M extends StateMachine> implements HostPorts, AgentThrea
     }
 
     @Override
-    public void onFailure(Throwable thrown) {
-        memory.releaseReserve();
-        needsOperator = thrown instanceof JournalException;
-        fail(thrown instanceof IOException io ? IoFailures.describe(io) : thrown.toString(), thrown);
-    }
-
-    private void fail(String reason, @Nullable Throwable cause) {
-        SortedSet<Integer> suspects = cause instanceof OutOfMemoryError ? applyingGroups() : new TreeSet<>();
-        String hint = suspects.isEmpty()
-                ? ""
-                : ". Groups " + suspects + " were applying commands, so the next start leaves them stopped";
-        NodeEnd end = new NodeEnd(true, "the host stopped permanently: " + reason + hint, Optional.ofNullable(cause));
-        if (failure.compareAndSet(null, end)) {
-            storeSuspects(suspects);
-            thread.requestStop();
-            LOG.error("{}: {}", configuration.node, end.reason(), cause);
-        }
-    }
-
-    /** Returns the groups whose {@code apply} has run out of memory, or else those whose state machine is busy. */
-    private SortedSet<Integer> applyingGroups() {
-        SortedSet<Integer> failed = new TreeSet<>();
-        SortedSet<Integer> busy = new TreeSet<>();
-        running.forEach((number, group) -> {
-            if (group.node().runtime().hasApplyLackedMemory()) {
-                failed.add(number);
-            } else if (group.node().status().applyStalledMillis() >= BUSY_MILLIS_MIN) {
-                busy.add(number);
-            }
-        });
-        return failed.isEmpty() ? busy : failed;
-    }
-
-    private void storeSuspects(SortedSet<Integer> groups) {
-        try {
-            if (!groups.isEmpty()) {
-                memory.store(groups);
-            }
-        } catch (IOException failed) {
-            LOG.warn("{}: cannot record the groups {}: {}", configuration.node, groups, IoFailures.describe(failed));
-        }
-    }
-
-    @Override
     public void shutDown() {
-        List<HostedGroup<M>> groups = List.copyOf(running.values());
         try {
-            transferLeaderships(groups);
-            running.clear();
-            thread.runAll(groups.stream()
-                    .<Runnable>map(group -> group.node().runtime()::close)
+            transferLeaderships();
+            thread.runAll(core.takeReplicas().stream()
+                    .<Runnable>map(replica -> replica::close)
                     .toList());
         } finally {
             placementHandle.close();
-            resources.close();
+            threads.close();
             unlock();
         }
     }
 
     /** Transfers all groups at once. A group with leader tasks transfers when it closes, after they have stopped. */
-    private void transferLeaderships(List<HostedGroup<M>> groups) {
-        CompletableFuture<?> transfers = CompletableFuture.allOf(groups.stream()
-                .map(group -> group.node().runtime())
+    private void transferLeaderships() {
+        CompletableFuture<?> transfers = CompletableFuture.allOf(core.replicas().stream()
+                .map(NodeHandle::runtime)
                 .filter(node ->
                         node.status().fencingToken() != 0 && node.leaderTasks().isEmpty() && reachesOtherVoter(node))
                 .map(NodeRuntime::transferBeforeClose)

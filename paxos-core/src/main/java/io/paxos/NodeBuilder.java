@@ -5,6 +5,7 @@ import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.PreferredLeaders;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.protocol.ProtocolLimits;
@@ -104,8 +105,7 @@ public final class NodeBuilder {
     @Nullable
     Duration diskWellAfter;
 
-    @Nullable
-    Hosting hosting;
+    int foundingLearnersMax = Membership.LEARNERS_MAX;
 
     NodeBuilder() {}
 

@@ -11,7 +11,6 @@ import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingPlan;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.range.AllowedRange;
@@ -59,16 +58,12 @@ public final class NodeConfiguration {
     private final @Nullable Executor completionExecutor;
     private final NodeListener listener;
     private final Duration submitTimeout;
-    private final @Nullable Hosting hosting;
 
     NodeConfiguration(NodeBuilder builder) {
         ClusterId cluster = requirePresent("cluster", builder.cluster);
         node = requirePresent("node", builder.node);
         boolean join = builder.join;
-        hosting = builder.hosting;
-        if (hosting == null) {
-            AllowedRange.require("founding learners", builder.learners.size(), 0, Membership.LEARNERS_MAX);
-        }
+        AllowedRange.require("founding learners", builder.learners.size(), 0, builder.foundingLearnersMax);
         // A joining node may list only some of the voters, so the cluster's quorums may be invalid for its list.
         QuorumSystem quorums = join ? new QuorumSystem.Majority() : builder.quorums;
         FoundingPlan plan =
@@ -333,11 +328,6 @@ public final class NodeConfiguration {
 
     NodeSettings settings() {
         return settings;
-    }
-
-    @Nullable
-    Hosting hosting() {
-        return hosting;
     }
 
     String clientAddress() {

@@ -3,48 +3,65 @@ package io.paxos;
 
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
+import io.paxos.host.HostCore;
 import io.paxos.host.HostedNode;
 import io.paxos.model.NodeId;
+import io.paxos.runtime.NodeRuntime;
 import io.paxos.session.client.CommandOutcome;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Presents a node to the host's agent.
- *
- * @param repeatsFailure called once after the node has stopped. Returns whether a restart has already failed alike
- */
-record NodeHandle(PaxosNode node, BooleanSupplier repeatsFailure, Runnable beforeClose) implements HostedNode {
+/** Presents a running node to the {@link HostCore}. */
+record NodeHandle<M extends StateMachine>(HostedGroup<M> group) implements HostedNode {
+
+    NodeRuntime runtime() {
+        return group.node().runtime();
+    }
 
     @Override
     public DriverStatus status() {
-        return node.runtime().status();
+        return runtime().status();
     }
 
     @Override
     public @Nullable Failure failure() {
-        CommandOutcome stopOutcome = node.runtime().stopOutcome();
+        CommandOutcome stopOutcome = runtime().stopOutcome();
         if (stopOutcome == null) {
             return null;
         }
-        String reason = stopOutcome instanceof CommandOutcome.Failed failed ? failed.reason() : "it was closed";
-        return new Failure(reason, node.needsOperator() || repeatsFailure.getAsBoolean());
+        return stopOutcome instanceof CommandOutcome.Failed failed
+                ? new Failure(failed.reason(), group.node().needsOperator(), failed.cause())
+                : new Failure("it was closed", false, null);
+    }
+
+    @Override
+    public boolean hasStoppedAsCopy() {
+        return runtime().stopOutcome() instanceof CommandOutcome.Failed
+                && runtime().isMarkedAsCopy();
+    }
+
+    @Override
+    public boolean hasApplyLackedMemory() {
+        return runtime().hasApplyLackedMemory();
+    }
+
+    @Override
+    public long applyStalledMillis() {
+        return group.node().status().applyStalledMillis();
     }
 
     @Override
     public CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis) {
-        return node.runtime().changes().request(request, timeoutMillis);
+        return runtime().changes().request(request, timeoutMillis);
     }
 
     @Override
     public void transferLeadership(NodeId target) {
-        var unused = node.runtime().transferLeadership(target); // The agent sees the result in the status.
+        var unused = runtime().transferLeadership(target); // The agent sees the result in the status.
     }
 
     @Override
     public void close() {
-        beforeClose.run();
-        node.runtime().close();
+        runtime().close();
     }
 }

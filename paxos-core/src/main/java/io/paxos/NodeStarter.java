@@ -2,25 +2,33 @@
 package io.paxos;
 
 import io.paxos.apply.NodeAddress;
+import io.paxos.host.HostPlatform;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalDamage;
 import io.paxos.journal.JournalException;
+import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.model.ClusterId;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
-import io.paxos.node.NodeWorkers;
+import io.paxos.node.NodeEnvironment;
+import io.paxos.node.NodeStart;
+import io.paxos.runtime.FreeSpace;
+import io.paxos.runtime.FreeSpaceGauge;
 import io.paxos.runtime.NodeComponents;
 import io.paxos.runtime.NodeRuntime;
+import io.paxos.runtime.ThreadSource;
 import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.storage.FileStorage;
+import io.paxos.storage.Storage;
 import io.paxos.storage.UnusableStateException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -31,16 +39,51 @@ final class NodeStarter {
 
     private NodeStarter() {}
 
-    /** Creates and starts the runtime. */
+    /** Starts a lone node. */
     static NodeRuntime start(NodeConfiguration configuration) {
-        Journal journal = openJournal(configuration);
+        return start(
+                configuration,
+                NodeEnvironment.alone(configuration.node()),
+                JournalOptions.DEFAULT,
+                configuration.directory());
+    }
+
+    /** Starts a node with its own threads, whose configuration decides about its directory and its vote. */
+    static NodeRuntime start(
+            NodeConfiguration configuration,
+            NodeEnvironment environment,
+            JournalOptions options,
+            Path measuredDirectory) {
+        Journal journal = openJournal(configuration, (start, hasStore) -> {
+            prepare(start, configuration);
+            return start.open(options, hasStore);
+        });
+        return run(configuration, journal, () -> {
+            checkMembers(configuration, journal.recovered());
+            var freeSpace = new FreeSpaceGauge(DirectoryProbes.freeBytes(measuredDirectory));
+            NodeRuntime runtime = assemble(configuration, journal, freeSpace, environment, ThreadSource.OWN);
+            recordStoreVolume(configuration);
+            return runtime;
+        });
+    }
+
+    /** Starts a node on a directory that its host has prepared. */
+    static NodeRuntime startReplica(
+            NodeConfiguration configuration,
+            HostPlatform.ReplicaParts parts,
+            FreeSpace freeSpace,
+            ThreadSource threads) {
+        Journal journal = openJournal(configuration, parts.journal());
+        return run(
+                configuration,
+                journal,
+                () -> assemble(configuration, journal, freeSpace, parts.environment(), threads));
+    }
+
+    private static NodeRuntime run(NodeConfiguration configuration, Journal journal, Supplier<NodeRuntime> assembly) {
         NodeRuntime runtime = null;
         try {
-            if (!Hosting.isReplica(configuration.hosting())) {
-                checkMembers(configuration, journal.recovered());
-            }
-            runtime = assembleOrFail(configuration, journal);
-            recordStoreVolume(configuration);
+            runtime = assembly.get();
             DirectoryProbes.newestSnapshotMillis(configuration.directory())
                     .ifPresent(runtime.instruments()::onSnapshotFound);
             runtime.clients().advertise(new NodeAddress("", configuration.clientAddress()));
@@ -57,9 +100,9 @@ final class NodeStarter {
         }
     }
 
-    /** A replica has no volume of its own. A failure must not stop a node whose disk is full. */
+    /** A failure must not stop a node whose disk is full. */
     private static void recordStoreVolume(NodeConfiguration configuration) {
-        if (configuration.stateMachine() instanceof DiskStateMachine && !Hosting.isReplica(configuration.hosting())) {
+        if (configuration.stateMachine() instanceof DiskStateMachine) {
             try {
                 StoreVolume.record(configuration.directory());
             } catch (IOException failed) {
@@ -88,9 +131,24 @@ final class NodeStarter {
         }
     }
 
-    private static NodeRuntime assembleOrFail(NodeConfiguration configuration, Journal journal) {
+    private static NodeRuntime assemble(
+            NodeConfiguration configuration,
+            Journal journal,
+            FreeSpace freeSpace,
+            NodeEnvironment environment,
+            ThreadSource threads) {
         try {
-            return newRuntime(configuration, journal);
+            return new NodeRuntime(new NodeComponents(
+                    configuration.settings(),
+                    journal,
+                    new FileStorage(configuration.directory()),
+                    configuration.transport(),
+                    StateMachineAdapter.of(configuration.stateMachine(), configuration.directory()),
+                    configuration.completionExecutor(),
+                    new ListenerAdapter(configuration.listener(), configuration.transport()),
+                    freeSpace,
+                    environment,
+                    threads));
         } catch (DivergenceMarker.MarkedStoreException refused) {
             throw new NodeStartException("directory " + refused.getMessage());
         } catch (IOException failed) {
@@ -99,23 +157,6 @@ final class NodeStarter {
                             + messageOf(failed),
                     new UnusableStateException(failed));
         }
-    }
-
-    private static NodeRuntime newRuntime(NodeConfiguration configuration, Journal journal) throws IOException {
-        Hosting hosting = configuration.hosting();
-        return new NodeRuntime(new NodeComponents(
-                configuration.settings(),
-                journal,
-                new FileStorage(configuration.directory()),
-                configuration.transport(),
-                StateMachineAdapter.of(configuration.stateMachine(), configuration.directory()),
-                configuration.completionExecutor(),
-                new ListenerAdapter(configuration.listener(), configuration.transport()),
-                hosting != null && hosting.resources() != null
-                        ? hosting.resources()::diskFreeBytes
-                        : DirectoryProbes.freeBytes(Hosting.measuredDirectoryOf(hosting, configuration.directory())),
-                configuration.node() + (hosting == null ? "" : "/g" + hosting.group()),
-                hosting == null ? null : hosting.resources()));
     }
 
     /** Only logs a failure to close, so that it does not hide why the start failed. */
@@ -127,7 +168,7 @@ final class NodeStarter {
         }
     }
 
-    private static Journal openJournal(NodeConfiguration configuration) {
+    private static Journal openJournal(NodeConfiguration configuration, HostPlatform.JournalOpener opener) {
         Path directory = configuration.directory();
         FileStorage storage = new FileStorage(directory, configuration.directWrites());
         try {
@@ -142,29 +183,8 @@ final class NodeStarter {
             } else if (!hasStore) {
                 StoreVolume.requireMounted(directory, configuration.formatIfEmpty());
             }
-            boolean withoutVote = (configuration.settings().joining() || configuration.rejoin())
-                    && !Hosting.isReplica(configuration.hosting());
-            if (withoutVote && formatted) {
-                renounceVote(storage, configuration);
-            } else if (withoutVote) {
-                SegmentedJournal.formatVoteless(
-                        storage, configuration.cluster(), configuration.node(), freshIncarnation());
-                logFormatted(storage, configuration.cluster(), configuration.node());
-            } else if (!formatted) {
-                if (!configuration.formatIfEmpty()) {
-                    throw new NodeStartException("directory " + directory + " holds no log of a node. If this member is"
-                            + " new, call formatIfEmpty(true) on the builder, or PaxosNode.format once; if it ran"
-                            + " before, its disk is lost or not mounted, and must not be formatted: mount it, or call"
-                            + " rejoin(true) to follow without a vote");
-                }
-                format(directory, configuration.cluster(), configuration.node());
-            }
-            Journal journal = SegmentedJournal.open(
-                    storage,
-                    configuration.cluster(),
-                    configuration.node(),
-                    Hosting.journalOptionsOf(configuration.hosting()),
-                    NodeWorkers.coveredSlotOf(storage, hasStore));
+            Journal journal =
+                    opener.open(new NodeStart(storage, configuration.cluster(), configuration.node()), hasStore);
             for (JournalDamage each : journal.damage()) {
                 LoggerFactory.getLogger(PaxosNode.class).warn("damage in {}: {}", directory, each);
             }
@@ -174,24 +194,36 @@ final class NodeStarter {
         }
     }
 
-    /**
-     * Records in the directory that this node must not vote. The journal refuses this if the directory holds the log of
-     * one of the cluster's initial voters. With {@code rejoin}, the start then fails. With only {@code join}, the node
-     * keeps its vote.
-     */
-    private static void renounceVote(FileStorage storage, NodeConfiguration configuration) throws IOException {
-        if (MemberChecks.of(configuration)
-                        .firstStartObstacle(configuration.settings().joining(), configuration.rejoin())
-                != null) {
-            return; // A start that checkMembers may refuse must leave the vote untouched.
-        }
+    private static void prepare(NodeStart start, NodeConfiguration configuration) throws IOException {
+        NodeStart.Intent intent = intentOf(configuration, SegmentedJournal.isFormatted(start.directory()));
+        NodeStart.Preparation result;
         try {
-            SegmentedJournal.renounceVote(storage, configuration.cluster(), configuration.node());
-        } catch (JournalException refused) {
-            if (configuration.rejoin() || refused.kind() != JournalException.Kind.ALREADY_FORMATTED) {
-                throw refused;
+            result = start.prepare(intent, freshIncarnation());
+        } catch (IOException failed) {
+            if (intent == NodeStart.Intent.FOUND) {
+                throw formatFailure(configuration.directory(), failed);
             }
+            throw failed;
         }
+        if (result == NodeStart.Preparation.FORMATTED) {
+            logFormatted(start.directory(), start.cluster(), start.node());
+        } else if (result == NodeStart.Preparation.LACKS_LOG) {
+            throw new NodeStartException("directory " + configuration.directory() + " holds no log of a node. If this"
+                    + " member is new, call formatIfEmpty(true) on the builder, or PaxosNode.format once; if it ran"
+                    + " before, its disk is lost or not mounted, and must not be formatted: mount it, or call"
+                    + " rejoin(true) to follow without a vote");
+        }
+    }
+
+    private static NodeStart.Intent intentOf(NodeConfiguration configuration, boolean isFormatted) {
+        boolean joins = configuration.settings().joining();
+        if (!joins && !configuration.rejoin()) {
+            return configuration.formatIfEmpty() ? NodeStart.Intent.FOUND : NodeStart.Intent.RESTART;
+        }
+        if (isFormatted && MemberChecks.of(configuration).firstStartObstacle(joins, configuration.rejoin()) != null) {
+            return NodeStart.Intent.RESTART; // A start that checkMembers may refuse must leave the vote untouched.
+        }
+        return configuration.rejoin() ? NodeStart.Intent.REJOIN : NodeStart.Intent.JOIN;
     }
 
     /** Implements {@link PaxosNode#format}. */
@@ -203,10 +235,13 @@ final class NodeStarter {
             }
             SegmentedJournal.format(storage, cluster, node, freshIncarnation());
         } catch (IOException failed) {
-            throw new NodeStartException(
-                    "directory " + directory + " cannot be formatted: " + messageOf(failed), failed);
+            throw formatFailure(directory, failed);
         }
         logFormatted(storage, cluster, node);
+    }
+
+    private static NodeStartException formatFailure(Path directory, IOException failed) {
+        return new NodeStartException("directory " + directory + " cannot be formatted: " + messageOf(failed), failed);
     }
 
     /** The store may be on another disk than the log. Formatting would then hide that the log's disk is missing. */
@@ -217,7 +252,7 @@ final class NodeStarter {
         }
     }
 
-    private static void logFormatted(FileStorage storage, ClusterId cluster, NodeId node) {
+    private static void logFormatted(Storage storage, ClusterId cluster, NodeId node) {
         LoggerFactory.getLogger(PaxosNode.class).info("{}: formatted {} for cluster {}", node, storage, cluster);
     }
 

@@ -54,6 +54,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
 
     private final NodeConfiguration configuration;
     private final NodeRuntime runtime;
+    private final boolean isHosted;
     private final OutcomeMapper outcomeMapper;
     private final CommandSubmitter submitter;
     private final LogReader logReader;
@@ -63,7 +64,8 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
     private final Object metricsLock = new Object();
     private @Nullable NodeMetrics metrics;
 
-    private PaxosNode(NodeConfiguration configuration, NodeRuntime runtime) {
+    PaxosNode(NodeConfiguration configuration, NodeRuntime runtime, boolean isHosted) {
+        this.isHosted = isHosted;
         this.configuration = configuration;
         this.runtime = runtime;
         this.statusSource = new StatusSource(runtime, configuration.transport());
@@ -586,7 +588,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
     }
 
     private void requireNotHosted(String remedy) {
-        if (configuration.hosting() != null) {
+        if (isHosted) {
             throw new UnsupportedOperationException("this node belongs to a PaxosHost; " + remedy);
         }
     }
@@ -607,6 +609,6 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
 
     /** Implements {@link NodeBuilder#start()}. */
     static PaxosNode start(NodeConfiguration configuration) {
-        return new PaxosNode(configuration, NodeStarter.start(configuration));
+        return new PaxosNode(configuration, NodeStarter.start(configuration), false);
     }
 }

@@ -2,29 +2,15 @@
 package io.paxos;
 
 import io.paxos.host.PlacementMachine;
-import io.paxos.model.Entry;
-import java.io.DataInput;
-import java.io.IOException;
 
-/** Presents the {@link PlacementMachine} as the state machine of a node. */
-record PlacementStateMachine(PlacementMachine machine) implements StateMachine {
-    @Override
-    public void validate(byte[] command) {
-        machine.validate(command);
-    }
-
-    @Override
-    public byte[] apply(Entry entry) {
-        return machine.apply(entry);
+/** Declares the {@link PlacementMachine} as the state machine of a node. */
+final class PlacementStateMachine extends PlacementMachine implements StateMachine {
+    PlacementStateMachine(Runnable onChange) {
+        super(onChange);
     }
 
     @Override
     public Snapshot snapshot() {
-        return machine.capture()::writeTo;
-    }
-
-    @Override
-    public void restore(DataInput in) throws IOException {
-        machine.restore(in);
+        return capture()::writeTo;
     }
 }

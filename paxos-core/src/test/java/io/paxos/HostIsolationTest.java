@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.simulation.check.Counter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,7 +104,7 @@ class HostIsolationTest {
                 PaxosNode node = host.group(1).orElseThrow().node();
                 var unused = node.execute(TestHosts.HANG);
                 eventually("apply is busy", () -> node.status().applyStalledMillis() > 100);
-                runtime.onFailure(new OutOfMemoryError("planted"));
+                runtime.core.onFailure(new OutOfMemoryError("planted"));
                 hosts.release.complete(null);
                 assertEquals(
                         "the host stopped permanently: java.lang.OutOfMemoryError: planted. Groups [1] were applying"

@@ -54,11 +54,11 @@ public final class HostAgent {
      * @param root the host's locked directory, with this identity
      * @param random the source of incarnations and founding ids; must differ at each start
      */
-    public HostAgent(
+    HostAgent(
             AgentSettings settings,
             HostIdentity identity,
             Storage root,
-            HostStorage storage,
+            ReplicaDirectories directories,
             HostPorts ports,
             RandomGenerator random)
             throws IOException {
@@ -68,7 +68,7 @@ public final class HostAgent {
         this.ports = ports;
         this.random = random;
         this.self = identity.node();
-        this.work = new ReplicaWork(new ReplicaDirectories(storage, identity.cluster(), self), ports);
+        this.work = new ReplicaWork(directories, ports);
         this.spreading = new LeaderSpreading(settings);
         this.absences = new HostAbsences(settings.electionTimeoutMillis());
         this.changes = new ChangeRequests(settings.electionTimeoutMillis());

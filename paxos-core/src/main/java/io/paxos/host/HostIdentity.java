@@ -28,6 +28,25 @@ public record HostIdentity(ClusterId cluster, NodeId node, FoundingId founding) 
     private static final int FIXED_BYTES = LENGTH_OFFSET + 4 + 4 + 4 + 16 + 4;
     private static final int BYTES_MAX = 4_096;
 
+    /** Reads the identity in a locked directory, or writes a new one. Refuses the directory of another host. */
+    public static HostIdentity open(Storage root, ClusterId cluster, NodeId node) throws IOException {
+        HostIdentity stored = read(root);
+        if (stored == null) {
+            HostIdentity fresh = new HostIdentity(cluster, node, FoundingId.NONE);
+            fresh.write(root);
+            return fresh;
+        }
+        if (!stored.cluster().equals(cluster) || !stored.node().equals(node)) {
+            throw new JournalException(
+                    JournalException.Kind.FOREIGN,
+                    "it belongs to host " + stored.node() + " of cluster " + stored.cluster() + ", not to "
+                            + node + " of " + cluster
+                            + "; correct the directory, the node id or the cluster name");
+        }
+        root.force(); // The last process may have died before it forced the identity.
+        return stored;
+    }
+
     /** Returns the identity of the directory, or null if it has none. */
     public static @Nullable HostIdentity read(Storage root) throws IOException {
         return root.status(FILE) == null ? null : decode(SmallFiles.read(root, FILE, BYTES_MAX), root.toString());

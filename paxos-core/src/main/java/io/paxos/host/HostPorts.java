@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** What the {@link HostAgent} needs from its host. Only {@link #start} may block. */
+/** What the {@link HostAgent} needs from its host. Only {@link #start} and {@link #close} may block. */
 public interface HostPorts {
 
     /**
@@ -51,6 +51,16 @@ public interface HostPorts {
 
     /** Starts a replica with a new state machine. Called in the background. */
     HostedNode start(ReplicaStart start) throws IOException;
+
+    /** Ends a replica, and waits until it has released its directory. Called in the background. */
+    default void close(int group, HostedNode replica) {
+        replica.close();
+    }
+
+    /** Records that a replica has failed. Returns whether a restart has already failed alike. */
+    default boolean repeatsFailure(int group, HostedNode replica) {
+        return false;
+    }
 
     /** Reports that the group gets a new directory, so verdicts about the old one end. Called in the background. */
     default void onNewDirectory(int group) {}

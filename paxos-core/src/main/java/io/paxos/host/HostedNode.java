@@ -7,11 +7,16 @@ import io.paxos.model.NodeId;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A started replica, or the node of group 0, as the {@link HostAgent} sees it. Only {@link #close} may block. */
+/** A started replica, or the node of group 0, as its host sees it. Only {@link #close} may block. */
 public interface HostedNode {
 
-    /** Why a node has stopped. It needs an operator if a restart would fail in the same way, or would be unsafe. */
-    record Failure(String reason, boolean needsOperator) {}
+    /**
+     * Why a node or a host has stopped.
+     *
+     * @param needsOperator whether a restart would fail in the same way, or would be unsafe
+     */
+    record Failure(
+            String reason, boolean needsOperator, @Nullable Throwable cause) {}
 
     /** Returns a recent status. */
     DriverStatus status();
@@ -19,6 +24,21 @@ public interface HostedNode {
     /** Returns why the node has stopped, or null while it runs. */
     @Nullable
     Failure failure();
+
+    /** Returns whether the node has stopped because its directory is a copy. */
+    default boolean hasStoppedAsCopy() {
+        return false;
+    }
+
+    /** Returns whether the node has stopped because {@code apply} ran out of memory. */
+    default boolean hasApplyLackedMemory() {
+        return false;
+    }
+
+    /** Returns for how long the current call of the state machine has not returned. */
+    default long applyStalledMillis() {
+        return 0;
+    }
 
     /** Requests a change. The future completes with any outcome, at the latest after the timeout. */
     CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis);

@@ -300,7 +300,7 @@ final class LocalReplica {
         HostedNode.Failure failure = running.failure();
         long ageMillis = nowMillis - startedMillis;
         if (failure != null) {
-            needsOperator = failure.needsOperator();
+            needsOperator = failure.needsOperator() || work.ports().repeatsFailure(group, running);
             retryPauseMillis = ageMillis > retryPauseMillis + JOIN_TIMEOUTS_MAX * timeoutMillis ? 0 : retryPauseMillis;
             begin(() -> work.close(current, running, failure.reason()));
         } else if (log != null

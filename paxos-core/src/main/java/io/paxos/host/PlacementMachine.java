@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
-import io.paxos.apply.Application;
 import io.paxos.apply.CapturedState;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.Entry;
@@ -11,8 +10,11 @@ import io.paxos.placement.PlacementCodec;
 import java.io.DataInput;
 import java.io.IOException;
 
-/** The state machine of group 0. Any thread may read the {@link #placement}. */
-public final class PlacementMachine implements Application {
+/**
+ * The state machine of group 0. Any thread may read the {@link #placement}. This package cannot use the API, so a
+ * subclass declares it as a {@code StateMachine}.
+ */
+public class PlacementMachine {
     /** The largest placement has a few megabytes, or about 50 MB if each replica reports all the holds it can. */
     private static final int SNAPSHOT_BYTES_MAX = 64 << 20;
 
@@ -32,12 +34,10 @@ public final class PlacementMachine implements Application {
         return result[0] == 1;
     }
 
-    @Override
     public void validate(byte[] command) {
         var unused = PlacementCodec.decodeCommand(command);
     }
 
-    @Override
     public byte[] apply(Entry entry) {
         long revision = placement.revision();
         publish(placement.after(PlacementCodec.decodeCommand(entry.command())));
@@ -49,7 +49,6 @@ public final class PlacementMachine implements Application {
         onChange.run();
     }
 
-    @Override
     public CapturedState capture() {
         Placement captured = placement;
         return out -> {
@@ -59,7 +58,6 @@ public final class PlacementMachine implements Application {
         };
     }
 
-    @Override
     public void restore(DataInput in) throws IOException {
         try {
             byte[] bytes =

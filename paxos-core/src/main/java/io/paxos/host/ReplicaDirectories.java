@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
-import io.paxos.journal.Journal;
 import io.paxos.journal.JournalInspection;
-import io.paxos.journal.JournalOptions;
-import io.paxos.journal.SegmentedJournal;
-import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
-import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
 import io.paxos.model.GroupName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
+import io.paxos.node.NodeStart;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
@@ -31,14 +27,15 @@ public final class ReplicaDirectories {
     private static final String NEW_SUFFIX = ".new";
     private static final String DELETED_SUFFIX = ".deleted";
     private static final Pattern LEFTOVER = Pattern.compile("\\d+-(restore-)?\\d+\\.(new|deleted)");
-    private static final JournalOptions SMALL = new JournalOptions(64 << 10);
 
     private final HostStorage storage;
+    private final HostJournals journals;
     private final ClusterId cluster;
     private final NodeId self;
 
-    public ReplicaDirectories(HostStorage storage, ClusterId cluster, NodeId self) {
+    ReplicaDirectories(HostStorage storage, HostJournals journals, ClusterId cluster, NodeId self) {
         this.storage = storage;
+        this.journals = journals;
         this.cluster = cluster;
         this.self = self;
     }
@@ -100,7 +97,7 @@ public final class ReplicaDirectories {
             if (!directory.damage().isEmpty()) {
                 storage.force(); // The failure may have come between a rename and its force.
             }
-            JournalInspection.Owner owner = SurvivingLog.ownerOf(files);
+            JournalInspection.Owner owner = journals.ownerOf(files);
             boolean isOwn = owner.member().node().equals(self)
                     && GroupName.parse(owner.cluster())
                             .filter(name -> name.cluster().equals(cluster) && name.group() == directory.group())
@@ -126,7 +123,7 @@ public final class ReplicaDirectories {
         if (read(directory) == null) {
             storage.delete(temporary);
             ClusterId name = new GroupName(cluster, directory.group(), hashSlotGroups).toClusterId();
-            SegmentedJournal.format(storage.directory(temporary), name, self, incarnation);
+            journals.format(new NodeStart(storage.directory(temporary), name, self), incarnation);
         }
         publish(temporary, directory);
     }
@@ -143,17 +140,16 @@ public final class ReplicaDirectories {
 
     /** Stores the founding in a directory that it names. */
     void adopt(ReplicaDirectory directory, Founding founding) throws IOException {
-        Storage files = storage.directory(directory.name());
-        try (Journal journal =
-                SegmentedJournal.open(files, directory.requireOwner().cluster(), self, SMALL)) {
-            journal.append(List.of(
-                    new DurableRecord.FoundingAdopted(founding), new DurableRecord.FoundingActivated(founding.id())));
-        }
+        journals.adopt(logIn(directory), founding);
     }
 
     /** Marks a directory that the founding does not name. It gets a vote only by a membership change. */
     void renounceVote(ReplicaDirectory directory) throws IOException {
-        SegmentedJournal.renounceVote(
+        journals.renounceVote(logIn(directory));
+    }
+
+    private NodeStart logIn(ReplicaDirectory directory) throws IOException {
+        return new NodeStart(
                 storage.directory(directory.name()), directory.requireOwner().cluster(), self);
     }
 
@@ -182,10 +178,7 @@ public final class ReplicaDirectories {
     }
 
     private void renameUnused(ReplicaDirectory directory, String name) throws IOException {
-        Storage files = storage.directory(directory.name());
-        if (SurvivingLog.isInUse(files)) {
-            throw new IOException(files + " is still in use");
-        }
+        journals.release(storage.directory(directory.name()));
         storage.rename(directory.name(), name);
     }
 

@@ -53,7 +53,7 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
     /** Closes the node, and deletes or keeps its directory. Decides again first, because the node has written to it. */
     Result remove(ReplicaDirectory directory, @Nullable HostedNode node, Placement placement, NodeId self) {
         if (node != null) {
-            node.close();
+            ports.close(directory.group(), node);
         }
         ReplicaDirectory found = Objects.requireNonNullElse(directories.read(directory), directory);
         ReplicaStep step = ReplicaStep.next(placement, self, found.group(), found);
@@ -83,7 +83,7 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
     /** Closes the node, if there is one, and reads its directory again. An operator may have moved it away. */
     Result close(ReplicaDirectory directory, @Nullable HostedNode node, String problem) {
         if (node != null) {
-            node.close();
+            ports.close(directory.group(), node);
         }
         ReplicaDirectory found = directories.read(directory);
         return new Result(found, null, found == null ? "" : problem);

@@ -2,6 +2,7 @@
 package io.paxos.runtime;
 
 import io.paxos.host.HostAgent;
+import io.paxos.host.HostCore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -29,10 +30,7 @@ public final class AgentThread {
 
     /** The parts of the host that the thread calls. */
     public interface Host {
-        /** Runs after each step. Returns false if the host must stop. */
-        boolean afterStep(HostAgent agent, long nowMillis);
-
-        void onFailure(Throwable thrown);
+        void afterStep(long nowMillis);
 
         /** Runs once, after the last step and the last background work. */
         void shutDown();
@@ -54,11 +52,11 @@ public final class AgentThread {
         this.background = new WorkerPool(name + "-disk", BACKGROUND_THREADS);
     }
 
-    public void start(HostAgent agent, Host host) {
-        new LibraryThread(() -> run(agent, host), name).start();
+    public void start(HostCore<?> core, Host host) {
+        new LibraryThread(() -> run(core, host), name).start();
     }
 
-    private void run(HostAgent agent, Host host) {
+    private void run(HostCore<?> core, Host host) {
         try {
             long tickMillis = 0;
             while (!isStopping) {
@@ -66,16 +64,14 @@ public final class AgentThread {
                     tickMillis = clock.nowMillis() + BLOCKED_MILLIS;
                     background.onTick();
                 }
-                inputs.poll().forEach(input -> input.accept(agent));
-                agent.step(clock.nowMillis());
-                if (!host.afterStep(agent, clock.nowMillis())) {
-                    break;
-                }
+                inputs.poll().forEach(input -> input.accept(core.agent()));
+                core.step(clock.nowMillis());
+                host.afterStep(clock.nowMillis());
                 LockSupport.parkNanos(PAUSE_NANOS);
                 inputs.await(intervalNanos);
             }
         } catch (Throwable thrown) {
-            host.onFailure(thrown);
+            core.onFailure(thrown);
         }
         try {
             isStopping = true;

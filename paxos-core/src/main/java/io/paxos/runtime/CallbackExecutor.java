@@ -10,9 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -30,7 +28,6 @@ final class CallbackExecutor {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
     private static final int EVENTS_MAX = 1_024;
-    private static final long IDLE_SECONDS = 5;
 
     /** Maximum time that the report of a failure waits for the event before it. */
     private static final long LAST_EVENT_WAIT_MILLIS = 1_000;
@@ -51,32 +48,17 @@ final class CallbackExecutor {
             int backlogMax,
             RuntimeListener listener,
             StopSignal stop,
-            @Nullable HostResources host) {
+            ThreadSource threads) {
         this.node = node;
         this.listener = listener;
         this.stop = stop;
         Consumer<Throwable> onError = error -> stop.fail("completing a future", error);
-        this.completions = host != null && executor == null
-                ? host.callbacks().newShare("paxos-" + node, onError)
+        this.completions = executor == null
+                ? threads.newDispatcher("paxos-" + node, onError)
                 : new CallbackDispatcher("paxos-" + node, executor, onError);
         this.usesOwnThreads = executor == null;
         this.backlogMax = backlogMax;
-        this.listenerExecutor = host == null
-                ? newListenerThread()
-                : new SerialExecutor(host.threads().workers(), EVENTS_MAX);
-    }
-
-    /** The idle thread ends by itself, so the executor needs no shutdown. */
-    private Executor newListenerThread() {
-        var executor = new ThreadPoolExecutor(
-                1,
-                1,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(EVENTS_MAX),
-                body -> newDaemonThread("events", body));
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
+        this.listenerExecutor = threads.newListenerExecutor(EVENTS_MAX, body -> newDaemonThread("events", body));
     }
 
     private Thread newDaemonThread(String role, Runnable body) {

@@ -109,7 +109,7 @@ public final class ClientSessions {
 
     /** Queues commands for the core. If the node is overloaded or stopping, queues none and returns false. */
     public boolean submit(List<Command> commands) {
-        if (stop.isRequested() || inbox.backlogShare().refusesCommands()) {
+        if (stop.isRequested() || inbox.limits().refusesCommands()) {
             return false;
         }
         long bytes = 0;

@@ -5,7 +5,10 @@ import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
 import io.paxos.node.DriverInput;
+import io.paxos.node.NodeEnvironment;
+import io.paxos.node.NodeTicks;
 import io.paxos.node.ReportInbox;
+import io.paxos.node.SharedLimits;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Transport;
 import java.util.List;
@@ -24,8 +27,8 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
     private final BatchQueue<DriverInput> queue = new BatchQueue<>();
     private final AtomicLong queuedFrameBytes = new AtomicLong();
     private final AtomicLong droppedFrames = new AtomicLong();
-    private final TickGate tickGate = new TickGate();
-    private final BacklogBudget.Share backlogShare = new BacklogBudget.Share(tickGate);
+    private final NodeTicks ticks;
+    private final SharedLimits limits;
     private final long bytesMax;
     private final StopSignal stop;
     private final Consumer<Message> messageObserver;
@@ -38,7 +41,14 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
      * @param transportMayWait whether the transport's threads may wait for an fsync
      * @param messageObserver sees each received message, with the core lock held
      */
-    CoreInbox(long bytesMax, boolean transportMayWait, StopSignal stop, Consumer<Message> messageObserver) {
+    CoreInbox(
+            NodeEnvironment environment,
+            long bytesMax,
+            boolean transportMayWait,
+            StopSignal stop,
+            Consumer<Message> messageObserver) {
+        this.ticks = environment.ticks();
+        this.limits = environment.limits();
         this.messageObserver = messageObserver;
         this.bytesMax = bytesMax;
         this.transportMayWait = transportMayWait;
@@ -79,10 +89,10 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
             if (stop.isRequested()) {
                 return null;
             }
-            tickGate.open();
+            ticks.onInput();
             int length = FrameCodec.encodedLength(frame);
             long waitingBytes = queuedFrameBytes.getAndAdd(length);
-            if ((waitingBytes > 0 && waitingBytes + length > bytesMax) || exceedsBacklogShare(frame.message())) {
+            if ((waitingBytes > 0 && waitingBytes + length > bytesMax) || limits.refuses(frame.message())) {
                 queuedFrameBytes.addAndGet(-length);
                 droppedFrames.incrementAndGet();
                 return null;
@@ -117,7 +127,7 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
         } else {
             queue.put(input);
         }
-        tickGate.open();
+        ticks.onInput();
     }
 
     /**
@@ -134,19 +144,11 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
     @Override
     public void putWithoutWakeup(DriverInput input) {
         queue.putWithoutWakeup(input);
-        tickGate.open();
+        ticks.onInput();
     }
 
-    /** Skips the core's ticks until the next input, or this value of {@link System#nanoTime}. */
-    void skipTicksUntil(long nanos) {
-        tickGate.closeUntil(nanos);
-        if (!queue.isEmpty()) { // A producer may have opened the gate before it was closed.
-            tickGate.open();
-        }
-    }
-
-    TickGate tickGate() {
-        return tickGate;
+    NodeTicks ticks() {
+        return ticks;
     }
 
     /** Runs the core on the calling thread if inputs wait, unless another thread is running it. */
@@ -171,19 +173,8 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
         return queuedFrameBytes.get();
     }
 
-    /** Returns the node's part of its host's backlog. A lone node's part never refuses anything. */
-    BacklogBudget.Share backlogShare() {
-        return backlogShare;
-    }
-
-    private boolean exceedsBacklogShare(Message message) {
-        if (!backlogShare.refusesCommands()) {
-            return false;
-        }
-        boolean hasValues = message instanceof Message.Accept
-                || message instanceof Message.CatchUpPage
-                || message instanceof Message.ChosenValues;
-        return message instanceof Message.Forward || (hasValues && backlogShare.refusesValues());
+    SharedLimits limits() {
+        return limits;
     }
 
     /** Takes all inputs without waiting. */

@@ -11,6 +11,7 @@ import io.paxos.model.HoldName;
 import io.paxos.node.DriverInput;
 import io.paxos.node.JournalWrite;
 import io.paxos.node.NodeCore;
+import io.paxos.node.NodeTicks;
 import io.paxos.node.SnapshotTask;
 import io.paxos.node.WorkQueues;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@linkplain NodeCore core} in iterations. The core is the {@link Driver} with the protocol logic inside it,
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * {@link WorkerThreads}.
  *
  * <p>The core thread runs at least one iteration per tick, which is a fixed interval. A thread that delivers an input
- * may also run one itself. See {@link CoreLock}. An idle replica of a host skips ticks, see {@link IdleDetector}.
+ * may also run one itself. See {@link CoreLock}. An idle replica of a host skips ticks, see {@link NodeTicks}.
  */
 final class CoreLoop implements SerialTask {
 
@@ -47,11 +47,6 @@ final class CoreLoop implements SerialTask {
     private final AtomicLong iterations = new AtomicLong();
 
     private volatile long backlogBytes;
-
-    /** Null if the core never skips a tick. */
-    private @Nullable IdleDetector idle;
-
-    private BooleanSupplier hasOpenRequests = () -> true;
 
     /** Whether the thread that runs the current iteration may append its writes. */
     private boolean mayWaitForDisk;
@@ -86,15 +81,9 @@ final class CoreLoop implements SerialTask {
         return lock;
     }
 
-    /** Lets the core skip ticks while it is idle. Call this method before the core starts. */
-    void sleepWhenIdle(IdleDetector detector, BooleanSupplier hasOpenRequests) {
-        this.idle = detector;
-        this.hasOpenRequests = hasOpenRequests;
-    }
-
     @Override
-    public TickGate tickGate() {
-        return inbox.tickGate();
+    public NodeTicks ticks() {
+        return inbox.ticks();
     }
 
     StatusPublisher publisher() {
@@ -132,9 +121,7 @@ final class CoreLoop implements SerialTask {
     }
 
     private void runIteration(boolean mayWait) {
-        if (idle != null) {
-            wakeUp();
-        }
+        ticks().beforeIteration(driver);
         List<DriverInput> inputs = inbox.poll();
         // Read the clock after polling, so that no input is newer than this time.
         long nowNanos = instruments.clock().nowNanos();
@@ -168,24 +155,7 @@ final class CoreLoop implements SerialTask {
             ports.onStatus(status, nowMillis);
             callbacks.runDeferred();
         }
-        if (idle != null) {
-            sleepIfIdle(idle, nowNanos, inputs.size());
-        }
-    }
-
-    private void wakeUp() {
-        inbox.tickGate().open();
-        long skippedNanos =
-                inbox.tickGate().lastSkippedNanos() - instruments.clock().originNanos();
-        driver.onTickSkipped(TimeUnit.NANOSECONDS.toMillis(skippedNanos));
-    }
-
-    private void sleepIfIdle(IdleDetector detector, long nowNanos, int inputs) {
-        boolean hasWork = !driver.isReady() || driver.backlogBytes() > 0 || hasOpenRequests.getAsBoolean();
-        long millis = detector.endIteration(TimeUnit.NANOSECONDS.toMillis(nowNanos), inputs, hasWork);
-        if (millis > 0) {
-            inbox.skipTicksUntil(instruments.clock().originNanos() + nowNanos + TimeUnit.MILLISECONDS.toNanos(millis));
-        }
+        ticks().afterIteration(driver, nowNanos, inputs.size());
     }
 
     /** Returns the number of completed iterations. Any thread may use it to check the core's progress. */

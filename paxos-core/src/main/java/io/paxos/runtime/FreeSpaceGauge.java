@@ -2,32 +2,34 @@
 package io.paxos.runtime;
 
 import java.util.OptionalLong;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Caches the free disk space, so that monitoring never waits for a disk that hangs. Thread-safe. */
-final class FreeSpaceGauge {
+public final class FreeSpaceGauge implements FreeSpace {
 
     private final Supplier<OptionalLong> probe;
     private final AtomicBoolean measuring = new AtomicBoolean();
     private volatile OptionalLong bytes;
 
-    FreeSpaceGauge(Supplier<OptionalLong> probe) {
+    public FreeSpaceGauge(Supplier<OptionalLong> probe) {
         this.probe = probe;
         this.bytes = probe.get();
     }
 
-    /** Queues a measurement for the reader's thread, unless one is in progress. */
-    void refresh(DiskReader reader) {
+    @Override
+    public void refresh(Executor diskThread) {
         if (measuring.compareAndSet(false, true)) {
-            reader.enqueue(() -> {
+            diskThread.execute(() -> {
                 bytes = probe.get();
                 measuring.set(false);
             });
         }
     }
 
-    OptionalLong bytes() {
+    @Override
+    public OptionalLong bytes() {
         return bytes;
     }
 }

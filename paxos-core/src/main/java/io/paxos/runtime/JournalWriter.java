@@ -38,9 +38,6 @@ final class JournalWriter implements SerialTask, JournalTasks.Observer {
     /** Longest typical force for which a borrowed thread may block. */
     static final long FAST_FORCE_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(500);
 
-    /** A host locks its whole directory, so its many idle replicas check their own less often. */
-    private static final long HOSTED_IDLE_CHECK_MILLIS = 10 * Journal.OWNERSHIP_CHECK_MILLIS;
-
     private final JournalTasks tasks;
     private final long idleCheckMillis;
     private final CoreInbox inbox;
@@ -57,8 +54,9 @@ final class JournalWriter implements SerialTask, JournalTasks.Observer {
     private long appendStartNanos;
     private FlightEvents.@Nullable ForceEvent forceEvent;
 
-    JournalWriter(JournalTasks tasks, CoreInbox inbox, StopSignal stop, NodeInstruments instruments, boolean isHosted) {
-        this.idleCheckMillis = isHosted ? HOSTED_IDLE_CHECK_MILLIS : Journal.OWNERSHIP_CHECK_MILLIS;
+    JournalWriter(
+            JournalTasks tasks, CoreInbox inbox, StopSignal stop, NodeInstruments instruments, long idleCheckMillis) {
+        this.idleCheckMillis = idleCheckMillis;
         this.instruments = instruments;
         this.tasks = tasks;
         this.inbox = inbox;

@@ -45,8 +45,8 @@ final class MembershipReporter {
     MembershipReporter(DurableState recovered, NodeComponents components, CallbackExecutor callbacks) {
         this.node = components.name();
         this.self = recovered.self().node();
-        this.command = node.equals(self.toString()) ? "member" : "host";
-        this.advice = components.host() == null ? LOG : NOPLogger.NOP_LOGGER;
+        this.command = components.environment().operatorCommand();
+        this.advice = command.isEmpty() ? NOPLogger.NOP_LOGGER : LOG;
         this.callbacks = callbacks;
         this.joining = components.settings().joining();
         this.transport = components.transport();

@@ -3,11 +3,10 @@ package io.paxos.runtime;
 
 import io.paxos.apply.Application;
 import io.paxos.journal.Journal;
+import io.paxos.node.NodeEnvironment;
 import io.paxos.storage.Storage;
 import io.paxos.transport.Transport;
-import java.util.OptionalLong;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param application the state machine
  * @param completionExecutor completes the futures of commands; null selects a thread of the library
  * @param listener receives the node's events
- * @param diskFreeBytes measures the usable space of the data directory
- * @param name names the node in log lines and threads
- * @param host the threads and limits that the node shares with other replicas; null for a node with its own
+ * @param freeSpace the usable space of the data directory
  */
 public record NodeComponents(
         NodeSettings settings,
@@ -31,6 +28,11 @@ public record NodeComponents(
         Application application,
         @Nullable Executor completionExecutor,
         RuntimeListener listener,
-        Supplier<OptionalLong> diskFreeBytes,
-        String name,
-        @Nullable HostResources host) {}
+        FreeSpace freeSpace,
+        NodeEnvironment environment,
+        ThreadSource threads) {
+
+    String name() {
+        return environment.name();
+    }
+}

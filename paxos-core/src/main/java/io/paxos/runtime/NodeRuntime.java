@@ -19,8 +19,11 @@ import io.paxos.model.SlotRange;
 import io.paxos.node.DriverInput;
 import io.paxos.node.JournalTasks;
 import io.paxos.node.NodeCore;
+import io.paxos.node.NodeEnvironment;
+import io.paxos.node.NodeLoad;
 import io.paxos.node.NodeSeeds;
-import io.paxos.protocol.LeaseTerms;
+import io.paxos.node.NodeTicks;
+import io.paxos.node.VolumeShare;
 import io.paxos.runtime.NodeThreads.ThreadRole;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.transport.Introduction;
@@ -74,13 +77,9 @@ public final class NodeRuntime {
     private final NodeThreads threads;
     private final NodeShutdown shutdown;
     private final OpenChanges changes;
-    private final FreeSpaceGauge freeSpace;
     private final NodeInstruments instruments;
     private final LeaderTasks leaderTasks;
     private final JournalTasks journalTasks;
-
-    /** Null for a lone node, and with leases, whose renewal needs every tick. */
-    private final @Nullable IdleDetector idle;
 
     /**
      * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
@@ -92,18 +91,16 @@ public final class NodeRuntime {
         this.settings = components.settings();
         this.recovered = components.journal().recovered();
         this.node = components.name();
-        HostResources host = components.host();
-        long tickMillis = tickMillisFor(settings.options().timing().heartbeatMillis());
+        NodeEnvironment environment = components.environment();
+        long tickMillis = NodeTicks.intervalMillis(settings.options().timing().heartbeatMillis());
         this.instruments = new NodeInstruments(node, new NodeClock(), tickMillis);
-        boolean maySleep = host != null && settings.options().leases().equals(LeaseTerms.OFF);
-        this.idle = maySleep ? new IdleDetector(settings.options().timing(), tickMillis) : null;
         this.limiter = new SubmissionLimiter(settings.submittedCommandsMax(), settings.submittedBytesMax());
         int resultsMax = settings.submittedCommandsMax() + settings.readsMax();
         this.callbacks = new CallbackExecutor(
-                node, components.completionExecutor(), resultsMax, components.listener(), stop, host);
+                node, components.completionExecutor(), resultsMax, components.listener(), stop, components.threads());
         this.reads = new OpenReads(settings.readsMax(), callbacks);
-        this.inbox =
-                new CoreInbox(settings.inboxBytesMax(), components.transport().lendsThreads(), stop, this::onReceived);
+        this.inbox = new CoreInbox(
+                environment, settings.inboxBytesMax(), components.transport().lendsThreads(), stop, this::onReceived);
         this.submissions = new OpenSubmissions(callbacks, instruments.commands(), inbox::runCore);
         WorkerThreads workers = WorkerThreads.assemble(components, inbox, callbacks, stop, instruments);
         this.snapshotWorker = workers.snapshots();
@@ -116,17 +113,16 @@ public final class NodeRuntime {
         this.reporter = new EventReporter(node, callbacks, transfers, membershipReporter, leaderReporter);
         this.clients = new ClientSessions(
                 node, applyWorker, inbox, stop, settings.submittedBytesMax(), instruments.commands());
-        this.freeSpace = new FreeSpaceGauge(components.diskFreeBytes());
         var volume = new VolumeShare(
                 components.directory().totalBytes(),
                 this::diskFreeBytes,
-                host == null ? new VolumeShare.Usage() : host.volumeUsage());
+                environment.limits().volumeUsage());
         CoreLoop loop = newCoreLoop(workers, volume, tickMillis);
         this.publisher = loop.publisher();
         this.leaderTasks = new LeaderTasks(node, stop, callbacks::run, instruments::uptimeNanos);
         publisher.observe(leaderTasks);
         this.coreLock = loop.lock();
-        this.threads = new NodeThreads(node, stop, host == null ? null : host.threads());
+        this.threads = new NodeThreads(node, stop, components.threads());
         this.changes = new OpenChanges(inbox, callbacks, stop);
         var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, changes, clients, publisher);
         this.shutdown = new NodeShutdown(
@@ -141,17 +137,13 @@ public final class NodeRuntime {
                 workers.tasks().applier().diskState());
         shutdown.runAtEnd(volume::close);
         this.journalTasks = workers.tasks().journal();
-        workers.addTo(threads, stop, host == null ? new WritePermits(1) : host.snapshotWriters());
+        workers.addTo(threads, stop, environment.limits());
         threads.add(ThreadRole.CORE, loop);
         threads.add(ThreadRole.STOP, newWatchdog(loop, workers.reader(), leaderReporter));
-        if (host != null) {
-            shareBacklog(host.backlog(), loop);
-        }
-    }
-
-    /** Returns the longest time between two iterations of the core. */
-    static long tickMillisFor(long heartbeatMillis) {
-        return Math.max(1, heartbeatMillis / 5);
+        NodeLoad load = loadOf(loop);
+        environment.ticks().begin(settings.options(), load, instruments.clock().originNanos());
+        environment.limits().join(load);
+        shutdown.runAtEnd(environment.limits()::leave);
     }
 
     private CoreWatchdog newWatchdog(CoreLoop loop, DiskReader reader, LeaderReporter leaderReporter) {
@@ -159,21 +151,35 @@ public final class NodeRuntime {
             instruments.stalls().check();
             leaderReporter.setCoreStalled(instruments.isCoreStalled());
             leaderTasks.check(instruments.isCoreStalled());
-            if (components.host() == null) {
-                freeSpace.refresh(reader);
-            }
+            components.freeSpace().refresh(task -> reader.enqueue(task::run));
         };
         long stopAfterMillis = settings.options().disk().stopAfterMillis();
         return new CoreWatchdog(
                 stop, stopAfterMillis, loop::iterations, () -> shutdown.attempt(checks), shutdown::shutDown);
     }
 
-    private void shareBacklog(BacklogBudget budget, CoreLoop loop) {
-        budget.add(
-                inbox.backlogShare(),
-                () -> inbox.queuedFrameBytes() + loop.backlogBytes(),
-                () -> limiter.bytes() + publisher.status().replica().pendingBytes());
-        shutdown.runAtEnd(() -> budget.remove(inbox.backlogShare()));
+    private NodeLoad loadOf(CoreLoop loop) {
+        return new NodeLoad() {
+            @Override
+            public long valueBytes() {
+                return inbox.queuedFrameBytes() + loop.backlogBytes();
+            }
+
+            @Override
+            public long commandBytes() {
+                return limiter.bytes() + publisher.status().replica().pendingBytes();
+            }
+
+            @Override
+            public boolean hasOpenRequests() {
+                return waitingCommands() > 0 || !reads.isEmpty() || !changes.isEmpty();
+            }
+
+            @Override
+            public boolean hasInputs() {
+                return !inbox.isEmpty();
+            }
+        };
     }
 
     private CoreLoop newCoreLoop(WorkerThreads workers, VolumeShare volume, long tickMillis) {
@@ -190,25 +196,17 @@ public final class NodeRuntime {
                 ports,
                 NodeSeeds.draw(new SecureRandom()));
         core.driver().log().useVolume(volume);
-        var loop = new CoreLoop(core, inbox, workers, ports, stop, callbacks, submissions, instruments, tickMillis);
-        if (idle != null) {
-            loop.sleepWhenIdle(idle, () -> waitingCommands() > 0 || !reads.isEmpty() || !changes.isEmpty());
-        }
-        return loop;
+        return new CoreLoop(core, inbox, workers, ports, stop, callbacks, submissions, instruments, tickMillis);
     }
 
     private void onReceived(Message message) {
         instruments.protocol().onMessage(message);
-        if (idle != null) {
-            idle.onReceived(message);
-        }
+        inbox.ticks().onReceived(message);
     }
 
     private void onSent(Message message) {
         instruments.protocol().onMessage(message);
-        if (idle != null) {
-            idle.onSent(message);
-        }
+        inbox.ticks().onSent(message);
     }
 
     /**
@@ -295,7 +293,7 @@ public final class NodeRuntime {
             instruments.commands().onRefused();
             return earlierStop.outcome();
         }
-        if (callbacks.isOverloaded() || inbox.backlogShare().refusesCommands() || !limiter.tryReserve(payload.length)) {
+        if (callbacks.isOverloaded() || inbox.limits().refusesCommands() || !limiter.tryReserve(payload.length)) {
             instruments.commands().onRefused();
             return NodeOutcomes.OVERLOADED;
         }
@@ -427,9 +425,7 @@ public final class NodeRuntime {
     }
 
     public OptionalLong diskFreeBytes() {
-        return components.host() == null
-                ? freeSpace.bytes()
-                : components.diskFreeBytes().get();
+        return components.freeSpace().bytes();
     }
 
     public NodeInstruments instruments() {
@@ -443,7 +439,7 @@ public final class NodeRuntime {
 
     /** Returns whether this replica of a host currently skips ticks. */
     public boolean isIdle() {
-        return inbox.tickGate().isClosed();
+        return inbox.ticks().isAsleep();
     }
 
     /** Runs a quick action when the node ends. */

@@ -5,7 +5,6 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Runs the tasks of one node, each on its own thread or on the threads of a host. */
 final class NodeThreads {
@@ -23,30 +22,27 @@ final class NodeThreads {
         READ,
         VERIFY,
         SNAPSHOT,
-        STOP
+        STOP;
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     private final String node;
     private final StopSignal stop;
-    private final @Nullable SharedThreads shared;
+    private final ThreadSource source;
     private final Map<ThreadRole, TaskRunner> runners = new EnumMap<>(ThreadRole.class);
 
-    /** @param shared the threads of the host; null for a lone node */
-    NodeThreads(String node, StopSignal stop, @Nullable SharedThreads shared) {
+    NodeThreads(String node, StopSignal stop, ThreadSource source) {
         this.node = node;
         this.stop = stop;
-        this.shared = shared;
+        this.source = source;
     }
 
     /** Adds a task without starting it. */
     void add(ThreadRole role, SerialTask task) {
-        String name = role.name().toLowerCase(Locale.ROOT);
-        String activity = name + " of " + node;
-        runners.put(
-                role,
-                shared == null
-                        ? new DedicatedThread("paxos-" + node + "-" + name, activity, task, stop)
-                        : shared.runnerFor(activity, task, stop, role));
+        runners.put(role, source.runnerFor(node, role, task, stop));
     }
 
     TaskRunner get(ThreadRole role) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.host.HostTicks;
+import io.paxos.node.NodeTicks;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -13,13 +16,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  * Only the thread that takes it out of the parked state submits it, so it never runs twice at once.
  */
-final class PooledTask implements TaskRunner, Runnable {
+final class PooledTask implements TaskRunner, HostTicks.TimedTask, Runnable {
     private final String activity;
     private final SerialTask task;
     private final StopSignal stop;
-    private final SharedThreads threads;
+    private final HostTicks timer;
     private final Executor pool;
-    private final @Nullable TickGate gate;
+    private final boolean isCore;
+    private final NodeTicks ticks;
     private final CountDownLatch ended = new CountDownLatch(1);
 
     private volatile boolean isStarted;
@@ -33,13 +37,14 @@ final class PooledTask implements TaskRunner, Runnable {
     private boolean hasBegun;
     private boolean isTimed;
 
-    PooledTask(String activity, SerialTask task, StopSignal stop, SharedThreads threads, Executor pool) {
+    PooledTask(String activity, SerialTask task, StopSignal stop, HostTicks timer, Executor pool, boolean isCore) {
         this.activity = activity;
         this.task = task;
         this.stop = stop;
-        this.threads = threads;
+        this.timer = timer;
         this.pool = pool;
-        this.gate = task.tickGate();
+        this.isCore = isCore;
+        this.ticks = task.ticks();
     }
 
     @Override
@@ -49,22 +54,34 @@ final class PooledTask implements TaskRunner, Runnable {
         submit();
     }
 
-    void submit() {
+    private void submit() {
         pool.execute(this);
     }
 
-    boolean runsOn(Executor executor) {
-        return pool.equals(executor);
+    @Override
+    public long dueTick() {
+        return dueTick;
     }
 
-    /** Called by the timer. Returns true if the task was parked and is due; the caller must then run or submit it. */
-    boolean claimIfDue(long tick, long tickNanos) {
-        return tick >= dueTick
-                && (gate == null || !gate.trySkip(tickNanos))
-                && task.queue().unpark();
+    @Override
+    public NodeTicks ticks() {
+        return ticks;
     }
 
-    boolean hasEnded() {
+    @Override
+    public void onDue(List<Runnable> pass) {
+        if (!task.queue().unpark()) {
+            return;
+        }
+        if (isCore) {
+            pass.add(this);
+        } else {
+            submit();
+        }
+    }
+
+    @Override
+    public boolean hasEnded() {
         return hasEnded;
     }
 
@@ -77,10 +94,10 @@ final class PooledTask implements TaskRunner, Runnable {
             return;
         }
         runningThread = null;
-        dueTick = waitNanos == SerialTask.UNTIL_WOKEN ? Long.MAX_VALUE : threads.tickAfter(waitNanos);
+        dueTick = waitNanos == SerialTask.UNTIL_WOKEN ? Long.MAX_VALUE : timer.tickAfter(waitNanos);
         if (waitNanos != SerialTask.UNTIL_WOKEN && !isTimed) {
             isTimed = true;
-            threads.addTimed(this);
+            timer.add(this);
         }
         if (waitNanos <= 0 || !task.queue().park()) {
             submit();

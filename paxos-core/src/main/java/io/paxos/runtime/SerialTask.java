@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.node.NodeTicks;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One of a node's loops, which at most one thread runs at a time. A lone node gives it a {@link DedicatedThread}. A
@@ -18,9 +18,9 @@ interface SerialTask {
     /** Returns the queue whose items, wake-ups and closing make the task run. */
     BatchQueue<?> queue();
 
-    /** Returns the gate through which the task skips the ticks of a host's timer, or null if it never does. */
-    default @Nullable TickGate tickGate() {
-        return null;
+    /** Decides which ticks of a host's timer the task skips. */
+    default NodeTicks ticks() {
+        return NodeTicks.ALL;
     }
 
     /** Runs first. Returns the longest wait before the first {@link #runOnce}, in nanoseconds. */

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import io.paxos.callback.CallbackDispatcher;
+import io.paxos.host.HostLinks;
+import io.paxos.host.HostTicks;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -20,146 +19,113 @@ import org.jspecify.annotations.Nullable;
  * journals, another for everything that calls the application, and one timer. An application may interrupt a thread
  * after its call has returned. In a common pool, that would close the journal of another group.
  *
- * <p>All cores get their tick together, and the frames of one pass leave with one flush. So the heartbeats of many idle
- * groups share few system calls. An idle core skips ticks, see {@link IdleDetector}.
+ * <p>{@link HostTicks} decides which tasks the timer runs, and {@link HostLinks} when their frames leave.
  */
-final class SharedThreads {
-    /** The most cores that one thread runs between two flushes. */
-    private static final int PASS_CORES_MAX = 64;
+public final class SharedThreads extends ThreadSource {
 
     /** The size of each worker pool while no task blocks. It is also the depth of the disk's queue. */
     private static final int WORKERS = 16;
 
-    private final long tickNanos;
-    private final GroupMultiplexer multiplexer;
-    private final Runnable onTick;
+    private final HostTicks ticks;
+    private final HostLinks links;
     private final Consumer<Throwable> onFailure;
     private final ThreadPoolExecutor cores;
     private final WorkerPool journals;
     private final WorkerPool workers;
     private final Thread timer;
-    private final Queue<PooledTask> newTimedTasks = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger coresSinceFlush = new AtomicInteger();
-
-    // Only the timer uses this field.
-    private final List<PooledTask> timedTasks = new ArrayList<>();
-
-    private volatile long tick;
+    private final CallbackDispatcher callbacks;
     private volatile boolean isClosed;
 
-    /** @param onTick runs on the timer, and must not block */
-    SharedThreads(
-            String host,
-            long tickMillis,
-            GroupMultiplexer multiplexer,
-            Runnable onTick,
-            Consumer<Throwable> onFailure) {
-        this.tickNanos = TimeUnit.MILLISECONDS.toNanos(tickMillis);
-        this.multiplexer = multiplexer;
-        this.onTick = onTick;
+    /** Starts no thread yet. If a shared thread fails later, {@code onFailure} must stop the host. */
+    public SharedThreads(String host, HostTicks ticks, HostLinks links, Consumer<Throwable> onFailure) {
+        this.ticks = ticks;
+        this.links = links;
         this.onFailure = onFailure;
         this.cores = newCorePool("paxos-" + host + "-cores-");
         this.journals = new WorkerPool("paxos-" + host + "-journals", WORKERS);
         this.workers = new WorkerPool("paxos-" + host + "-workers", WORKERS);
         this.timer = new LibraryThread(this::runTimer, "paxos-" + host + "-timer");
+        this.callbacks = new CallbackDispatcher("paxos-" + host + "-groups", null, onFailure);
     }
 
     private ThreadPoolExecutor newCorePool(String name) {
         int size = Runtime.getRuntime().availableProcessors();
         AtomicInteger count = new AtomicInteger();
-        ThreadFactory factory = body -> new LibraryThread(
-                () -> {
-                    multiplexer.deferFlushesOfCurrentThread();
-                    body.run();
-                },
-                name + count.incrementAndGet());
+        ThreadFactory factory = body -> new LibraryThread(body, name + count.incrementAndGet());
         var pool = new ThreadPoolExecutor(size, size, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory) {
             @Override
+            protected void beforeExecute(Thread thread, Runnable task) {
+                links.beforeCore();
+            }
+
+            @Override
             protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
-                if (getQueue().isEmpty()
-                        || !(task instanceof PooledTask)
-                        || coresSinceFlush.incrementAndGet() % PASS_CORES_MAX == 0) {
-                    multiplexer.flush();
-                }
+                links.afterCore(!getQueue().isEmpty());
             }
         };
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
 
-    void start() {
+    /** Reads the clock of the timer. */
+    public static long nowNanos() {
+        return System.nanoTime();
+    }
+
+    public void start() {
         timer.start();
     }
 
-    TaskRunner runnerFor(String activity, SerialTask task, StopSignal stop, NodeThreads.ThreadRole role) {
+    @Override
+    TaskRunner runnerFor(String node, NodeThreads.ThreadRole role, SerialTask task, StopSignal stop) {
         Executor pool =
                 switch (role) {
                     case CORE -> cores;
                     case JOURNAL, READ, VERIFY -> journals;
                     case APPLY, SNAPSHOT, STOP -> workers;
                 };
-        return new PooledTask(activity, task, stop, this, pool);
+        return new PooledTask(
+                role.label() + " of " + node, task, stop, ticks, pool, role == NodeThreads.ThreadRole.CORE);
     }
 
-    Executor workers() {
-        return workers;
+    @Override
+    CallbackDispatcher newDispatcher(String name, Consumer<Throwable> onError) {
+        return callbacks.newShare(name, onError);
     }
 
-    /** Returns the last tick within this time, and at least the next one. */
-    long tickAfter(long nanos) {
-        return tick + Math.max(1, nanos / tickNanos);
+    @Override
+    Executor newListenerExecutor(int eventsMax, ThreadFactory factory) {
+        return new SerialExecutor(workers, eventsMax);
     }
 
-    void addTimed(PooledTask task) {
-        newTimedTasks.add(task);
+    /** A thread serves other groups too, so a hanging state machine must not hold it. */
+    @Override
+    boolean mayApplyInline() {
+        return false;
     }
 
     private void runTimer() {
         try {
             long dueNanos = System.nanoTime();
             while (!isClosed) {
-                dueNanos = Math.max(dueNanos + tickNanos, System.nanoTime());
+                dueNanos = Math.max(dueNanos + ticks.intervalNanos(), System.nanoTime());
                 for (long left = dueNanos - System.nanoTime(); left > 0; left = dueNanos - System.nanoTime()) {
                     Thread.interrupted();
                     LockSupport.parkNanos(left);
                 }
-                runTick();
+                ticks.tick(nowNanos(), cores::execute);
+                journals.onTick();
+                workers.onTick();
             }
         } catch (Throwable thrown) {
             onFailure.accept(thrown);
         }
     }
 
-    private void runTick() {
-        long current = tick + 1;
-        tick = current;
-        List<PooledTask> pass = new ArrayList<>();
-        for (PooledTask added = newTimedTasks.poll(); added != null; added = newTimedTasks.poll()) {
-            timedTasks.add(added);
-        }
-        timedTasks.removeIf(PooledTask::hasEnded);
-        long nowNanos = System.nanoTime();
-        for (PooledTask task : timedTasks) {
-            if (task.claimIfDue(current, nowNanos)) {
-                if (task.runsOn(cores)) {
-                    pass.add(task);
-                } else {
-                    task.submit();
-                }
-            }
-        }
-        for (int from = 0; from < pass.size(); from += PASS_CORES_MAX) {
-            List<PooledTask> part = pass.subList(from, Math.min(pass.size(), from + PASS_CORES_MAX));
-            cores.execute(() -> part.forEach(PooledTask::run));
-        }
-        journals.onTick();
-        workers.onTick();
-        onTick.run();
-    }
-
     /** Ends the timer. The pools stay usable for a replica that hangs, and their threads end when they are idle. */
-    void close() {
+    public void close() {
         isClosed = true;
+        callbacks.close();
         cores.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
         journals.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
         workers.setKeepAliveTime(1, TimeUnit.MILLISECONDS);

@@ -2,9 +2,12 @@
 package io.paxos.runtime;
 
 import io.paxos.apply.ApplyTask;
+import io.paxos.node.SharedLimits;
 import io.paxos.node.SnapshotTask;
 import io.paxos.node.SnapshotTasks;
 import io.paxos.node.StateWrite;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Runs the tasks of a {@link SnapshotWorker}. Only a few replicas of a host write their state at once. */
@@ -12,19 +15,19 @@ final class SnapshotRunner implements SerialTask {
     private final SnapshotWorker worker;
     private final SnapshotTasks tasks;
     private final Consumer<ApplyTask> applyQueue;
-    private final WritePermits writers;
+    private final SharedLimits limits;
     private final StopSignal stop;
 
     SnapshotRunner(
             SnapshotWorker worker,
             SnapshotTasks tasks,
             Consumer<ApplyTask> applyQueue,
-            WritePermits writers,
+            SharedLimits limits,
             StopSignal stop) {
         this.worker = worker;
         this.tasks = tasks;
         this.applyQueue = applyQueue;
-        this.writers = writers;
+        this.limits = limits;
         this.stop = stop;
     }
 
@@ -40,19 +43,24 @@ final class SnapshotRunner implements SerialTask {
             if (write == null) {
                 run(task);
             } else {
-                runWithPermit(task, writers.request(write));
+                runWithPermit(task, write);
             }
         }
         return UNTIL_WOKEN;
     }
 
-    private void runWithPermit(SnapshotTask task, WritePermits.Permit permit) {
+    private void runWithPermit(SnapshotTask task, StateWrite write) {
+        Thread waiter = Thread.currentThread();
+        SharedLimits.WritePermit permit = limits.requestWrite(write, () -> LockSupport.unpark(waiter));
         try {
-            writers.await(permit, stop::isRequested);
+            while (!stop.isRequested() && !permit.tryBegin()) {
+                NodeThreads.clearInterrupt();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SharedLimits.WritePermit.POLL_MILLIS));
+            }
             worker.setStepListener(permit::onStep);
             run(task);
         } finally {
-            writers.release(permit);
+            permit.release();
         }
     }
 

@@ -6,6 +6,7 @@ import io.paxos.apply.LogApplier;
 import io.paxos.model.DurableState;
 import io.paxos.model.SessionId;
 import io.paxos.node.NodeWorkers;
+import io.paxos.node.SharedLimits;
 import io.paxos.runtime.NodeThreads.ThreadRole;
 import java.io.IOException;
 import java.util.List;
@@ -28,9 +29,8 @@ record WorkerThreads(
             throws IOException {
         DurableState recovered = components.journal().recovered();
         String node = components.name();
-        // On a host, a borrowed thread serves other groups too, so a hanging state machine must not hold it.
-        boolean appliesInline =
-                components.host() == null && components.application().appliesQuickly();
+        boolean appliesInline = components.threads().mayApplyInline()
+                && components.application().appliesQuickly();
         var throttle = new DutyCycleThrottle(components.settings().snapshotWritePercentMax(), stop);
         var snapshots = new SnapshotWorker(node, callbacks, stop, throttle, instruments);
         var startup = new StartupReporter(node, recovered.floor());
@@ -50,21 +50,24 @@ record WorkerThreads(
         }
         return new WorkerThreads(
                 tasks,
-                new JournalWriter(tasks.journal(), inbox, stop, instruments, components.host() != null),
+                new JournalWriter(
+                        tasks.journal(),
+                        inbox,
+                        stop,
+                        instruments,
+                        components.environment().idleCheckMillis()),
                 new ApplyWorker(node, tasks.applier(), appliesInline, stop, instruments),
                 new DiskReader(tasks.journal(), tasks.snapshots(), stop),
                 snapshots);
     }
 
     /** Adds the tasks without starting them. */
-    void addTo(NodeThreads threads, StopSignal stop, WritePermits snapshotWriters) {
+    void addTo(NodeThreads threads, StopSignal stop, SharedLimits limits) {
         threads.add(ThreadRole.JOURNAL, journal);
         threads.add(ThreadRole.APPLY, apply);
         threads.add(ThreadRole.READ, reader);
         threads.add(ThreadRole.VERIFY, new SegmentVerifier(tasks.journal(), stop));
-        threads.add(
-                ThreadRole.SNAPSHOT,
-                new SnapshotRunner(snapshots, tasks.snapshots(), apply::put, snapshotWriters, stop));
+        threads.add(ThreadRole.SNAPSHOT, new SnapshotRunner(snapshots, tasks.snapshots(), apply::put, limits, stop));
     }
 
     /**

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
 import io.paxos.host.AgentSettings;
+import io.paxos.host.HostSettings;
 import io.paxos.host.PlacementMachine;
 import io.paxos.host.PlacementMembers;
 import io.paxos.model.Founding;
@@ -35,7 +38,7 @@ final class HostCluster {
     private final SimulationOptions options;
     private final RunConfig config;
     private final PlacementSettings settings;
-    private final AgentSettings agentSettings;
+    private final HostSettings hostSettings;
     private final SimulatedCluster placementGroup;
     private final HostChecks checks;
     private final List<SimulatedHost> hosts = new ArrayList<>();
@@ -52,6 +55,17 @@ final class HostCluster {
     /** Creates one group. It receives this cluster, because the constructor has not returned yet. */
     interface GroupFactory {
         SimulatedGroup<?, ?, ?> create(HostCluster cluster, GroupName name, Founding founding);
+    }
+
+    private static final class GroupZero extends PlacementMachine implements StateMachine {
+        GroupZero() {
+            super(() -> {});
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return capture()::writeTo;
+        }
     }
 
     HostCluster(VirtualTimeScheduler scheduler, SimulationOptions options, RunConfig config, GroupFactory groups) {
@@ -76,7 +90,7 @@ final class HostCluster {
                 .toList();
         PlacementSettings first = settings;
         long timeoutMillis = config.electionTimeoutMaxMillis();
-        this.agentSettings = new AgentSettings(
+        var agentSettings = new AgentSettings(
                 () -> PlacementPlanner.firstPlan(first, planned, false),
                 timeoutMillis,
                 random.nextInt(1, 3),
@@ -85,10 +99,16 @@ final class HostCluster {
                 scheduler,
                 new EventRecorder(scheduler, new Trace(options.traceEventsMax()), placementJudges()),
                 config,
-                SimulatedPlacement::new,
+                GroupZero::new,
                 SimulatedCluster.NAME,
                 PlacementMembers.foundingPlan(planned, settings.alpha()),
                 allHosts - firstHosts);
+        this.hostSettings = new HostSettings(
+                agentSettings,
+                config.driverOptions().timing().heartbeatMillis(),
+                Long.MAX_VALUE,
+                1,
+                placementGroup.journalOptions());
         placementGroup.forbidStores();
         placementGroup.limitLossesTo(node -> isVictim(node.id()));
         this.checks = new HostChecks(this, (name, founding) -> groups.create(this, name, founding));
@@ -128,8 +148,8 @@ final class HostCluster {
         return settings;
     }
 
-    AgentSettings agentSettings() {
-        return agentSettings;
+    HostSettings hostSettings() {
+        return hostSettings;
     }
 
     SimulatedCluster placementGroup() {
@@ -195,12 +215,14 @@ final class HostCluster {
 
     /** Submits a command to group 0 through the host. The result states whether it is known to have been accepted. */
     CompletableFuture<Boolean> submit(SimulatedHost host, PlacementCommand command) {
+        byte[] encoded = PlacementCodec.encode(command);
+        new GroupZero().validate(encoded);
         long operation = ++lastOperation;
         placementGroup.recorder().record(new TraceEvent.ClientInvoked(nowMicros(), operation, 1, host.id(), command));
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         boolean isUp = host.placementNode()
                 .submit(
-                        OperationPayload.of(operation, PlacementCodec.encode(command)),
+                        OperationPayload.of(operation, encoded),
                         2 * config.electionTimeoutMaxMillis(),
                         outcome -> result.complete(outcome instanceof CommandOutcome.Applied applied
                                 && PlacementMachine.isAccepted(applied.result())));

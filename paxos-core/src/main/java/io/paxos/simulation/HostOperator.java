@@ -198,10 +198,10 @@ final class HostOperator {
         if (process == null) {
             return;
         }
-        Placement known = SimulatedPlacement.of(process.placementProcess());
+        Placement known = process.appliedPlacement();
         Plan plan;
         try {
-            plan = command.apply(new PlacementPlanner(known, process::isReachable));
+            plan = command.apply(new PlacementPlanner(known, process.core()::isReachable));
         } catch (IllegalArgumentException impossible) {
             return;
         }
@@ -340,7 +340,7 @@ final class HostOperator {
             throw new IllegalStateException("a new directory cannot be written: " + failed, failed);
         }
         cluster.checks().allowRestored(founding);
-        process.agent().offer(restored);
+        process.core().agent().offer(restored);
     }
 
     /** Returns what keeps the cluster from its targets, or null. */

@@ -7,6 +7,7 @@ import io.paxos.driver.PreferredLeaders;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
+import io.paxos.node.NodeTicks;
 import io.paxos.protocol.LeaseTerms;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
@@ -316,7 +317,7 @@ final class RunConfig {
 
     /** Returns the interval between the iterations of an idle node, as in the runtime. */
     long tickMicros() {
-        return Math.max(1, driverOptions.timing().heartbeatMillis() / 5) * 1_000;
+        return NodeTicks.intervalMillis(driverOptions.timing().heartbeatMillis()) * 1_000;
     }
 
     long slowForceMicrosMax() {

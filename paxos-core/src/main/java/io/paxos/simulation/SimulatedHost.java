@@ -2,7 +2,6 @@
 package io.paxos.simulation;
 
 import io.paxos.host.HostIdentity;
-import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -62,11 +61,7 @@ final class SimulatedHost {
 
     private void start(SimulatedProcess node) {
         try {
-            HostIdentity identity = HostIdentity.read(root);
-            if (identity == null) {
-                identity = new HostIdentity(SimulatedCluster.NAME, id(), FoundingId.NONE);
-                identity.write(root);
-            }
+            HostIdentity identity = HostIdentity.open(root, SimulatedCluster.NAME, id());
             process = new SimulatedHostProcess(this, cluster, node, identity, root);
         } catch (IOException refused) {
             cluster.checks().report("StopsOnlyForCause", id() + " cannot open its directory: " + refused.getMessage());

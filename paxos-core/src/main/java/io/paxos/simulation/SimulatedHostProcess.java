@@ -3,14 +3,16 @@ package io.paxos.simulation;
 
 import io.paxos.host.CapacitySource;
 import io.paxos.host.FrameRouter;
-import io.paxos.host.HostAgent;
+import io.paxos.host.HostCore;
 import io.paxos.host.HostIdentity;
+import io.paxos.host.HostLinks;
+import io.paxos.host.HostPlatform;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
+import io.paxos.host.PlacementMachine;
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.message.Frame;
-import io.paxos.model.NodeId;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
 import io.paxos.simulation.trace.TraceEvent.Loss;
@@ -18,14 +20,17 @@ import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
 
 /**
- * One run of a simulated host, with the production {@link HostAgent} and {@link FrameRouter}. While the faults last,
+ * One run of a simulated host, with the production {@link HostCore}. While the faults last,
  * the agent often sees an old placement, and the power fails during its work on directories.
  */
-final class SimulatedHostProcess implements HostPorts {
+final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
     private static final long WORK_MICROS_MAX = 20_000;
     private static final int POWER_LOSS_ONE_IN = 8;
     private static final int DIRECTORY_CALLS_MAX = 24;
@@ -37,7 +42,8 @@ final class SimulatedHostProcess implements HostPorts {
     private final HostedNode placementNode;
     private final SplittableRandom random;
     private final FrameRouter<SimulatedNode> router = new FrameRouter<>();
-    private final HostAgent agent;
+    private final HostLinks.Pass pass = new HostLinks.Pass();
+    private final HostCore<SimulatedHostedNode> core;
 
     private Placement view = Placement.EMPTY;
     private long frozenUntilMicros;
@@ -57,19 +63,26 @@ final class SimulatedHostProcess implements HostPorts {
         this.placementNode =
                 new SimulatedHostedNode(cluster.placementGroup(), host.placementNode(), placementProcess, () -> {});
         this.random = host.random();
-        this.agent = new HostAgent(cluster.agentSettings(), identity, root, host.storage(), this, random.split());
+        this.core = new HostCore<>(
+                cluster.hostSettings(),
+                identity,
+                root,
+                host.storage(),
+                new SimulatedHostTransport(cluster, host.id()),
+                this,
+                random.split());
         if (cluster.hasFaults() && random.nextBoolean()) {
             view = cluster.checks().drawEarlierPlacement(random);
             freezePlacement();
         }
     }
 
-    HostAgent agent() {
-        return agent;
+    HostCore<SimulatedHostedNode> core() {
+        return core;
     }
 
-    SimulatedProcess placementProcess() {
-        return placementProcess;
+    Placement appliedPlacement() {
+        return ((PlacementMachine) placementProcess.stateMachine()).placement();
     }
 
     /** Hides newer placements from the agent for a while, as a slow replay or a lagging node does. */
@@ -92,7 +105,7 @@ final class SimulatedHostProcess implements HostPorts {
             return;
         }
         try {
-            agent.step(host.placementNode().clock().millisAt(cluster.nowMicros()));
+            core.step(host.placementNode().clock().millisAt(cluster.nowMicros()));
         } catch (IOException | RuntimeException thrown) {
             cluster.checks().report("StopsOnlyForCause", "the agent of " + host.id() + " threw " + thrown);
         }
@@ -123,7 +136,7 @@ final class SimulatedHostProcess implements HostPorts {
 
     @Override
     public Placement placement() {
-        Placement applied = SimulatedPlacement.of(placementProcess);
+        Placement applied = appliedPlacement();
         cluster.checks().onPlacement(applied);
         boolean isFrozen =
                 cluster.hasFaults() && cluster.nowMicros() < frozenUntilMicros && !placementProcess.isLeading();
@@ -148,8 +161,18 @@ final class SimulatedHostProcess implements HostPorts {
     }
 
     @Override
-    public boolean isReachable(NodeId other) {
-        return other.equals(host.id()) || cluster.connects(host.id(), other);
+    public long nowNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(host.placementNode().clock().millisAt(cluster.nowMicros()));
+    }
+
+    @Override
+    public HostLinks.Pass passOfCurrentThread() {
+        return pass;
+    }
+
+    @Override
+    public Logger logger() {
+        return NOPLogger.NOP_LOGGER;
     }
 
     @Override
@@ -182,7 +205,7 @@ final class SimulatedHostProcess implements HostPorts {
     }
 
     @Override
-    public HostedNode start(ReplicaStart start) throws IOException {
+    public SimulatedHostedNode start(HostPorts.ReplicaStart start, ReplicaParts parts) throws IOException {
         var unused = host.storage().disarm(); // A failure before this point has already ended the work.
         SimulatedDisk directory = host.storage().directory(start.directory());
         JournalInspection.Owner owner = SurvivingLog.ownerOf(directory);
@@ -203,5 +226,12 @@ final class SimulatedHostProcess implements HostPorts {
     }
 
     @Override
-    public void onProblem(int group, String problem) {}
+    public void stopAsCopy(String reason) {
+        placementProcess.fail(reason, true);
+    }
+
+    @Override
+    public void requestStop() {
+        cluster.checks().report("StopsOnlyForCause", host.id() + ": " + core.failure());
+    }
 }

@@ -26,7 +26,7 @@ record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, Simulat
 
     @Override
     public @Nullable Failure failure() {
-        return process.isDead() ? new Failure("the replica has stopped", false) : null;
+        return process.isDead() ? new Failure("the replica has stopped", false, null) : null;
     }
 
     @Override

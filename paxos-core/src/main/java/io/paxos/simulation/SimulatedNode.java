@@ -4,14 +4,14 @@ package io.paxos.simulation;
 import io.paxos.apply.ReadTask;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmittedCommand;
-import io.paxos.journal.SegmentedJournal;
+import io.paxos.journal.Journal;
 import io.paxos.message.Frame;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import io.paxos.node.NodeWorkers;
+import io.paxos.node.NodeStart;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
 import java.io.IOException;
@@ -273,11 +273,7 @@ final class SimulatedNode {
 
     private void format(boolean voteless) {
         try {
-            if (voteless) {
-                SegmentedJournal.formatVoteless(disk, cluster.name(), id, incarnation);
-            } else {
-                SegmentedJournal.format(disk, cluster.name(), id, incarnation);
-            }
+            nodeStart().prepare(voteless ? NodeStart.Intent.JOIN : NodeStart.Intent.FOUND, incarnation);
         } catch (IOException failed) {
             throw new IllegalStateException("a new disk cannot be formatted: " + failed, failed);
         }
@@ -396,7 +392,7 @@ final class SimulatedNode {
         crash(false);
         formattedByMistake = false;
         try {
-            SegmentedJournal.renounceVote(disk, cluster.name(), id);
+            nodeStart().prepare(NodeStart.Intent.REJOIN, incarnation);
         } catch (IOException refused) {
             // Either the disk failed, or delayed bootstrap messages made this node create a second cluster.
             wipe(false);
@@ -431,7 +427,7 @@ final class SimulatedNode {
     private void startNow() {
         pausedUntilMicros = 0;
         try {
-            SegmentedJournal journal = openJournal();
+            Journal journal = openJournal();
             cluster.recorder().record(new TraceEvent.Started(cluster.nowMicros(), journal.recovered()));
             joined = journal.recovered().activated();
             configuredVoters = plan().voters();
@@ -446,19 +442,18 @@ final class SimulatedNode {
         }
     }
 
-    private SegmentedJournal openJournal() throws IOException {
-        return SegmentedJournal.open(
-                disk,
-                cluster.name(),
-                id,
-                cluster.journalOptions(),
-                NodeWorkers.coveredSlotOf(disk, disk.stores().hasStore()));
+    private NodeStart nodeStart() {
+        return new NodeStart(disk, cluster.name(), id);
+    }
+
+    private Journal openJournal() throws IOException {
+        return nodeStart().open(cluster.journalOptions(), disk.stores().hasStore());
     }
 
     /** Runs journal recovery, and cuts the power at its n-th call that changes the disk. */
     void crashDuringStart(int callNumber) {
         disk.losePowerAtCall(callNumber);
-        try (SegmentedJournal journal = openJournal()) {
+        try (Journal journal = openJournal()) {
             if (hasStore) {
                 disk.losePowerAtCall(1 + crashRandom.nextInt(STORE_START_CALLS_MAX));
                 SimulatedProcess.openStoreOnly(this, cluster, journal);

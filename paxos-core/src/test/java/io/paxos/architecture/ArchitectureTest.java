@@ -12,8 +12,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.paxos.driver.Driver;
+import io.paxos.host.HostCore;
 import io.paxos.model.Ballot;
-import io.paxos.node.NodeCore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,10 +49,23 @@ class ArchitectureTest {
     /** A second assembly would let the simulator run other code than users do. */
     @Test
     void oneClassAssemblesTheDriver() {
-        List<String> callers = library.get(Driver.class).getConstructorCallsToSelf().stream()
-                .map(call -> call.getOriginOwner().getName())
+        assertEquals(List.of("NodeCore"), creatorsOf(Driver.class.getName()));
+    }
+
+    @Test
+    void oneClassAssemblesAHost() {
+        for (String part :
+                List.of("HostAgent", "HostLinks", "HostTicks", "HostLimits", "SeparateJournals", "TickGate")) {
+            assertEquals(List.of("HostCore"), creatorsOf("io.paxos.host." + part), part);
+        }
+        assertEquals(List.of("HostRuntime", "SimulatedHostProcess"), creatorsOf(HostCore.class.getName()));
+    }
+
+    private static List<String> creatorsOf(String type) {
+        return library.get(type).getConstructorCallsToSelf().stream()
+                .map(call -> call.getOriginOwner().getSimpleName())
+                .sorted()
                 .toList();
-        assertEquals(List.of(NodeCore.class.getName()), callers);
     }
 
     /** Another kind of state must need only a policy, a keeper, and one more case in each of the two classes. */

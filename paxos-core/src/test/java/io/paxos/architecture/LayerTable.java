@@ -46,7 +46,18 @@ final class LayerTable {
         // The simulator and the runtime both run the node, and do not know each other.
         MAY_USE.put("placement", Set.of("model"));
         MAY_USE.put(
-                "host", Set.of("model", "message", "protocol", "storage", "journal", "apply", "driver", "placement"));
+                "host",
+                Set.of(
+                        "model",
+                        "message",
+                        "protocol",
+                        "storage",
+                        "journal",
+                        "transport",
+                        "apply",
+                        "driver",
+                        "node",
+                        "placement"));
         MAY_USE.put("instance", Set.of());
         Set<String> simulated = new HashSet<>(MAY_USE.keySet());
         simulated.add(HOST);

@@ -15,6 +15,7 @@ import io.paxos.model.FoundingPlan;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
+import io.paxos.node.NodeEnvironment;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
@@ -22,6 +23,7 @@ import io.paxos.runtime.NodeComponents;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.NodeSettings;
 import io.paxos.runtime.RuntimeListener;
+import io.paxos.runtime.ThreadSource;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.storage.FileStorage;
 import io.paxos.transport.InProcessNetwork;
@@ -76,8 +78,8 @@ final class NodesUnderLoad implements Closeable {
                     CallbackDispatcher.INLINE,
                     new Silent(),
                     OptionalLong::empty,
-                    voter.toString(),
-                    null));
+                    NodeEnvironment.alone(voter),
+                    ThreadSource.OWN));
             node.instruments().observers().add((measurement, nanos, amount) -> {}); // The bounds include monitoring.
             node.start();
             nodes.add(node);

@@ -9,7 +9,7 @@ import io.paxos.model.HoldName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.runtime.VolumeShare;
+import io.paxos.node.VolumeShare;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.paxos.journal.JournalOptions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.placement.Placement;
@@ -46,7 +47,8 @@ class LocalReplicaTest {
     @BeforeEach
     void createReplica(@TempDir Path root) {
         files = new FileHostStorage(root);
-        directories = new ReplicaDirectories(new FailingStorage(), new ClusterId("c"), n(1));
+        directories = new ReplicaDirectories(
+                new FailingStorage(), new SeparateJournals(JournalOptions.DEFAULT), new ClusterId("c"), n(1));
         replica = new LocalReplica(1, n(1), null, new ReplicaWork(directories, new Ports()), 100);
     }
 

@@ -25,6 +25,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import io.paxos.node.MemorySnapshotTasks;
+import io.paxos.node.NodeEnvironment;
 import io.paxos.node.TaskApplier;
 import io.paxos.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -54,7 +55,8 @@ class ApplyWorkerTest {
     private static final long BOOT = 3;
 
     private final StopSignal stop = new StopSignal();
-    private final CoreInbox inbox = new CoreInbox(1_000, false, stop, message -> {});
+    private final CoreInbox inbox =
+            new CoreInbox(NodeEnvironment.alone(new NodeId(1)), 1_000, false, stop, message -> {});
     private final Machine machine = new Machine();
     private ApplyWorker applyWorker;
     private Thread applyThread;

@@ -25,7 +25,7 @@ class CallbackExecutorTest {
                 backlogMax,
                 new FaultyParts(1, new RecordLog(), 1),
                 new StopSignal(),
-                null);
+                ThreadSource.OWN);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.node.MemorySnapshotTasks;
+import io.paxos.node.SharedLimits;
 import io.paxos.node.SnapshotTask;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
@@ -48,7 +49,8 @@ class CaptureReleaseTest {
     void createWorker() throws IOException {
         worker = new SnapshotWorker(
                 "n1",
-                new CallbackExecutor("n1", null, 100, new SnapshotWorkerTest.NodeListenerOfNothing(), stop, null),
+                new CallbackExecutor(
+                        "n1", null, 100, new SnapshotWorkerTest.NodeListenerOfNothing(), stop, ThreadSource.OWN),
                 stop,
                 new DutyCycleThrottle(100, stop),
                 new NodeInstruments("n1", new NodeClock(), 20));
@@ -76,7 +78,7 @@ class CaptureReleaseTest {
         FutureTask<Boolean> running = new FutureTask<>(() -> {
             var tasks = MemorySnapshotTasks.on(store, report -> {}, worker);
             DedicatedThread.run(
-                    "snapshot", new SnapshotRunner(worker, tasks, install -> {}, new WritePermits(1), stop), stop);
+                    "snapshot", new SnapshotRunner(worker, tasks, install -> {}, SharedLimits.NONE, stop), stop);
             return true;
         });
         new Thread(running).start();

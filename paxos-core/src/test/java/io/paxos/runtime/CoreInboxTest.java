@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.apply.ApplyTask;
 import io.paxos.driver.Driver;
+import io.paxos.host.HostParts;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
@@ -13,6 +15,8 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.node.NodeEnvironment;
+import io.paxos.node.SoleVoter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +26,10 @@ class CoreInboxTest {
             new FoundingId(1, 2), 0, new MemberId(new NodeId(2), new Incarnation(3)), 1, new Message.Canvass(5, 0));
 
     private final StopSignal stop = new StopSignal();
-    private final CoreInbox inbox = new CoreInbox(3L * FrameCodec.encodedLength(FRAME), false, stop, message -> {});
+    private final HostParts host = new HostParts();
+    private final HostParts.Load load = new HostParts.Load();
+    private final CoreInbox inbox =
+            new CoreInbox(host.newReplica(load), 3L * FrameCodec.encodedLength(FRAME), false, stop, message -> {});
 
     @Test
     void everyInputEndsTheSkippingOfTicks() {
@@ -32,14 +39,15 @@ class CoreInboxTest {
                 () -> inbox.putAndRun(driver -> {}),
                 () -> inbox.receive(FRAME),
                 () -> inbox.receive(List.of(FRAME)));
+        load.hasInputs = () -> !inbox.isEmpty();
         long now = System.nanoTime();
         for (Runnable producer : producers) {
-            inbox.skipTicksUntil(now + 1);
-            assertTrue(inbox.tickGate().trySkip(now));
+            HostParts.sleepUntil(inbox.ticks(), now + 1, load);
+            assertTrue(inbox.ticks().trySkip(now));
             producer.run();
-            assertFalse(inbox.tickGate().trySkip(now));
-            inbox.skipTicksUntil(now + 1);
-            assertFalse(inbox.tickGate().trySkip(now), "the input still waits");
+            assertFalse(inbox.ticks().trySkip(now));
+            HostParts.sleepUntil(inbox.ticks(), now + 1, load);
+            assertFalse(inbox.ticks().trySkip(now), "the input still waits");
             assertEquals(1, inbox.poll().size());
         }
     }
@@ -57,7 +65,7 @@ class CoreInboxTest {
     /** With its headers, a catch-up page can exceed the inbox limit. If dropped, the node would never catch up. */
     @Test
     void aFrameLongerThanTheBoundIsTakenWhenNothingElseWaits() {
-        CoreInbox narrow = new CoreInbox(1, false, stop, message -> {});
+        CoreInbox narrow = new CoreInbox(NodeEnvironment.alone(new NodeId(1)), 1, false, stop, message -> {});
         narrow.receive(FRAME);
         narrow.receive(FRAME);
         assertEquals(1, narrow.poll().size());
@@ -79,5 +87,20 @@ class CoreInboxTest {
         inbox.receive(FRAME);
         assertEquals(0, inbox.poll().size());
         assertEquals(0, inbox.takeDropped());
+    }
+
+    @Test
+    void theInboxDropsValuesButNotOtherFramesOfAReplicaAboveItsShare() {
+        CoreInbox inbox = new CoreInbox(host.newReplica(load), 1 << 20, false, stop, message -> {});
+        load.valueBytes = 301;
+        host.ticks.tick(0, Runnable::run);
+        MemberId sender = new MemberId(new NodeId(2), new Incarnation(2));
+        for (Message message : List.of(
+                new Message.ChosenValues(((ApplyTask.Slots) SoleVoter.slot(1)).chosen(), 1),
+                new Message.ProgressRequest(1))) {
+            inbox.receive(new Frame(new FoundingId(1, 1), 0, sender, 1, message));
+        }
+        assertEquals(1, inbox.takeDropped());
+        assertEquals(1, inbox.poll().size());
     }
 }

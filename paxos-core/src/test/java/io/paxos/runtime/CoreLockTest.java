@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.Driver;
+import io.paxos.model.NodeId;
 import io.paxos.node.DriverInput;
+import io.paxos.node.NodeEnvironment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -24,7 +26,8 @@ class CoreLockTest {
     private static final DriverInput SOMETHING = Driver::endIteration; // only counted, never run
 
     private final StopSignal stop = new StopSignal();
-    private final CoreInbox inbox = new CoreInbox(1_000, false, stop, message -> {});
+    private final CoreInbox inbox =
+            new CoreInbox(NodeEnvironment.alone(new NodeId(1)), 1_000, false, stop, message -> {});
 
     private CoreLock turnstile(CoreLock.Iteration turn) {
         CoreLock coreLock = new CoreLock(inbox, stop, turn, () -> {});

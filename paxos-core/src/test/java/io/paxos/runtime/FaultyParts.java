@@ -24,6 +24,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SlotRange;
+import io.paxos.node.NodeEnvironment;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import io.paxos.transport.Introduction;
@@ -117,8 +118,8 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
                 completionExecutor,
                 this,
                 OptionalLong::empty,
-                recovered().self().node().toString(),
-                null));
+                NodeEnvironment.alone(recovered().self().node()),
+                ThreadSource.OWN));
     }
 
     // ---- journal --------------------------------------------------------------------------------------------

@@ -23,6 +23,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SlotRange;
+import io.paxos.node.NodeEnvironment;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
@@ -87,8 +88,8 @@ final class HangingDisks {
                     null,
                     this,
                     OptionalLong::empty,
-                    recovered().self().node().toString(),
-                    null));
+                    NodeEnvironment.alone(recovered().self().node()),
+                    ThreadSource.OWN));
         }
 
         NodeRuntime runtime() {

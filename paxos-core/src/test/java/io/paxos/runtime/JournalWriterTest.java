@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.Driver;
+import io.paxos.journal.Journal;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Incarnation;
@@ -20,6 +21,7 @@ import io.paxos.model.Value;
 import io.paxos.node.DriverInput;
 import io.paxos.node.JournalTasks;
 import io.paxos.node.JournalWrite;
+import io.paxos.node.NodeEnvironment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +45,8 @@ class JournalWriterTest {
     private static final Ballot BALLOT = new Ballot(1, new MemberId(new NodeId(1), new Incarnation(1)));
 
     private final StopSignal stop = new StopSignal();
-    private final CoreInbox inbox = new CoreInbox(1_000, true, stop, message -> {});
+    private final CoreInbox inbox =
+            new CoreInbox(NodeEnvironment.alone(new NodeId(1)), 1_000, true, stop, message -> {});
     private final RecordingJournal journal = new RecordingJournal();
     private final NodeClock clock = new NodeClock();
     private final JournalWriter writer = new JournalWriter(
@@ -51,7 +54,7 @@ class JournalWriterTest {
             inbox,
             stop,
             new NodeInstruments("n1", clock, 20),
-            false);
+            Journal.OWNERSHIP_CHECK_MILLIS);
     private final Thread thread = new Thread(() -> DedicatedThread.run("journal", writer, stop));
     private long sequence;
 

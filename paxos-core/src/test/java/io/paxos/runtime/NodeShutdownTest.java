@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.paxos.driver.DriverOptions;
+import io.paxos.model.NodeId;
+import io.paxos.node.NodeEnvironment;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import java.util.List;
@@ -21,7 +23,17 @@ class NodeShutdownTest {
         StopSignal stop = new StopSignal();
         DriverOptions options = DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000);
         var settings = new NodeSettings(null, null, false, options, 1, 1, 1, 1, 1);
-        var components = new NodeComponents(settings, null, null, null, null, null, null, null, "n1", null);
+        var components = new NodeComponents(
+                settings,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                NodeEnvironment.alone(new NodeId(1)),
+                ThreadSource.OWN);
         var shutdown = new NodeShutdown("n1", components, stop, null, null, null, null, List.of(), null);
         OutOfMemoryError planted = new OutOfMemoryError("planted");
 

@@ -28,7 +28,7 @@ class OpenSubmissionsTest {
 
     private void create(@Nullable Executor executor) {
         var listener = new SnapshotWorkerTest.NodeListenerOfNothing();
-        callbacks = new CallbackExecutor("n1", executor, 100, listener, new StopSignal(), null);
+        callbacks = new CallbackExecutor("n1", executor, 100, listener, new StopSignal(), ThreadSource.OWN);
         CommandMeter meter = new NodeInstruments("n1", new NodeClock(), 20).commands();
         submissions = new OpenSubmissions(callbacks, meter, () -> events.add("core"));
     }

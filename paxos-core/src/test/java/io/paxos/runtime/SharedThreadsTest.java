@@ -5,8 +5,8 @@ import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.NodeId;
-import io.paxos.transport.InProcessNetwork;
+import io.paxos.host.HostParts;
+import io.paxos.node.NodeTicks;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,16 +20,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class SharedThreadsTest {
-    private final GroupMultiplexer multiplexer = new GroupMultiplexer(new InProcessNetwork().transport(new NodeId(1)));
-    private final SharedThreads threads = new SharedThreads("n1", 2, multiplexer, () -> {}, failure -> {});
+    private final HostParts host = new HostParts();
+    private final SharedThreads threads = new SharedThreads("n1", host.ticks, host.links, failure -> {});
     private final StopSignal stop = new StopSignal();
 
     /** Runs its queued actions, and counts its runs. */
-    private static final class Task implements SerialTask {
+    private final class Task implements SerialTask {
         final BatchQueue<Runnable> queue = new BatchQueue<>();
         final AtomicInteger runs = new AtomicInteger();
         final AtomicInteger finishes = new AtomicInteger();
-        final TickGate gate = new TickGate();
+        final NodeTicks gate = host.newReplica(new HostParts.Load()).ticks();
         final long waitNanos;
 
         Task(long waitNanos) {
@@ -42,7 +42,7 @@ class SharedThreadsTest {
         }
 
         @Override
-        public TickGate tickGate() {
+        public NodeTicks ticks() {
             return gate;
         }
 
@@ -77,7 +77,7 @@ class SharedThreadsTest {
 
     private TaskRunner start(Task task, boolean mayBlock) {
         TaskRunner runner = threads.runnerFor(
-                "test", task, stop, mayBlock ? NodeThreads.ThreadRole.APPLY : NodeThreads.ThreadRole.CORE);
+                "test", mayBlock ? NodeThreads.ThreadRole.APPLY : NodeThreads.ThreadRole.CORE, task, stop);
         runner.start();
         return runner;
     }
@@ -118,7 +118,7 @@ class SharedThreadsTest {
     void aTaskBehindAClosedGateGetsItemsButNoTicks() {
         Task sleeping = new Task(1);
         Task awake = new Task(1);
-        sleeping.gate.closeUntil(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+        HostParts.sleepUntil(sleeping.gate, System.nanoTime() + TimeUnit.HOURS.toNanos(1), new HostParts.Load());
         start(sleeping, false);
         start(awake, false);
         eventually("ticks of the other task", () -> awake.runs.get() > 5);
@@ -126,7 +126,7 @@ class SharedThreadsTest {
 
         sleeping.queue.put(() -> {});
         eventually("the item", () -> sleeping.runs.get() == 1);
-        sleeping.gate.closeUntil(System.nanoTime());
+        HostParts.sleepUntil(sleeping.gate, System.nanoTime(), new HostParts.Load());
         eventually("ticks after the deadline", () -> sleeping.runs.get() > 3);
     }
 
@@ -139,7 +139,8 @@ class SharedThreadsTest {
         });
         assertTrue(runner.awaitEnd(TimeUnit.SECONDS.toNanos(30)));
         assertEquals(
-                "test: java.lang.IllegalStateException: planted", stop.reason().reason());
+                "apply of test: java.lang.IllegalStateException: planted",
+                stop.reason().reason());
         assertEquals(1, task.finishes.get());
     }
 }

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
 import io.paxos.model.Ballot;
+import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.node.MemorySnapshotTasks;
+import io.paxos.node.NodeEnvironment;
+import io.paxos.node.SharedLimits;
 import io.paxos.node.SnapshotTask;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
@@ -27,8 +30,9 @@ class SnapshotWorkerTest {
     @Test
     void abandonedTransferDoesNotBlockTheNext() throws IOException, InterruptedException {
         StopSignal stop = new StopSignal();
-        CoreInbox inbox = new CoreInbox(1_000, false, stop, message -> {});
-        CallbackExecutor callbacks = new CallbackExecutor("n1", null, 100, new NodeListenerOfNothing(), stop, null);
+        CoreInbox inbox = new CoreInbox(NodeEnvironment.alone(new NodeId(1)), 1_000, false, stop, message -> {});
+        CallbackExecutor callbacks =
+                new CallbackExecutor("n1", null, 100, new NodeListenerOfNothing(), stop, ThreadSource.OWN);
         SnapshotStore store = SnapshotStore.open(new FileStorage(directory));
         SnapshotWorker snapshotWorker = new SnapshotWorker(
                 "n1",
@@ -52,7 +56,7 @@ class SnapshotWorkerTest {
             var tasks = MemorySnapshotTasks.on(store, inbox, snapshotWorker);
             DedicatedThread.run(
                     "snapshot",
-                    new SnapshotRunner(snapshotWorker, tasks, install -> {}, new WritePermits(1), stop),
+                    new SnapshotRunner(snapshotWorker, tasks, install -> {}, SharedLimits.NONE, stop),
                     stop);
         });
         thread.start();

@@ -4,11 +4,14 @@ package io.paxos.runtime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.apply.ApplyTask;
+import io.paxos.journal.Journal;
 import io.paxos.model.DurableRecord;
+import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.node.DriverInput;
 import io.paxos.node.JournalTasks;
 import io.paxos.node.JournalWrite;
+import io.paxos.node.NodeEnvironment;
 import io.paxos.node.SoleVoter;
 import io.paxos.node.TaskApplier;
 import java.io.IOException;
@@ -23,7 +26,8 @@ class ThreadBodiesTest {
 
     private final SoleVoter node = new SoleVoter();
     private final StopSignal stop = new StopSignal();
-    private final CoreInbox inbox = new CoreInbox(1_000, false, stop, message -> {});
+    private final CoreInbox inbox =
+            new CoreInbox(NodeEnvironment.alone(new NodeId(1)), 1_000, false, stop, message -> {});
     private final NodeInstruments instruments = new NodeInstruments("n1", new NodeClock(), 20);
 
     private static List<JournalWrite> write(long sequence) {
@@ -39,7 +43,7 @@ class ThreadBodiesTest {
             stop.close();
             throw new IOException("planted");
         };
-        var writer = new JournalWriter(tasks, inbox, stop, instruments, false);
+        var writer = new JournalWriter(tasks, inbox, stop, instruments, Journal.OWNERSHIP_CHECK_MILLIS);
         writer.append(write(2), false);
         DedicatedThread.run("journal", writer, stop);
         assertEquals(List.of("append"), node.journal.calls);

@@ -7,9 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
-import io.paxos.host.AgentSettings;
-import io.paxos.host.HostAgent;
 import io.paxos.host.HostIdentity;
+import io.paxos.host.HostParts;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
 import io.paxos.journal.JournalInspection;
@@ -71,8 +70,7 @@ class HostCrashTest {
         /** Runs one process until it is idle or the power fails. Returns whether the power has failed. */
         boolean run(int failingCall, boolean inDirectory) throws IOException {
             var identity = new HostIdentity(SimulatedCluster.NAME, SELF, FoundingId.NONE);
-            var agent =
-                    new HostAgent(new AgentSettings(null, 100, 1, 100), identity, root, storage, this, random.split());
+            var agent = HostParts.newAgent(identity, root, storage, this, random.split());
             hasCrashed = false;
             started = null;
             storage.armPowerLoss(failingCall, inDirectory);

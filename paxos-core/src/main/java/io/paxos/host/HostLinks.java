@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.runtime;
+package io.paxos.host;
 
-import io.paxos.host.FrameRouter;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
 import io.paxos.model.FoundingId;
@@ -12,37 +11,48 @@ import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lets all groups of a host share one transport. It writes the group's number into outgoing frames, and resets it to 0
  * in incoming ones. Only the node of group 0 starts and closes the transport, and supplies the members.
+ *
+ * <p>A thread that runs several cores in a row defers their flushes until the end of its {@link Pass}. Thread-safe.
  */
-public final class GroupMultiplexer implements Transport.Receiver {
+public final class HostLinks implements Transport.Receiver {
     /** Fewer bytes of values cost less than a thread switch. */
     private static final int HANDOVER_BYTES_MIN = 64 << 10;
 
     private static final int INLINE_CORES_MAX = 16;
 
+    /** The most cores that one thread runs between two flushes. */
+    static final int PASS_CORES_MAX = 64;
+
+    /** The cores that one thread has run since its last flush. Each thread has its own. */
+    public static final class Pass {
+        private boolean defersFlush;
+        private int cores;
+    }
+
     private final Transport transport;
     private final FrameRouter<ReplicaTransport> router = new FrameRouter<>();
-    private final LongAdder unroutedFrames = new LongAdder();
-
-    /** Whether the current thread flushes later, after it has run further replicas. */
-    private final ThreadLocal<Boolean> defersFlush = ThreadLocal.withInitial(() -> false);
+    private final Supplier<Pass> passOfThread;
+    private final LongSupplier clockNanos;
 
     /** The transport allows one sending thread at a time. */
-    private final ReentrantLock sendLock = new ReentrantLock();
+    private final Object sendLock = new Object();
+
+    private long unroutedFrames;
 
     private volatile boolean hasUnflushedFrames;
     private volatile Transport.Receiver placementReceiver = frame -> {};
 
-    /** @throws UnsupportedOperationException if the transport cannot carry groups */
-    public GroupMultiplexer(Transport transport) {
-        transport.carryGroups();
+    HostLinks(Transport transport, Supplier<Pass> passOfThread, LongSupplier clockNanos) {
         this.transport = transport;
+        this.passOfThread = passOfThread;
+        this.clockNanos = clockNanos;
     }
 
     /** Returns the transport for the node of group 0. */
@@ -51,8 +61,8 @@ public final class GroupMultiplexer implements Transport.Receiver {
     }
 
     /** Returns the transport for one start of a replica. It receives only frames of this founding. */
-    public Transport replicaTransport(int group, FoundingId founding) {
-        return new ReplicaTransport(transport, this, group, founding);
+    Transport replicaTransport(int group, FoundingId founding) {
+        return new ReplicaTransport(transport, this, group, founding, clockNanos);
     }
 
     void start(Introduction self, Transport.Receiver receiver) throws IOException {
@@ -68,43 +78,61 @@ public final class GroupMultiplexer implements Transport.Receiver {
         router.remove(group, replica);
     }
 
-    long unroutedFrames() {
-        return unroutedFrames.sum();
+    synchronized long unroutedFrames() {
+        return unroutedFrames;
+    }
+
+    private synchronized void countUnrouted(int frames) {
+        unroutedFrames += frames;
     }
 
     // ---- sending ----
 
     void send(NodeId to, Frame frame) {
-        sendLock.lock();
-        try {
+        synchronized (sendLock) {
             transport.send(to, frame);
             hasUnflushedFrames = true;
-        } finally {
-            sendLock.unlock();
         }
     }
 
-    /** The calling thread promises to call {@link #flush} itself. */
-    void deferFlushesOfCurrentThread() {
-        defersFlush.set(true);
+    /** Defers the flushes of the calling thread until its call of {@link #afterCore}. */
+    public void beforeCore() {
+        passOfThread.get().defersFlush = true;
     }
 
-    void flushUnlessDeferred() {
-        if (!defersFlush.get()) {
+    /**
+     * Flushes, unless the pass continues.
+     *
+     * @param isAnotherWaiting whether this or another thread will run a further core, and call this method again
+     */
+    public void afterCore(boolean isAnotherWaiting) {
+        Pass pass = passOfThread.get();
+        pass.defersFlush = false;
+        if (!isAnotherWaiting || ++pass.cores >= PASS_CORES_MAX) {
+            pass.cores = 0;
             flush();
         }
     }
 
-    void flush() {
+    void runPass(List<Runnable> cores) {
+        beforeCore();
+        cores.forEach(Runnable::run);
+        afterCore(false);
+    }
+
+    void flushUnlessDeferred() {
+        if (!passOfThread.get().defersFlush) {
+            flush();
+        }
+    }
+
+    private void flush() {
         if (!hasUnflushedFrames) {
             return;
         }
-        sendLock.lock();
-        try {
+        synchronized (sendLock) {
             hasUnflushedFrames = false;
             transport.flush();
-        } finally {
-            sendLock.unlock();
         }
     }
 
@@ -125,8 +153,9 @@ public final class GroupMultiplexer implements Transport.Receiver {
      */
     @Override
     public void receive(List<Frame> frames) {
-        boolean wasDeferring = defersFlush.get();
-        defersFlush.set(true);
+        Pass pass = passOfThread.get();
+        boolean wasDeferring = pass.defersFlush;
+        pass.defersFlush = true;
         try {
             int runs = 0;
             for (int from = 0, to = 1; from < frames.size(); from = to++) {
@@ -136,9 +165,11 @@ public final class GroupMultiplexer implements Transport.Receiver {
                 deliver(frames.subList(from, to), to == frames.size(), ++runs <= INLINE_CORES_MAX);
             }
         } finally {
-            defersFlush.set(wasDeferring);
+            pass.defersFlush = wasDeferring;
         }
-        flushUnlessDeferred();
+        if (!wasDeferring) {
+            flush();
+        }
     }
 
     private static boolean isSameRoute(Frame first, Frame other) {
@@ -150,7 +181,7 @@ public final class GroupMultiplexer implements Transport.Receiver {
     private void deliver(List<Frame> frames, boolean isLast, boolean mayRunHere) {
         Transport.Receiver receiver = receiverOf(frames.get(0));
         if (receiver == null) {
-            unroutedFrames.add(frames.size() - 1L);
+            countUnrouted(frames.size() - 1);
             return;
         }
         List<Frame> local = new ArrayList<>(frames.size());
@@ -174,7 +205,7 @@ public final class GroupMultiplexer implements Transport.Receiver {
         }
         ReplicaTransport replica = router.receiverOf(frame);
         if (replica == null) {
-            unroutedFrames.increment();
+            countUnrouted(1);
             return null;
         }
         return replica.receiverFor(frame.sender().node());

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.runtime;
+package io.paxos.host;
 
-import io.paxos.host.FrameRouter;
 import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -9,9 +8,10 @@ import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** The transport of one replica. It knows no addresses, and never lends a thread, which other groups need too. */
 final class ReplicaTransport extends SharedTransport {
@@ -20,28 +20,35 @@ final class ReplicaTransport extends SharedTransport {
 
     private final int group;
     private final FoundingId founding;
+    private final LongSupplier clockNanos;
 
     /** For each peer on a backlogged link: when the backlog began, or this group last received a frame. */
-    private final Map<NodeId, Long> lastSignNanos = new ConcurrentHashMap<>();
+    private final Map<NodeId, Long> lastSignNanos = new TreeMap<>();
+
+    /** Lets frames pass without the lock of {@link #lastSignNanos} while that is empty. */
+    private volatile boolean hasBacklog;
 
     private volatile Receiver receiver = frame -> {};
     private volatile boolean isClosed;
 
-    ReplicaTransport(Transport shared, GroupMultiplexer multiplexer, int group, FoundingId founding) {
-        super(shared, multiplexer);
+    ReplicaTransport(Transport shared, HostLinks links, int group, FoundingId founding, LongSupplier clockNanos) {
+        super(shared, links);
         this.group = group;
         this.founding = founding;
+        this.clockNanos = clockNanos;
     }
 
     @Override
     public void start(Introduction self, Receiver frames) {
         receiver = frames;
-        multiplexer.add(group, founding, this);
+        links.add(group, founding, this);
     }
 
     Receiver receiverFor(NodeId sender) {
-        if (!lastSignNanos.isEmpty()) {
-            lastSignNanos.replace(sender, System.nanoTime());
+        if (hasBacklog) {
+            synchronized (lastSignNanos) {
+                lastSignNanos.replace(sender, clockNanos.getAsLong());
+            }
         }
         return receiver;
     }
@@ -49,26 +56,30 @@ final class ReplicaTransport extends SharedTransport {
     @Override
     public void send(NodeId to, Frame frame) {
         if (!isClosed) {
-            multiplexer.send(to, FrameRouter.inGroup(group, frame));
+            links.send(to, FrameRouter.inGroup(group, frame));
         }
     }
 
     @Override
     public Set<NodeId> backloggedPeers() {
         Set<NodeId> peers = shared.backloggedPeers();
-        if (peers.isEmpty() && lastSignNanos.isEmpty()) {
+        if (peers.isEmpty() && !hasBacklog) {
             return peers;
         }
-        long nowNanos = System.nanoTime();
-        lastSignNanos.keySet().retainAll(peers);
+        hasBacklog = !peers.isEmpty();
+        long nowNanos = clockNanos.getAsLong();
         Set<NodeId> excused = new TreeSet<>(peers);
-        excused.removeIf(peer -> nowNanos - lastSignNanos.computeIfAbsent(peer, first -> nowNanos) > EXCUSE_NANOS_MAX);
+        synchronized (lastSignNanos) {
+            lastSignNanos.keySet().retainAll(peers);
+            excused.removeIf(
+                    peer -> nowNanos - lastSignNanos.computeIfAbsent(peer, first -> nowNanos) > EXCUSE_NANOS_MAX);
+        }
         return excused;
     }
 
     @Override
     public void close() {
         isClosed = true;
-        multiplexer.remove(group, this);
+        links.remove(group, this);
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.runtime;
+package io.paxos.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

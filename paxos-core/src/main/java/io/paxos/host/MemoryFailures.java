@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.host;
 
 import io.paxos.storage.SmallFiles;
 import io.paxos.storage.Storage;
@@ -9,11 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a command that exhausts the heap from stopping a host again and again. Thread-safe.
@@ -28,17 +27,15 @@ final class MemoryFailures {
     private static final String FILE = "out-of-memory";
     private static final int FILE_BYTES_MAX = 64 << 10;
     private static final Pattern GROUP = Pattern.compile("\\d{1,7}");
-    private static final int RESERVE_BYTES = 1 << 20;
+
+    /** A state machine that has not returned for this long may be filling the heap. */
+    private static final long BUSY_MILLIS_MIN = 10;
 
     private final Storage root;
-    private final Set<Integer> ofLastProcess = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> ofLastProcess = new TreeSet<>();
 
     /** The applied slot at the latest failure, by group. */
-    private final Map<Integer, Long> slots = new ConcurrentHashMap<>();
-
-    /** Leaves space for the shutdown while a state machine fills the heap. */
-    @SuppressWarnings("UnusedVariable")
-    private volatile byte @Nullable [] reserve = new byte[RESERVE_BYTES];
+    private final Map<Integer, Long> slots = new TreeMap<>();
 
     /** Reads the file of the last process, and deletes it. */
     MemoryFailures(Storage root) throws IOException {
@@ -60,30 +57,42 @@ final class MemoryFailures {
     }
 
     /** Returns whether the group's state machine ran out of memory when the last process did. */
-    boolean hasStoppedHost(int group) {
+    synchronized boolean hasStoppedHost(int group) {
         return ofLastProcess.contains(group);
     }
 
     /** Lets the group start again, because a restore or a replacement has given it a new directory. */
-    void forget(int group) {
+    synchronized void forget(int group) {
         ofLastProcess.remove(group);
         slots.remove(group);
     }
 
     /** Records a failure of {@code apply}. Returns whether it repeats the previous one. */
-    boolean repeats(int group, long appliedSlot) {
+    synchronized boolean repeats(int group, long appliedSlot) {
         Long previous = slots.put(group, appliedSlot);
         return previous != null && previous == appliedSlot;
     }
 
-    void releaseReserve() {
-        reserve = null;
+    /** Returns the groups whose {@code apply} has run out of memory, or else those whose state machine is busy. */
+    static SortedSet<Integer> suspectsAmong(Map<Integer, ? extends HostedNode> replicas) {
+        SortedSet<Integer> failed = new TreeSet<>();
+        SortedSet<Integer> busy = new TreeSet<>();
+        replicas.forEach((group, replica) -> {
+            if (replica.hasApplyLackedMemory()) {
+                failed.add(group);
+            } else if (replica.applyStalledMillis() >= BUSY_MILLIS_MIN) {
+                busy.add(group);
+            }
+        });
+        return failed.isEmpty() ? busy : failed;
     }
 
     /** Stores these groups for the next process, with those that this process has left stopped. */
     void store(Set<Integer> groups) throws IOException {
         SortedSet<Integer> all = new TreeSet<>(groups);
-        all.addAll(ofLastProcess);
+        synchronized (this) {
+            all.addAll(ofLastProcess);
+        }
         String lines = all.stream().map(group -> group + "\n").collect(Collectors.joining());
         SmallFiles.replace(root, FILE, ByteBuffer.wrap(lines.getBytes(StandardCharsets.US_ASCII)));
         root.force();

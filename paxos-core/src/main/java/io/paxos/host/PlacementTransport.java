@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.runtime;
+package io.paxos.host;
 
 import io.paxos.message.Frame;
 import io.paxos.model.MemberAddress;
@@ -19,18 +19,18 @@ import java.util.TreeMap;
 /** The transport of group 0. Identity, addresses and TLS work as for a lone node, once per host. */
 final class PlacementTransport extends SharedTransport {
 
-    PlacementTransport(Transport shared, GroupMultiplexer multiplexer) {
-        super(shared, multiplexer);
+    PlacementTransport(Transport shared, HostLinks links) {
+        super(shared, links);
     }
 
     @Override
     public void start(Introduction self, Receiver receiver) throws IOException {
-        multiplexer.start(self, receiver);
+        links.start(self, receiver);
     }
 
     @Override
     public void send(NodeId to, Frame frame) {
-        multiplexer.send(to, frame);
+        links.send(to, frame);
     }
 
     @Override
@@ -76,7 +76,7 @@ final class PlacementTransport extends SharedTransport {
     @Override
     public Map<String, Long> counterValues() {
         Map<String, Long> counters = new TreeMap<>(shared.counterValues());
-        counters.put("frames.unrouted", multiplexer.unroutedFrames());
+        counters.put("frames.unrouted", links.unroutedFrames());
         return counters;
     }
 

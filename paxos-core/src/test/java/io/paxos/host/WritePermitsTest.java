@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.runtime;
+package io.paxos.host;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.host.WritePermits.Permit;
 import io.paxos.node.StateWrite;
-import io.paxos.runtime.WritePermits.Permit;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WritePermitsTest {
@@ -13,7 +16,7 @@ class WritePermitsTest {
     private final WritePermits permits = new WritePermits(2, () -> nowMillis);
 
     private Permit begin(StateWrite kind) {
-        Permit permit = permits.request(kind);
+        Permit permit = permits.request(kind, () -> {});
         assertTrue(permits.tryBegin(permit));
         return permit;
     }
@@ -22,8 +25,8 @@ class WritePermitsTest {
     void writesBeginInOrderHoweverLongTheyWait() {
         Permit first = begin(StateWrite.SNAPSHOT);
         Permit second = begin(StateWrite.COPY);
-        Permit third = permits.request(StateWrite.SNAPSHOT);
-        Permit fourth = permits.request(StateWrite.COPY);
+        Permit third = permits.request(StateWrite.SNAPSHOT, () -> {});
+        Permit fourth = permits.request(StateWrite.COPY, () -> {});
         nowMillis += 3_600_000;
         first.onStep();
         second.onStep();
@@ -39,7 +42,7 @@ class WritePermitsTest {
     void hangingWritesDelayTheOthersOnlyOnce() {
         Permit hanging = begin(StateWrite.SNAPSHOT);
         begin(StateWrite.SNAPSHOT);
-        Permit next = permits.request(StateWrite.SNAPSHOT);
+        Permit next = permits.request(StateWrite.SNAPSHOT, () -> {});
         nowMillis += WritePermits.SNAPSHOT_STALL_MILLIS - 1;
         assertFalse(permits.tryBegin(next));
         nowMillis++;
@@ -47,16 +50,18 @@ class WritePermitsTest {
 
         permits.release(begin(StateWrite.SNAPSHOT));
         hanging.onStep();
-        assertFalse(permits.tryBegin(permits.request(StateWrite.SNAPSHOT)));
+        assertFalse(permits.tryBegin(permits.request(StateWrite.SNAPSHOT, () -> {})));
     }
 
     @Test
     void flushesOvertakeLongCopiesWithinTheLimit() {
         Permit first = begin(StateWrite.COPY);
         Permit second = begin(StateWrite.COPY);
-        Permit copy = permits.request(StateWrite.COPY);
+        Permit copy = permits.request(StateWrite.COPY, () -> {});
         Permit[] flushes = {
-            permits.request(StateWrite.FLUSH), permits.request(StateWrite.FLUSH), permits.request(StateWrite.FLUSH)
+            permits.request(StateWrite.FLUSH, () -> {}),
+            permits.request(StateWrite.FLUSH, () -> {}),
+            permits.request(StateWrite.FLUSH, () -> {})
         };
         nowMillis += WritePermits.STORE_STALL_MILLIS - 1;
         first.onStep();
@@ -73,10 +78,21 @@ class WritePermitsTest {
 
     @Test
     void stoppedNodeLeavesTheQueue() {
-        Permit stopped = permits.request(StateWrite.SNAPSHOT);
-        permits.await(stopped, () -> true);
+        Permit stopped = permits.request(StateWrite.SNAPSHOT, () -> {});
         permits.release(stopped);
         begin(StateWrite.SNAPSHOT);
         begin(StateWrite.FLUSH);
+    }
+
+    @Test
+    void theEndOfAWriteWakesOnlyTheNextOne() {
+        List<String> woken = new ArrayList<>();
+        Permit first = begin(StateWrite.SNAPSHOT);
+        Permit next = permits.request(StateWrite.SNAPSHOT, () -> woken.add("next"));
+        permits.request(StateWrite.SNAPSHOT, () -> woken.add("last"));
+        first.release();
+        assertEquals(List.of("next"), woken);
+        assertTrue(next.tryBegin());
+        assertEquals(List.of("next", "last"), woken);
     }
 }

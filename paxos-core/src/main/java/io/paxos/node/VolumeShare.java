@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.runtime;
+package io.paxos.node;
 
 import io.paxos.driver.LogVolume;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** Counts one log in the {@link Usage} of its volume, until it is closed. Thread-safe. */
 public final class VolumeShare implements LogVolume {
     /** The logs of one host, and the bytes that they retain. */
     public static final class Usage {
-        private final AtomicInteger logs = new AtomicInteger();
-        private final AtomicLong retainedBytes = new AtomicLong();
+        private volatile int logs;
+        private volatile long retainedBytes;
+
+        private synchronized void add(int moreLogs, long moreBytes) {
+            logs += moreLogs;
+            retainedBytes += moreBytes;
+        }
     }
 
     private final long totalBytes;
@@ -25,7 +28,7 @@ public final class VolumeShare implements LogVolume {
         this.totalBytes = totalBytes;
         this.freeBytes = freeBytes;
         this.usage = usage;
-        usage.logs.incrementAndGet();
+        usage.add(1, 0);
     }
 
     @Override
@@ -40,18 +43,18 @@ public final class VolumeShare implements LogVolume {
 
     @Override
     public int logs() {
-        return Math.max(1, usage.logs.get());
+        return Math.max(1, usage.logs);
     }
 
     @Override
     public synchronized long bytesOfOtherLogs() {
-        return usage.retainedBytes.get() - ownBytes;
+        return usage.retainedBytes - ownBytes;
     }
 
     @Override
     public synchronized void setRetainedBytes(long bytes) {
-        if (!isClosed) {
-            usage.retainedBytes.addAndGet(bytes - ownBytes);
+        if (!isClosed && bytes != ownBytes) {
+            usage.add(0, bytes - ownBytes);
             ownBytes = bytes;
         }
     }
@@ -61,7 +64,7 @@ public final class VolumeShare implements LogVolume {
         if (!isClosed) {
             setRetainedBytes(0);
             isClosed = true;
-            usage.logs.decrementAndGet();
+            usage.add(-1, 0);
         }
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.runtime;
+package io.paxos.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -10,7 +10,6 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.io.IOException;
@@ -18,11 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class GroupMultiplexerTest {
+class HostLinksTest {
     private static final FoundingId OWN = new FoundingId(1, 1);
     private static final MemberId SENDER = new MemberId(new NodeId(2), new Incarnation(2));
 
-    private final GroupMultiplexer multiplexer = new GroupMultiplexer(new InProcessNetwork().transport(new NodeId(1)));
+    private final HostLinks links = new HostParts().links;
 
     private static Frame frame(int group, FoundingId founding, long number) {
         return new Frame(founding, group, SENDER, 1, new Message.ProgressRequest(number));
@@ -36,21 +35,21 @@ class GroupMultiplexerTest {
 
     @Test
     void eachFrameOfABatchIsRoutedByItsOwnGroupAndFounding() throws IOException {
-        List<Frame> first = start(multiplexer.replicaTransport(1, OWN));
-        Transport closing = multiplexer.replicaTransport(2, OWN);
+        List<Frame> first = start(links.replicaTransport(1, OWN));
+        Transport closing = links.replicaTransport(2, OWN);
         List<Frame> second = start(closing);
 
-        multiplexer.receive(List.of(
+        links.receive(List.of(
                 frame(1, OWN, 1),
                 frame(1, new FoundingId(2, 2), 2),
                 frame(1, OWN, 3),
                 frame(2, OWN, 4),
                 frame(3, OWN, 5)));
         closing.close();
-        multiplexer.receive(List.of(frame(2, OWN, 6), frame(2, OWN, 7)));
+        links.receive(List.of(frame(2, OWN, 6), frame(2, OWN, 7)));
 
         assertEquals(List.of(frame(0, OWN, 1), frame(0, OWN, 3)), first);
         assertEquals(List.of(frame(0, OWN, 4)), second);
-        assertEquals(4, multiplexer.unroutedFrames());
+        assertEquals(4, links.unroutedFrames());
     }
 }

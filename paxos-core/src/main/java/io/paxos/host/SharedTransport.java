@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.runtime;
+package io.paxos.host;
 
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
@@ -7,16 +7,16 @@ import io.paxos.transport.Transport;
 /** One group's view of the host's transport. */
 abstract sealed class SharedTransport implements Transport permits PlacementTransport, ReplicaTransport {
     final Transport shared;
-    final GroupMultiplexer multiplexer;
+    final HostLinks links;
 
-    SharedTransport(Transport shared, GroupMultiplexer multiplexer) {
+    SharedTransport(Transport shared, HostLinks links) {
         this.shared = shared;
-        this.multiplexer = multiplexer;
+        this.links = links;
     }
 
     @Override
     public final void flush() {
-        multiplexer.flushUnlessDeferred();
+        links.flushUnlessDeferred();
     }
 
     @Override

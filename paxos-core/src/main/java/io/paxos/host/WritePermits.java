@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.runtime;
+package io.paxos.host;
 
+import io.paxos.node.SharedLimits;
 import io.paxos.node.StateWrite;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -23,20 +22,31 @@ final class WritePermits {
     /** The same for a store, whose flush and checkpoint report no steps. Also the long wait of a flush. */
     static final long STORE_STALL_MILLIS = 60_000;
 
-    private static final long POLL_MILLIS = 100;
-
     /** One write, from its request to its end. */
-    final class Permit {
+    final class Permit implements SharedLimits.WritePermit {
         private final StateWrite kind;
+        private final Runnable onTurn;
 
         /** The time of the request, of the start, or of the last step. */
         private volatile long sinceMillis = clockMillis.getAsLong();
 
-        private Permit(StateWrite kind) {
+        private Permit(StateWrite kind, Runnable onTurn) {
             this.kind = kind;
+            this.onTurn = onTurn;
         }
 
-        void onStep() {
+        @Override
+        public boolean tryBegin() {
+            return WritePermits.this.tryBegin(this);
+        }
+
+        @Override
+        public void release() {
+            WritePermits.this.release(this);
+        }
+
+        @Override
+        public void onStep() {
             sinceMillis = clockMillis.getAsLong();
         }
 
@@ -55,31 +65,16 @@ final class WritePermits {
     private final ArrayDeque<Permit> waiting = new ArrayDeque<>();
     private final List<Permit> running = new ArrayList<>();
 
-    WritePermits(int writersMax) {
-        this(writersMax, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-    }
-
     WritePermits(int writersMax, LongSupplier clockMillis) {
         this.writersMax = writersMax;
         this.clockMillis = clockMillis;
     }
 
     /** Joins the queue. The caller must {@link #release} the result, even if the write never begins. */
-    synchronized Permit request(StateWrite kind) {
-        Permit permit = new Permit(kind);
+    synchronized Permit request(StateWrite kind, Runnable onTurn) {
+        Permit permit = new Permit(kind, onTurn);
         waiting.add(permit);
         return permit;
-    }
-
-    /** Returns when the write may begin, or the node stops. */
-    synchronized void await(Permit permit, BooleanSupplier isStopped) {
-        while (!isStopped.getAsBoolean() && !tryBegin(permit)) {
-            try {
-                wait(POLL_MILLIS);
-            } catch (InterruptedException ignored) {
-                // An interrupt would close the snapshot's file.
-            }
-        }
     }
 
     synchronized boolean tryBegin(Permit permit) {
@@ -90,7 +85,7 @@ final class WritePermits {
         waiting.remove(permit);
         running.add(permit);
         permit.onStep();
-        notifyAll();
+        wakeNext();
         return true;
     }
 
@@ -110,6 +105,13 @@ final class WritePermits {
         if (!running.remove(permit)) {
             waiting.remove(permit);
         }
-        notifyAll();
+        wakeNext();
+    }
+
+    private void wakeNext() {
+        Permit next = waiting.peek();
+        if (next != null) {
+            next.onTurn.run();
+        }
     }
 }

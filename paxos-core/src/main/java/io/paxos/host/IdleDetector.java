@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.runtime;
+package io.paxos.host;
 
 import io.paxos.message.Message;
 import io.paxos.message.Message.Heartbeat;
@@ -8,7 +8,7 @@ import io.paxos.protocol.Timing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how long a hosted replica needs no tick. Needs the core lock.
+ * Decides how long a hosted replica needs no tick. Only the thread that runs its core uses it.
  *
  * <p>A replica is <em>idle</em> if it has no work, and has exchanged only unchanged heartbeats and their
  * acknowledgements for an election timeout plus a retransmission. Every retry would have sent a message by then.
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the next heartbeat is overdue. Election timeouts are at least three heartbeats, so a sleep never delays an election.
  */
 final class IdleDetector {
-    /** Keeps a sleep below the limits of {@link StallDetector} and {@link CoreWatchdog}. */
+    /** Keeps a sleep below the time after which the runtime reports a core as stalled. */
     static final long SLEEP_MILLIS_MAX = 400;
 
     private final long quietMillisMin;

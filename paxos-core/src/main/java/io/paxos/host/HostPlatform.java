@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.journal.Journal;
+import io.paxos.node.NodeEnvironment;
+import io.paxos.node.NodeStart;
+import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementCommand;
+import io.paxos.transport.Transport;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * What a {@link HostCore} gets from a real or a simulated process. Only {@link #start} may block.
+ *
+ * @param <N> the platform's form of a started replica
+ */
+public interface HostPlatform<N extends HostedNode> {
+
+    /** Opens the log of one replica. */
+    interface JournalOpener {
+        Journal open(NodeStart replica, boolean hasStore) throws IOException;
+    }
+
+    /** What the host gives to one start of a replica. */
+    record ReplicaParts(NodeEnvironment environment, Transport link, JournalOpener journal) {}
+
+    /** Reads the monotonic clock of the host's timer. */
+    long nowNanos();
+
+    HostLinks.Pass passOfCurrentThread();
+
+    Logger logger();
+
+    /** See {@link HostPorts#placement}. */
+    Placement placement();
+
+    /** Returns the node of group 0. The platform starts it before the first step. */
+    HostedNode placementNode();
+
+    /** See {@link HostPorts#submit}. */
+    CompletableFuture<?> submit(PlacementCommand command);
+
+    CapacitySource capacity();
+
+    /** See {@link HostPorts#runInBackground}. */
+    <T> CompletableFuture<T> runInBackground(Supplier<T> work);
+
+    /** Starts a replica with a new state machine, in the background. Its end goes to {@link HostCore#onEnded}. */
+    N start(HostPorts.ReplicaStart start, ReplicaParts parts) throws IOException;
+
+    /** Reports that {@link HostCore#replica} now returns this replica. */
+    default void onStarted(N replica) {}
+
+    /** Marks the directory of group 0 as a copy, and stops its node. */
+    void stopAsCopy(String reason);
+
+    /** Frees the memory that is reserved for the shutdown. */
+    default void releaseReserve() {}
+
+    /** Begins the shutdown after a {@linkplain HostCore#failure failure}. */
+    void requestStop();
+}

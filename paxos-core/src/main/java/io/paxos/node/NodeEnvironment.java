@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+import io.paxos.journal.Journal;
+import io.paxos.model.NodeId;
+
+/**
+ * What one start of a node may share with other nodes of its process. The node uses every environment alike.
+ *
+ * @param name names the node in log lines and threads
+ * @param operatorCommand the command with which an operator changes the members; empty if no operator does that
+ * @param idleCheckMillis the interval at which an idle journal checks that it still owns its directory
+ */
+public record NodeEnvironment(
+        String name, String operatorCommand, long idleCheckMillis, NodeTicks ticks, SharedLimits limits) {
+
+    /** Returns the environment of a lone node. */
+    public static NodeEnvironment alone(NodeId node) {
+        return unshared(node.toString(), "member");
+    }
+
+    /** Returns an environment in which the node gets every tick, and has only its own limits. */
+    public static NodeEnvironment unshared(String name, String operatorCommand) {
+        return new NodeEnvironment(
+                name, operatorCommand, Journal.OWNERSHIP_CHECK_MILLIS, NodeTicks.ALL, SharedLimits.NONE);
+    }
+}

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.node;
+
+/** The work that waits in a node. Any thread may call these methods, and none blocks. */
+public interface NodeLoad {
+    /** Returns the bytes that wait for the core, the journal or the state machine. */
+    long valueBytes();
+
+    /** Returns the bytes of commands that wait for a slot or a result. */
+    long commandBytes();
+
+    /** Returns whether a command, a read or a membership change waits for its outcome or its timeout. */
+    boolean hasOpenRequests();
+
+    /** Returns whether an input waits for the next iteration. */
+    boolean hasInputs();
+}

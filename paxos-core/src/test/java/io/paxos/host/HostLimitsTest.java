@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.apply.ApplyTask;
+import io.paxos.message.Message;
+import io.paxos.node.SharedLimits;
+import io.paxos.node.SoleVoter;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HostLimitsTest {
+    private final HostParts host = new HostParts();
+    private final HostParts.Load load = new HostParts.Load();
+
+    private static List<Boolean> refusals(SharedLimits share) {
+        Message values = new Message.ChosenValues(((ApplyTask.Slots) SoleVoter.slot(1)).chosen(), 1);
+        return List.of(share.refusesCommands(), share.refuses(values));
+    }
+
+    private List<Boolean> refusalsWith(SharedLimits share, long valueBytes, long commandBytes) {
+        load.valueBytes = valueBytes;
+        load.commandBytes = commandBytes;
+        host.limits.measure();
+        return refusals(share);
+    }
+
+    @Test
+    void onlyAReplicaAboveItsShareOfAnExceededLimitRefuses() {
+        HostParts.Load small = new HostParts.Load();
+        small.valueBytes = 50;
+        small.commandBytes = 50;
+        SharedLimits busy = host.newReplica(load).limits();
+        SharedLimits modest = host.newReplica(small).limits();
+
+        assertEquals(List.of(false, false), refusalsWith(busy, 200, 0));
+        assertEquals(List.of(true, true), refusalsWith(busy, 201, 0));
+        assertEquals(List.of(true, false), refusalsWith(busy, 0, 201));
+        assertEquals(List.of(false, false), refusals(modest));
+        assertEquals(List.of(false, false), refusalsWith(busy, 0, 200));
+    }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import io.paxos.journal.JournalOptions;
+import io.paxos.model.NodeId;
+import io.paxos.node.NodeEnvironment;
+import io.paxos.node.NodeLoad;
+import io.paxos.node.NodeTicks;
+import io.paxos.node.SharedLimits;
+import io.paxos.storage.Storage;
+import io.paxos.transport.InProcessNetwork;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/** The parts of a {@link HostCore}, for tests of the threads and queues around them. */
+public final class HostParts {
+    public final HostLinks links = new HostLinks(
+            new InProcessNetwork().transport(new NodeId(1)),
+            ThreadLocal.withInitial(HostLinks.Pass::new)::get,
+            System::nanoTime);
+    final HostLimits limits = new HostLimits(300, new WritePermits(1, () -> 0));
+    public final HostTicks ticks = new HostTicks(10, links, limits);
+
+    /** A load that a test sets. */
+    public static final class Load implements NodeLoad {
+        public long valueBytes;
+        public long commandBytes;
+        public BooleanSupplier hasInputs = () -> false;
+
+        @Override
+        public long valueBytes() {
+            return valueBytes;
+        }
+
+        @Override
+        public long commandBytes() {
+            return commandBytes;
+        }
+
+        @Override
+        public boolean hasOpenRequests() {
+            return false;
+        }
+
+        @Override
+        public boolean hasInputs() {
+            return hasInputs.getAsBoolean();
+        }
+    }
+
+    public NodeEnvironment newReplica(Load load) {
+        TickGate gate = new TickGate();
+        SharedLimits share = limits.newShare(gate);
+        share.join(load);
+        return new NodeEnvironment("n1/g1", "", 1, gate, share);
+    }
+
+    public static void sleepUntil(NodeTicks ofReplica, long nanos, Load load) {
+        ((TickGate) ofReplica).closeUntil(nanos, load);
+    }
+
+    public static HostAgent newAgent(
+            HostIdentity identity, Storage root, HostStorage storage, HostPorts ports, RandomGenerator random)
+            throws IOException {
+        var directories = new ReplicaDirectories(
+                storage, new SeparateJournals(JournalOptions.DEFAULT), identity.cluster(), identity.node());
+        return new HostAgent(new AgentSettings(null, 100, 1, 100), identity, root, directories, ports, random);
+    }
+}
