@@ -135,6 +135,10 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
         return runtime.placement();
     }
 
+    HostRuntime<M> runtime() {
+        return runtime;
+    }
+
     /** Returns whether this host is, or currently reaches, the other one. */
     public boolean isReachable(NodeId host) {
         return runtime.isReachable(host);

@@ -12,11 +12,10 @@ import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.testing.TestCluster;
-import io.paxos.transport.InProcessNetwork;
+import io.paxos.testing.TestHostCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -91,32 +90,21 @@ class DivergedStoreTest {
         }
     }
 
-    private PaxosHost<Store> startHost() {
-        NodeId node = new NodeId(1);
-        return PaxosHost.builder(group -> new Store(1))
-                .cluster("test")
-                .node(node)
-                .hosts(List.of(node))
-                .groups(1)
-                .replicas(1)
-                .directory(scratch)
-                .formatIfEmpty(true)
-                .transport(new InProcessNetwork().transport(node))
-                .start();
-    }
-
     @Test
     void restartOfAHostDoesNotStartAMarkedReplica() throws IOException {
-        try (PaxosHost<Store> host = startHost()) {
-            host.awaitReady(TIMEOUT);
-        }
-        try (Stream<Path> replicas = Files.list(scratch.resolve("groups"))) {
+        var builder = TestHostCluster.builder(group -> new Store(1))
+                .hosts(1)
+                .groups(1)
+                .directory(scratch);
+        builder.start().close();
+        try (Stream<Path> replicas = Files.list(scratch.resolve("n1/groups"))) {
             Files.createFile(replicas.filter(Files::isDirectory)
                     .findFirst()
                     .orElseThrow()
                     .resolve("stopped-as-diverged"));
         }
-        try (PaxosHost<Store> host = startHost()) {
+        try (var cluster = builder.build()) {
+            PaxosHost<Store> host = cluster.start(1);
             Eventually.eventually(
                     "the reason", () -> host.health().reasons().toString().contains("stopped-as-diverged"));
             assertTrue(host.group(1).isEmpty());

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.TestHosts.INCREMENT;
-import static io.paxos.TestHosts.TIMEOUT;
+import static io.paxos.GroupCounters.INCREMENT;
+import static io.paxos.GroupCounters.increment;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.GroupCounters.Counter;
+import io.paxos.testing.TestHostCluster;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +27,10 @@ class HostCallbacksTest {
     @TempDir
     Path root;
 
-    private static void start(TestHosts hosts) {
-        hosts.start(hosts.builder(1).replicas(1)).awaitReady(TIMEOUT);
+    private final GroupCounters counters = new GroupCounters();
+
+    private static void start(TestHostCluster<Counter> hosts) {
+        hosts.start(1).awaitReady(TIMEOUT);
     }
 
     /** Holds the results back until all have their callback, so that no callback runs on the calling thread. */
@@ -46,34 +51,36 @@ class HostCallbacksTest {
 
     @Test
     void blockedCallbacksOverloadOnlyTheirGroup() {
-        try (TestHosts hosts = new TestHosts(root, 1, 2)) {
+        try (var hosts = counters.on(root, 1, 2).build();
+                counters) {
             start(hosts);
-            PaxosNode blocked = hosts.replicaOf(1).node();
-            PaxosNode healthy = hosts.replicaOf(2).node();
+            PaxosNode blocked = hosts.replica(1).node();
+            PaxosNode healthy = hosts.replica(2).node();
 
-            submitAll(blocked, 2_500, hosts.release::join);
+            submitAll(blocked, 2_500, counters.release::join);
             eventually("a refusal", () -> blocked.execute(INCREMENT).getNow(null) instanceof Outcome.Refused);
 
             assertInstanceOf(Outcome.Done.class, healthy.execute(INCREMENT).join());
-            hosts.release.complete(null);
+            counters.release.complete(null);
             eventually("the overload ends", () -> blocked.execute(INCREMENT).join() instanceof Outcome.Done);
         }
     }
 
     @Test
     void slowCallbacksDelayOnlyTheirGroup() {
-        try (TestHosts hosts = new TestHosts(root, 1, 2)) {
+        try (var hosts = counters.on(root, 1, 2).build();
+                counters) {
             start(hosts);
             AtomicInteger begun = new AtomicInteger();
-            submitAll(hosts.replicaOf(1).node(), 2_000, () -> {
+            submitAll(hosts.replica(1).node(), 2_000, () -> {
                 begun.incrementAndGet();
-                if (!hosts.release.isDone()) {
+                if (!counters.release.isDone()) {
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5)); // too short to count as blocked
                 }
             });
             eventually("the callbacks run", () -> begun.get() > 20);
 
-            assertEquals(1, hosts.increment(2));
+            assertEquals(1, increment(hosts, 2));
 
             assertTrue(begun.get() < 1_000, begun + " slow callbacks preceded the other group's result");
         }

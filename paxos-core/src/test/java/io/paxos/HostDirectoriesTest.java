@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.TestHosts.TIMEOUT;
+import static io.paxos.GroupCounters.increment;
+import static io.paxos.GroupCounters.replicaDirectories;
+import static io.paxos.GroupCounters.replicaDirectory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.GroupCounters.Counter;
+import io.paxos.testing.TestHostCluster;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,8 +29,10 @@ class HostDirectoriesTest {
     @TempDir
     Path root;
 
-    private static PaxosHost<?> startAlone(TestHosts hosts) {
-        PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1));
+    private final GroupCounters counters = new GroupCounters();
+
+    private static PaxosHost<?> startAlone(TestHostCluster<Counter> hosts) {
+        PaxosHost<?> host = hosts.start(1);
         host.awaitReady(TIMEOUT);
         return host;
     }
@@ -40,15 +47,15 @@ class HostDirectoriesTest {
 
     @Test
     void groupThatAnOlderPlacementLacksIsReportedAndCanBeRestored() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 1, 0)) {
+        try (var hosts = counters.on(root, 1, 0).build()) {
             startAlone(hosts);
-            hosts.stop(1);
+            hosts.stop(hosts.host(1));
             Path placement = hosts.directory(1).resolve("placement");
             Path older = copyOf(placement);
             startAlone(hosts).createGroup(100, TIMEOUT).join();
-            assertEquals(1, hosts.increment(100));
-            Path replica = hosts.replicaDirectory(1, 100);
-            hosts.stop(1);
+            assertEquals(1, increment(hosts, 100));
+            Path replica = replicaDirectory(hosts, 1, 100);
+            hosts.stop(hosts.host(1));
             Files.move(placement, root.resolve("newer"));
             Files.move(older, placement);
 
@@ -57,47 +64,48 @@ class HostDirectoriesTest {
             List<String> expected = List.of(replica + " holds a replica of group 100 that the placement does not list."
                     + " The placement may be an older copy. Bring back the newest one, or move the replica away");
             eventually("the report", () -> host.health().reasons().equals(expected));
-            assertEquals(2, hosts.increment(100));
+            assertEquals(2, increment(hosts, 100));
 
             host.createGroup(100, TIMEOUT).join();
             Path kept = Path.of(replica + ".kept");
             eventually("the files are kept", () -> Files.exists(kept));
             host.restoreGroup(100, kept, LISTENER, TIMEOUT);
-            assertEquals(3, hosts.increment(100));
+            assertEquals(3, increment(hosts, 100));
         }
     }
 
     @Test
     void unmountedGroupsStopTheHostAndAreKeptWhenTheyReturnAfterARestore() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+        try (var hosts = counters.on(root, 1, 1).build()) {
             startAlone(hosts);
-            assertEquals(1, hosts.increment(1));
-            hosts.stop(1);
+            assertEquals(1, increment(hosts, 1));
+            hosts.stop(hosts.host(1));
             Path groups = hosts.directory(1).resolve("groups");
             Path disk = Files.move(groups, root.resolve("disk"));
             Files.createDirectories(groups.resolve("lost+found"));
 
-            PaxosHost<?> refused = hosts.start(hosts.builder(1).replicas(1));
+            PaxosHost<?> refused = hosts.start(1);
             assertEquals(
                     "the host stopped permanently: its subdirectory groups is empty, but held group 1. Mount it, or"
                             + " start with --rejoin or join(true), and run host replace n1",
                     refused.awaitEnd().reason());
             assertTrue(refused.needsOperator());
-            assertEquals(List.of("lost+found"), hosts.replicaDirectories(1));
+            assertEquals(List.of("lost+found"), replicaDirectories(hosts, 1));
 
-            hosts.start(hosts.builder(1).replicas(1).join(true))
-                    .restoreGroup(1, disk.resolve("1-1"), LISTENER, TIMEOUT);
-            assertEquals(2, hosts.increment(1));
-            hosts.stop(1);
+            hosts.start(1, builder -> builder.join(true)).restoreGroup(1, disk.resolve("1-1"), LISTENER, TIMEOUT);
+            assertEquals(2, increment(hosts, 1));
+            hosts.stop(hosts.host(1));
             Files.move(groups, root.resolve("hidden"));
             Files.move(disk, groups);
 
             AtomicInteger startsOfOldReplica = new AtomicInteger();
-            PaxosHost<?> host = hosts.start(hosts.builder(1, group -> {
+            PaxosHost<?> host = hosts.start(
+                    1,
+                    group -> {
                         startsOfOldReplica.addAndGet(Files.exists(groups.resolve("1-1")) ? 1 : 0);
-                        return hosts.new Counter();
-                    })
-                    .replicas(1));
+                        return counters.new Counter();
+                    },
+                    builder -> {});
             String report = groups.resolve("1-1.kept") + " is not part of the current log of group 1, but may hold"
                     + " acknowledged commands. Restore the group from it, or delete it";
             eventually("the report", () -> host.health().reasons().contains(report));
@@ -107,13 +115,13 @@ class HostDirectoriesTest {
 
     @Test
     void hostWhoseOnlyReplicaWasMovedAwayStartsAndGetsItsVoteBack() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
-            assertEquals(1, hosts.increment(1));
-            Path replica = hosts.replicaDirectory(3, 1);
-            hosts.stop(3);
+        try (var hosts = counters.on(root, 3, 1).start()) {
+            assertEquals(1, increment(hosts, 1));
+            Path replica = replicaDirectory(hosts, 3, 1);
+            hosts.stop(hosts.host(3));
             Files.move(replica, root.resolve("damaged"));
 
-            hosts.start(hosts.builder(3));
+            hosts.start(3);
             eventually("n3 has lost its vote", () -> !hosts.host(1)
                     .layout()
                     .group(1)
@@ -121,7 +129,7 @@ class HostDirectoriesTest {
                     .lostVotes()
                     .isEmpty());
             hosts.host(1).replaceHost(hosts.host(3).node(), TIMEOUT).join();
-            hosts.awaitSettled(1);
+            hosts.awaitSettled();
             assertEquals(
                     List.of(), hosts.host(1).layout().group(1).orElseThrow().lostVotes());
         }

@@ -1,14 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.TestHosts.TIMEOUT;
+import static io.paxos.GroupCounters.HANG;
+import static io.paxos.GroupCounters.INCREMENT;
+import static io.paxos.GroupCounters.increment;
+import static io.paxos.GroupCounters.nodes;
+import static io.paxos.GroupCounters.replicaDirectories;
+import static io.paxos.GroupCounters.replicaDirectory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.GroupCounters.Counter;
 import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
@@ -20,6 +27,7 @@ import io.paxos.model.QuorumSystem;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.HashSlotRange;
 import io.paxos.storage.FileStorage;
+import io.paxos.testing.TestHostCluster;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -44,27 +52,29 @@ class HostFailuresTest {
     @TempDir
     Path root;
 
-    private static PaxosHost<TestHosts.Counter> startAlone(TestHosts hosts) {
-        PaxosHost<TestHosts.Counter> host = hosts.start(hosts.builder(1).replicas(1));
+    private final GroupCounters counters = new GroupCounters();
+
+    private static PaxosHost<Counter> startAlone(TestHostCluster<Counter> hosts) {
+        PaxosHost<Counter> host = hosts.start(1);
         host.awaitReady(TIMEOUT);
         return host;
     }
 
-    private Path backUp(TestHosts hosts, int group) throws IOException {
-        hosts.increment(group);
-        hosts.replicaOf(group).node().snapshot().join();
-        Backup.copy(hosts.replicaDirectory(1, group), root.resolve("backup"));
+    private Path backUp(TestHostCluster<Counter> hosts, int group) throws IOException {
+        increment(hosts, group);
+        hosts.replica(group).node().snapshot().join();
+        Backup.copy(replicaDirectory(hosts, 1, group), root.resolve("backup"));
         return root.resolve("backup");
     }
 
     @Test
     void aReplacementEndsOnlyAfterAReplicaThatWasJustMovedAwayVotes() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
+        try (var hosts = counters.on(root, 3, 1).start()) {
             Incarnation old =
                     hosts.host(3).group(1).orElseThrow().node().status().incarnation();
-            Files.move(hosts.replicaDirectory(3, 1), root.resolve("damaged"));
+            Files.move(replicaDirectory(hosts, 3, 1), root.resolve("damaged"));
             hosts.host(3).replaceHost(N3, TIMEOUT).join();
-            hosts.awaitSettled(3);
+            hosts.awaitSettled();
             assertNotEquals(
                     old, hosts.host(3).group(1).orElseThrow().node().status().incarnation());
             assertEquals(
@@ -75,9 +85,10 @@ class HostFailuresTest {
     @Test
     @Tag("thorough")
     void hangingGroupsKeepNeitherARestartedHostNorANewOneFromServing() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 3, 3).startAll()) {
+        try (var hosts = counters.on(root, 3, 3).start();
+                counters) {
             for (int group : List.of(1, 2)) {
-                var unused = hosts.replicaOf(group).node().execute(TestHosts.HANG);
+                var unused = hosts.replica(group).node().execute(HANG);
                 eventually(
                         "the state machine hangs",
                         () -> hosts.host(3)
@@ -88,32 +99,35 @@ class HostFailuresTest {
                                         .applyStalledMillis()
                                 > 0);
             }
-            hosts.stop(3);
-            hosts.start(hosts.builder(3)).awaitReady(TIMEOUT);
+            hosts.stop(hosts.host(3));
+            hosts.start(3).awaitReady(TIMEOUT);
             assertTrue(hosts.host(3).health().isReady());
 
-            hosts.start(hosts.builder(4).join(true));
+            hosts.start(4);
             hosts.host(1).replaceHost(N3, new NodeId(4), "", "", TIMEOUT).join();
             eventually(
                     "group 3 has moved",
-                    () -> hosts.host(1).layout().group(3).orElseThrow().voters().equals(TestHosts.nodes(1, 2, 4)));
+                    () -> hosts.host(1).layout().group(3).orElseThrow().voters().equals(nodes(1, 2, 4)));
         }
     }
 
     @Test
     @Tag("thorough")
     void startsThatHangOrFailBlockNoOtherGroup() {
-        try (TestHosts hosts = new TestHosts(root, 1, 7)) {
-            PaxosHost<?> host = hosts.start(hosts.builder(1, group -> {
+        try (var hosts = counters.on(root, 1, 7).build();
+                counters) {
+            PaxosHost<?> host = hosts.start(
+                    1,
+                    group -> {
                         if (group <= 5) {
-                            hosts.release.join();
+                            counters.release.join();
                         } else if (group == 6) {
                             throw new AssertionError("planted");
                         }
-                        return hosts.new Counter();
-                    })
-                    .replicas(1));
-            assertEquals(1, hosts.increment(7));
+                        return counters.new Counter();
+                    },
+                    builder -> {});
+            assertEquals(1, increment(hosts, 7));
             eventually("group 6 has failed", () -> host.failedGroups().keySet().equals(Set.of(6)));
             assertTrue(
                     host.health().reasons().contains("groups 1, 2, 3, 4, 5: the replica is starting"),
@@ -125,54 +139,54 @@ class HostFailuresTest {
     @Test
     @Tag("thorough")
     void aHostBecomesReadyAlthoughOneGroupHasLostItsMajority() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 5, 2).startAll()) {
-            hosts.host(1).moveGroup(1, TestHosts.nodes(1, 2, 3), TIMEOUT).join();
-            hosts.host(1).moveGroup(2, TestHosts.nodes(1, 4, 5), TIMEOUT).join();
-            hosts.awaitSettled(1);
-            List.of(1, 4, 5).forEach(hosts::stop);
-            hosts.start(hosts.builder(1)).awaitReady(TIMEOUT);
-            assertEquals(1, hosts.increment(1));
+        try (var hosts = counters.on(root, 5, 2).start()) {
+            hosts.host(1).moveGroup(1, nodes(1, 2, 3), TIMEOUT).join();
+            hosts.host(1).moveGroup(2, nodes(1, 4, 5), TIMEOUT).join();
+            hosts.awaitSettled();
+            List.of(1, 4, 5).forEach(number -> hosts.stop(hosts.host(number)));
+            hosts.start(1).awaitReady(TIMEOUT);
+            assertEquals(1, increment(hosts, 1));
         }
     }
 
     @Test
     void aFinishedRestoreIsNotRepeatedFromTheKeptReplica() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+        try (var hosts = counters.on(root, 1, 1).build()) {
             PaxosHost<?> host = startAlone(hosts);
-            assertEquals(1, hosts.increment(1));
-            Path first = hosts.replicaDirectory(1, 1);
+            assertEquals(1, increment(hosts, 1));
+            Path first = replicaDirectory(hosts, 1, 1);
             host.restoreGroup(1, first, LISTENER, TIMEOUT);
-            assertEquals(2, hosts.increment(1));
+            assertEquals(2, increment(hosts, 1));
             assertThrows(IOException.class, () -> host.restoreGroup(1, first, LISTENER, TIMEOUT));
-            assertEquals(3, hosts.increment(1));
+            assertEquals(3, increment(hosts, 1));
         }
     }
 
     @Test
     void aRestoreWaitsForALockedReplicaAndCanBeRepeated() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+        try (var hosts = counters.on(root, 1, 1).build()) {
             startAlone(hosts);
             Path backup = backUp(hosts, 1);
-            Path replica = hosts.replicaDirectory(1, 1);
-            hosts.stop(1);
+            Path replica = replicaDirectory(hosts, 1, 1);
+            hosts.stop(hosts.host(1));
             Closeable otherProcess = new FileStorage(replica).lock("lock");
-            PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1));
+            PaxosHost<?> host = hosts.start(1);
             eventually("the replica has failed", () -> host.failedGroups().containsKey(1));
             try (otherProcess) {
                 String message = assertThrows(
                                 IOException.class, () -> host.restoreGroup(1, backup, LISTENER, Duration.ofSeconds(1)))
                         .getMessage();
                 assertTrue(message.contains("[n1] did not confirm"), message);
-                assertEquals(List.of("1-1"), hosts.replicaDirectories(1));
+                assertEquals(List.of("1-1"), replicaDirectories(hosts, 1));
             }
             host.restoreGroup(1, backup, LISTENER, TIMEOUT);
-            assertEquals(2, hosts.increment(1));
+            assertEquals(2, increment(hosts, 1));
         }
     }
 
     @Test
     void aRestoreWhoseDirectoryCannotBePublishedIsNotReportedAsDone() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+        try (var hosts = counters.on(root, 1, 1).build()) {
             PaxosHost<?> host = startAlone(hosts);
             Path backup = backUp(hosts, 1);
             for (int assignment = 2; assignment < 30; assignment++) { // A file takes the name of the next replica.
@@ -200,8 +214,8 @@ class HostFailuresTest {
 
     @Test
     void aBackupFitsOnlyAClusterWithAsManyGroups() throws Exception {
-        try (TestHosts two = new TestHosts(root.resolve("two"), 1, 2);
-                TestHosts one = new TestHosts(root.resolve("one"), 1, 1)) {
+        try (var two = counters.on(root.resolve("two"), 1, 2).build();
+                var one = counters.on(root.resolve("one"), 1, 1).build()) {
             startAlone(two);
             Path backup = backUp(two, 1);
             PaxosHost<?> host = startAlone(one);
@@ -214,7 +228,7 @@ class HostFailuresTest {
 
     @Test
     void replicasWithoutTheHostsIdentityAreRefused() throws IOException {
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
+        try (var hosts = counters.on(root, 1, 1).build()) {
             Files.createDirectories(hosts.directory(1).resolve("groups/1-1"));
             String message = assertThrows(NodeStartException.class, () -> startAlone(hosts))
                     .getMessage();
@@ -225,25 +239,25 @@ class HostFailuresTest {
     @Test
     @Tag("thorough")
     void aReplicaThatProvesToBeACopyStopsAndMarksItsHost() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
-            Path replica = hosts.replicaDirectory(3, 1);
-            hosts.increment(1);
-            hosts.stop(3);
+        try (var hosts = counters.on(root, 3, 1).start()) {
+            Path replica = replicaDirectory(hosts, 3, 1);
+            increment(hosts, 1);
+            hosts.stop(hosts.host(3));
             Path copy = Files.createDirectory(root.resolve("copy"));
             for (File file : replica.toFile().listFiles()) {
                 Files.copy(file.toPath(), copy.resolve(file.getName()));
             }
-            hosts.start(hosts.builder(3)).awaitReady(TIMEOUT);
-            hosts.host(1).moveGroup(1, TestHosts.nodes(3, 1, 2), TIMEOUT).join();
+            hosts.start(3).awaitReady(TIMEOUT);
+            hosts.host(1).moveGroup(1, nodes(3, 1, 2), TIMEOUT).join();
             eventually(
                     "n3 leads",
                     () -> hosts.host(3).group(1).orElseThrow().node().isLeader());
-            hosts.increment(1);
-            hosts.stop(3);
+            increment(hosts, 1);
+            hosts.stop(hosts.host(3));
             Files.move(replica, root.resolve("original"));
             Files.move(copy, replica);
 
-            PaxosHost<?> host = hosts.start(hosts.builder(3));
+            PaxosHost<?> host = hosts.start(3);
             assertTrue(host.awaitEnd().failed() && host.needsOperator());
             assertTrue(Files.exists(hosts.directory(3).resolve("placement/stopped-as-copy")));
         }
@@ -251,11 +265,11 @@ class HostFailuresTest {
 
     @Test
     void aDeletedGroupLeavesNothingInMemory() {
-        try (TestHosts hosts = new TestHosts(root, 1, 0)) {
-            PaxosHost<TestHosts.Counter> host = startAlone(hosts);
+        try (var hosts = counters.on(root, 1, 0).build()) {
+            PaxosHost<Counter> host = startAlone(hosts);
             host.createGroup(5, TIMEOUT).join();
-            hosts.increment(5);
-            var stateMachine = new WeakReference<>(hosts.replicaOf(5).stateMachine());
+            increment(hosts, 5);
+            var stateMachine = new WeakReference<>(hosts.replica(5).stateMachine());
             host.deleteGroup(5, TIMEOUT).join();
             eventually("the state machine is collected", () -> {
                 System.gc();
@@ -267,19 +281,18 @@ class HostFailuresTest {
     @Test
     @Tag("thorough")
     void aHangingReplicaAboveTheHostsBacklogRefusesCommands() {
-        try (TestHosts hosts = new TestHosts(root, 1, 2)) {
-            PaxosHost<?> host = hosts.start(hosts.builder(1)
-                    .replicas(1)
-                    .backlogBytesMax(16 << 20)
+        try (var hosts = counters.on(root, 1, 2).build();
+                counters) {
+            PaxosHost<?> host = hosts.start(1, builder -> builder.backlogBytesMax(16 << 20)
                     .eachReplica(replica -> replica.submittedBytesMax(1 << 30)));
             host.awaitReady(TIMEOUT);
             PaxosNode node = host.group(1).orElseThrow().node();
-            var unusedHang = node.execute(TestHosts.HANG);
+            var unusedHang = node.execute(HANG);
             for (int i = 0; i < 40; i++) {
                 var unused = node.execute(new byte[500_000], TIMEOUT);
             }
-            eventually("a refusal", () -> node.execute(TestHosts.INCREMENT).getNow(null) instanceof Outcome.Refused);
-            assertEquals(1, hosts.increment(2));
+            eventually("a refusal", () -> node.execute(INCREMENT).getNow(null) instanceof Outcome.Refused);
+            assertEquals(1, increment(hosts, 2));
         }
     }
 }

@@ -1,15 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.TestHosts.TIMEOUT;
+import static io.paxos.GroupCounters.EXHAUST;
+import static io.paxos.GroupCounters.HANG;
+import static io.paxos.GroupCounters.INCREMENT;
+import static io.paxos.GroupCounters.THROW;
+import static io.paxos.GroupCounters.increment;
+import static io.paxos.GroupCounters.replicaDirectory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.simulation.check.Counter;
+import io.paxos.GroupCounters.Counter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +38,8 @@ class HostIsolationTest {
     @TempDir
     Path root;
 
+    private final GroupCounters counters = new GroupCounters();
+
     private static String awaitFailure(PaxosHost<?> host, int group, String text) {
         eventually(text, () -> host.failedGroups().getOrDefault(group, "").contains(text));
         return host.failedGroups().get(group);
@@ -38,17 +47,17 @@ class HostIsolationTest {
 
     @Test
     void usedStateMachineIsRefusedInAnotherGroupAndAfterARestart() {
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
-            TestHosts.Counter bean = hosts.new Counter();
+        try (var hosts = counters.on(root, 1, 1).build()) {
+            Counter bean = counters.new Counter();
             String refusal = "must create a new state machine at each call, but returned the instance of"
-                    + " io.paxos.TestHosts$Counter that group 1 in " + hosts.directory(1) + " has used";
-            PaxosHost<?> host = hosts.start(hosts.builder(1, group -> bean).replicas(1));
-            assertEquals(1, hosts.increment(1));
+                    + " io.paxos.GroupCounters$Counter that group 1 in " + hosts.directory(1) + " has used";
+            PaxosHost<?> host = hosts.start(1, group -> bean, builder -> {});
+            assertEquals(1, increment(hosts, 1));
             host.createGroup(7, TIMEOUT).join();
             awaitFailure(host, 7, refusal);
-            hosts.stop(1);
+            hosts.stop(hosts.host(1));
 
-            awaitFailure(hosts.start(hosts.builder(1, group -> bean).replicas(1)), 1, refusal);
+            awaitFailure(hosts.start(1, group -> bean, builder -> {}), 1, refusal);
             assertEquals(1, bean.value);
         }
     }
@@ -56,20 +65,21 @@ class HostIsolationTest {
     @Test
     void allAdjustmentsAndListenersOfAReplicaRun() {
         List<String> events = new CopyOnWriteArrayList<>();
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
-            HostBuilder<TestHosts.Counter> builder = hosts.builder(1).replicas(1);
-            for (String name : List.of("first", "second")) {
-                NodeListener listener = new NodeListener() {
-                    @Override
-                    public void ready() {
-                        events.add(name);
-                        throw new IllegalStateException("planted");
-                    }
-                };
-                builder.eachReplica(replica -> replica.listener(listener).listener(listener));
-            }
-            hosts.start(builder.eachReplica((replica, group) -> replica.submitTimeout(Duration.ofSeconds(77))));
-            NodeConfiguration settings = hosts.replicaOf(1).node().configuration();
+        try (var hosts = counters.on(root, 1, 1).build()) {
+            hosts.start(1, builder -> {
+                for (String name : List.of("first", "second")) {
+                    NodeListener listener = new NodeListener() {
+                        @Override
+                        public void ready() {
+                            events.add(name);
+                            throw new IllegalStateException("planted");
+                        }
+                    };
+                    builder.eachReplica(replica -> replica.listener(listener).listener(listener));
+                }
+                builder.eachReplica((replica, group) -> replica.submitTimeout(Duration.ofSeconds(77)));
+            });
+            NodeConfiguration settings = hosts.replica(1).node().configuration();
             assertEquals(Duration.ofSeconds(77), settings.submitTimeout());
             eventually("both listeners", () -> events.equals(List.of("first", "second")));
         }
@@ -77,35 +87,36 @@ class HostIsolationTest {
 
     @Test
     void lackOfMemoryInApplyOrAtTheStartStopsOnlyThatReplica() {
-        try (TestHosts hosts = new TestHosts(root, 1, 3)) {
-            PaxosHost<?> host = hosts.start(hosts.builder(1, group -> {
+        try (var hosts = counters.on(root, 1, 3).build()) {
+            PaxosHost<?> host = hosts.start(
+                    1,
+                    group -> {
                         if (group == 3) {
                             throw new OutOfMemoryError("planted");
                         }
-                        return hosts.new Counter();
-                    })
-                    .replicas(1));
-            var unused = hosts.replicaOf(1).node().execute(TestHosts.EXHAUST);
+                        return counters.new Counter();
+                    },
+                    builder -> {});
+            var unused = hosts.replica(1).node().execute(EXHAUST);
             awaitFailure(host, 3, "OutOfMemoryError: planted");
             String reason = awaitFailure(host, 1, "Fix the cause and restart n1");
             assertTrue(reason.contains("OutOfMemoryError"), reason);
-            assertEquals(1, hosts.increment(2));
+            assertEquals(1, increment(hosts, 2));
             assertTrue(host.health().isReady());
         }
     }
 
     @Test
     void groupThatWasApplyingWhenTheHostRanOutOfMemoryStaysStoppedOnce() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 1, 2)) {
-            HostRuntime<TestHosts.Counter> runtime =
-                    HostRuntime.start(new HostConfiguration<>(hosts.builder(1).replicas(1)));
-            try (PaxosHost<?> host = new PaxosHost<>(runtime)) {
+        try (var hosts = counters.on(root, 1, 2).build();
+                counters) {
+            try (PaxosHost<?> host = hosts.start(1)) {
                 host.awaitReady(TIMEOUT);
                 PaxosNode node = host.group(1).orElseThrow().node();
-                var unused = node.execute(TestHosts.HANG);
+                var unused = node.execute(HANG);
                 eventually("apply is busy", () -> node.status().applyStalledMillis() > 100);
-                runtime.core.onFailure(new OutOfMemoryError("planted"));
-                hosts.release.complete(null);
+                host.runtime().core.onFailure(new OutOfMemoryError("planted"));
+                counters.release.complete(null);
                 assertEquals(
                         "the host stopped permanently: java.lang.OutOfMemoryError: planted. Groups [1] were applying"
                                 + " commands, so the next start leaves them stopped",
@@ -113,41 +124,41 @@ class HostIsolationTest {
             }
             assertEquals("1\n", Files.readString(hosts.directory(1).resolve("out-of-memory")));
 
-            PaxosHost<?> next = hosts.start(hosts.builder(1).replicas(1));
+            PaxosHost<?> next = hosts.start(1);
             awaitFailure(next, 1, "when the host last ran out of memory. Fix the cause and restart n1");
-            assertEquals(1, hosts.increment(2));
-            hosts.stop(1);
-            hosts.start(hosts.builder(1).replicas(1));
-            assertEquals(2, hosts.increment(1));
+            assertEquals(1, increment(hosts, 2));
+            hosts.stop(hosts.host(1));
+            hosts.start(1);
+            assertEquals(2, increment(hosts, 1));
         }
     }
 
     @Test
     void groupThatStoppedItsHostRunsAgainAfterARestore() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
-            hosts.start(hosts.builder(1).replicas(1));
-            assertEquals(1, hosts.increment(1));
-            hosts.replicaOf(1).node().snapshot().join();
+        try (var hosts = counters.on(root, 1, 1).build()) {
+            hosts.start(1);
+            assertEquals(1, increment(hosts, 1));
+            hosts.replica(1).node().snapshot().join();
             Path backup = root.resolve("backup");
-            Backup.copy(hosts.replicaDirectory(1, 1), backup);
-            hosts.stop(1);
+            Backup.copy(replicaDirectory(hosts, 1, 1), backup);
+            hosts.stop(hosts.host(1));
             Files.writeString(hosts.directory(1).resolve("out-of-memory"), "1\n");
-            PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1));
+            PaxosHost<?> host = hosts.start(1);
             awaitFailure(host, 1, "when the host last ran out of memory");
 
             host.restoreGroup(1, backup, new BackupListener() {}, TIMEOUT);
 
-            assertEquals(2, hosts.increment(1));
+            assertEquals(2, increment(hosts, 1));
         }
     }
 
     @Test
     void replicaThatStoppedItsHostCanBeReplaced() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
-            Path replica = hosts.replicaDirectory(3, 1);
-            hosts.stop(3);
+        try (var hosts = counters.on(root, 3, 1).start()) {
+            Path replica = replicaDirectory(hosts, 3, 1);
+            hosts.stop(hosts.host(3));
             Files.writeString(hosts.directory(3).resolve("out-of-memory"), "1\n");
-            PaxosHost<?> third = hosts.start(hosts.builder(3));
+            PaxosHost<?> third = hosts.start(3);
             awaitFailure(third, 1, "away and run host replace n3");
 
             Files.move(replica, root.resolve("moved"));
@@ -160,45 +171,45 @@ class HostIsolationTest {
 
     @Test
     void lateInterruptsReachNoJournal() {
-        try (TestHosts hosts = new TestHosts(root, 1, 2)) {
-            PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1));
+        try (var hosts = counters.on(root, 1, 2).build()) {
+            PaxosHost<?> host = hosts.start(1);
             Set<Thread> seenByApplication = ConcurrentHashMap.newKeySet();
             for (int i = 0; i < 40; i++) {
-                hosts.replicaOf(1)
+                hosts.replica(1)
                         .node()
                         .read(ReadLevel.LINEARIZABLE, () -> seenByApplication.add(Thread.currentThread()))
                         .join();
             }
-            PaxosNode other = hosts.replicaOf(2).node();
+            PaxosNode other = hosts.replica(2).node();
             for (int i = 0; i < 30; i++) {
-                CompletableFuture<?> write = other.submit(TestHosts.INCREMENT);
+                CompletableFuture<?> write = other.submit(INCREMENT);
                 while (!write.isDone()) {
                     seenByApplication.forEach(Thread::interrupt);
                 }
                 write.join();
             }
-            assertSame(other, hosts.replicaOf(2).node());
+            assertSame(other, hosts.replica(2).node());
             assertEquals(Map.of(), host.failedGroups());
         }
     }
 
     @Test
     void startThatIsStillPendingNeverCountsAsStalled() {
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
-            HostBuilder<TestHosts.Counter> builder = hosts.builder(1, group -> {
-                hosts.release.join();
-                return hosts.new Counter();
-            });
-            HostRuntime<TestHosts.Counter> runtime = HostRuntime.start(new HostConfiguration<>(builder.replicas(1)));
-            try (PaxosHost<?> host = new PaxosHost<>(runtime)) {
+        try (var hosts = counters.on(root, 1, 1).build();
+                counters) {
+            IntFunction<Counter> hanging = group -> {
+                counters.release.join();
+                return counters.new Counter();
+            };
+            try (PaxosHost<?> host = hosts.start(1, hanging, builder -> {})) {
                 eventually("the founding", () -> host.layout().groups().stream()
                         .anyMatch(group -> !group.voters().isEmpty()));
-                HostReadiness readiness = new HostReadiness(runtime);
+                HostReadiness readiness = new HostReadiness(host.runtime());
                 readiness.observe(true, 0);
                 readiness.observe(true, 60_000);
                 boolean hasLoadedWhilePending = readiness.hasLoaded();
                 readiness.observe(false, 120_000);
-                hosts.release.complete(null);
+                counters.release.complete(null);
 
                 assertFalse(hasLoadedWhilePending);
                 assertTrue(readiness.hasLoaded());
@@ -208,10 +219,10 @@ class HostIsolationTest {
 
     @Test
     void hostWhoseReplicasHaveAllFailedIsNotReady() {
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
-            PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1));
+        try (var hosts = counters.on(root, 1, 1).build()) {
+            PaxosHost<?> host = hosts.start(1);
             host.awaitReady(TIMEOUT);
-            var unused = hosts.replicaOf(1).node().execute(TestHosts.THROW);
+            var unused = hosts.replica(1).node().execute(THROW);
             String reason = awaitFailure(host, 1, "planted");
             assertEquals(
                     "live, not ready: " + NO_GROUP + "; " + reason,
@@ -222,10 +233,10 @@ class HostIsolationTest {
 
     @Test
     void hostIsReadyWhileOneOfItsGroupsHasAMajority() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 3, 2).startAll()) {
+        try (var hosts = counters.on(root, 3, 2).start()) {
             for (int number : List.of(2, 3)) {
-                Path replica = hosts.replicaDirectory(number, 1);
-                hosts.stop(number);
+                Path replica = replicaDirectory(hosts, number, 1);
+                hosts.stop(hosts.host(number));
                 Files.move(replica, root.resolve("lost" + number));
             }
             PaxosHost<?> first = hosts.host(1);
@@ -233,9 +244,9 @@ class HostIsolationTest {
             assertFalse(first.health().isReady());
             assertEquals(0, readyMetricOf(first));
 
-            hosts.start(hosts.builder(2));
-            hosts.start(hosts.builder(3));
-            eventually("all are ready", () -> hosts.all().stream()
+            hosts.start(2);
+            hosts.start(3);
+            eventually("all are ready", () -> hosts.hosts().stream()
                     .allMatch(host -> host.health().isReady()));
             assertTrue(hosts.host(2)
                     .health()

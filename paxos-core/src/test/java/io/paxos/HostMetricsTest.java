@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.TestHosts.TIMEOUT;
-import static io.paxos.TestHosts.nodes;
+import static io.paxos.GroupCounters.INCREMENT;
+import static io.paxos.GroupCounters.THROW;
+import static io.paxos.GroupCounters.nodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -22,13 +24,15 @@ class HostMetricsTest {
     @TempDir
     Path home;
 
+    private final GroupCounters counters = new GroupCounters();
+
     @Test
     void seriesFollowTheReplicasAndTheTotalsOfTheHostNeverDecrease() throws Exception {
-        try (TestHosts hosts = new TestHosts(home, 4, 2).startAll()) {
+        try (var hosts = counters.on(home, 4, 2).start()) {
             PaxosHost<?> host = hosts.host(1);
             host.moveGroup(1, nodes(1, 2, 3), TIMEOUT).join();
             host.moveGroup(2, nodes(2, 3, 1), TIMEOUT).join();
-            hosts.awaitSettled(1);
+            hosts.awaitSettled();
             MeterRegistry registry = new SimpleMeterRegistry();
             PaxosMetrics binder = new PaxosMetrics(host);
             binder.bindTo(registry);
@@ -39,7 +43,7 @@ class HostMetricsTest {
                             && value(host, "paxos.group.ready.2") == 1);
 
             for (int group : List.of(1, 1, 2)) {
-                host.group(group).orElseThrow().node().submitAndWait(TestHosts.INCREMENT, TIMEOUT);
+                host.group(group).orElseThrow().node().submitAndWait(INCREMENT, TIMEOUT);
             }
             eventually("the commands are counted", () -> host.metrics().counts().commandsDone() == 3);
             assertEquals(
@@ -73,14 +77,14 @@ class HostMetricsTest {
             assertEquals(1, value(host, "paxos.groups.hosted"));
             assertEquals(3, host.metrics().counts().commandsDone());
 
-            hosts.awaitSettled(1);
+            hosts.awaitSettled();
             host.moveGroup(1, nodes(1, 2, 3), TIMEOUT).join();
             eventually(
                     "the meters read the new replica",
                     () -> registry.find("paxos.leader").tag("group", "1").gauges().stream()
                             .anyMatch(gauge -> gauge.value() == 1));
 
-            var unused = host.group(2).orElseThrow().node().submit(TestHosts.THROW);
+            var unused = host.group(2).orElseThrow().node().submit(THROW);
             eventually("group 2 fails", () -> value(host, "paxos.groups.failed") == 1);
             assertEquals(1, value(host, "paxos.ready"));
 

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.TestHosts.TIMEOUT;
-import static io.paxos.TestHosts.nodes;
+import static io.paxos.GroupCounters.increment;
+import static io.paxos.GroupCounters.nodes;
+import static io.paxos.GroupCounters.replicaDirectories;
+import static io.paxos.GroupCounters.replicaDirectory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,16 +30,18 @@ class HostPlansTest {
     @TempDir
     Path root;
 
+    private final GroupCounters counters = new GroupCounters();
+
     @Test
     void drainWaitsForCapacityAndContinuesByItself() throws Exception {
         AtomicLong stateBytes = new AtomicLong(900);
-        try (TestHosts hosts = new TestHosts(root, 2, 2)) {
+        try (var hosts = counters.on(root, 2, 2).build()) {
             for (int host = 1; host <= 2; host++) {
-                hosts.start(hosts.builder(host).replicas(1).stateBytesMax(1_000, counter -> stateBytes.get()));
+                hosts.start(host, builder -> builder.stateBytesMax(1_000, counter -> stateBytes.get()));
             }
             PaxosHost<?> first = hosts.host(1);
-            hosts.all().forEach(host -> host.awaitReady(TIMEOUT));
-            assertEquals(1, hosts.increment(2));
+            hosts.hosts().forEach(host -> host.awaitReady(TIMEOUT));
+            assertEquals(1, increment(hosts, 2));
             eventually("both hosts have reported", () -> first.placement().hosts().values().stream()
                     .allMatch(host -> host.usage().bytesOf(host.node().number()) == 900));
             assertEquals(
@@ -49,29 +54,28 @@ class HostPlansTest {
             assertTrue(first.health().reasons().contains("group 2: the move waits for capacity: " + reason));
             eventually(
                     "n1 is a learner of group 2",
-                    () -> hosts.replicaOf(2)
+                    () -> hosts.replica(2)
                                     .node()
                                     .status()
                                     .membership()
                                     .members()
                                     .size()
                             == 2);
-            assertEquals(1, hosts.replicaDirectories(1).size());
+            assertEquals(1, replicaDirectories(hosts, 1).size());
 
             stateBytes.set(400);
-            hosts.awaitSettled(1);
+            hosts.awaitSettled();
             assertEquals(nodes(1), first.layout().group(2).orElseThrow().voters());
-            hosts.stop(2);
-            assertEquals(2, hosts.increment(2));
+            hosts.stop(hosts.host(2));
+            assertEquals(2, increment(hosts, 2));
         }
     }
 
     @Test
     void placementSpreadsToANewZone() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 3, 1)) {
+        try (var hosts = counters.on(root, 3, 1).build()) {
             for (int host = 1; host <= 3; host++) {
-                hosts.start(hosts.builder(host)
-                        .zone(new NodeId(1), "a")
+                hosts.start(host, builder -> builder.zone(new NodeId(1), "a")
                         .zone(new NodeId(2), "a")
                         .zone(new NodeId(3), "b"));
             }
@@ -80,9 +84,9 @@ class HostPlansTest {
             assertEquals(2, first.layout().zoneWarnings().size());
             assertTrue(first.health().reasons().containsAll(first.layout().zoneWarnings()));
 
-            hosts.start(hosts.builder(4).join(true));
+            hosts.start(4);
             first.addHost(new NodeId(4), "", "c", TIMEOUT).join();
-            hosts.awaitSettled(1);
+            hosts.awaitSettled();
             assertEquals(
                     List.of("a", "b", "c"),
                     first.layout().hosts().stream()
@@ -95,7 +99,7 @@ class HostPlansTest {
 
     @Test
     void onlyOneTenantGetsANumber() {
-        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
+        try (var hosts = counters.on(root, 3, 1).start()) {
             List<CompletableFuture<Boolean>> calls = IntStream.rangeClosed(1, 3)
                     .mapToObj(host -> hosts.host(host).createGroupIfAbsent(7, TIMEOUT))
                     .toList();
@@ -108,14 +112,14 @@ class HostPlansTest {
 
     @Test
     void restoreBeyondTheLimitLeavesTheGroupUnchanged() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
-            PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1).stateBytesMax(10, counter -> 8));
+        try (var hosts = counters.on(root, 1, 1).build()) {
+            PaxosHost<?> host = hosts.start(1, builder -> builder.stateBytesMax(10, counter -> 8));
             host.awaitReady(TIMEOUT);
-            assertEquals(1, hosts.increment(1));
-            hosts.replicaOf(1).node().snapshot().join();
+            assertEquals(1, increment(hosts, 1));
+            hosts.replica(1).node().snapshot().join();
             Path backup = root.resolve("backup");
-            Backup.copy(hosts.replicaDirectory(1, 1), backup);
-            assertEquals(2, hosts.increment(1));
+            Backup.copy(replicaDirectory(hosts, 1, 1), backup);
+            assertEquals(2, increment(hosts, 1));
 
             String refusal = assertThrows(
                             IOException.class,
@@ -125,7 +129,7 @@ class HostPlansTest {
                     "group 1 is unchanged, because n1 would hold N bytes of state, but its limit is 10 (stateBytesMax,"
                             + " --store-bytes-max). Restore it on another host, or raise the limit",
                     refusal.replaceFirst("hold [0-9,]+", "hold N"));
-            assertEquals(3, hosts.increment(1));
+            assertEquals(3, increment(hosts, 1));
         }
     }
 }

@@ -5,8 +5,7 @@ import static io.paxos.Eventually.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.model.Entry;
-import io.paxos.model.NodeId;
-import io.paxos.transport.InProcessNetwork;
+import io.paxos.testing.TestHostCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The limit {@code snapshotWritersMax} on a real host whose groups all write at once. */
 class HostWritersTest {
@@ -23,9 +21,6 @@ class HostWritersTest {
 
     /** How long a write waits for a second one to overlap it. */
     private static final long OVERLAP_MILLIS = 40;
-
-    @TempDir
-    Path directory;
 
     private final AtomicInteger running = new AtomicInteger();
     private final AtomicInteger finished = new AtomicInteger();
@@ -43,20 +38,12 @@ class HostWritersTest {
     }
 
     private void assertWritesOneAtATime(Supplier<StateMachine> machines, int writesPerGroup) {
-        NodeId node = new NodeId(1);
-        try (PaxosHost<StateMachine> host = PaxosHost.<StateMachine>builder(group -> machines.get())
-                .cluster("test")
-                .node(node)
-                .hosts(List.of(node))
+        try (var cluster = TestHostCluster.builder(group -> machines.get())
+                .hosts(1)
                 .groups(GROUPS)
-                .replicas(1)
-                .directory(directory)
-                .formatIfEmpty(true)
-                .transport(new InProcessNetwork().transport(node))
-                .snapshotWritersMax(1)
-                .eachReplica(replica -> replica.logRetainedBytes(1 << 20))
+                .configure(host -> host.snapshotWritersMax(1).eachReplica(replica -> replica.logRetainedBytes(1 << 20)))
                 .start()) {
-            host.awaitReady(TIMEOUT);
+            PaxosHost<?> host = cluster.host(1);
             host.groups().forEach(group -> group.node().submitAndWait(new byte[1], TIMEOUT));
             finished.set(0);
             host.groups().stream()

@@ -2,9 +2,11 @@
 package io.paxos;
 
 import static io.paxos.Eventually.eventually;
+import static io.paxos.GroupCounters.increment;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.model.NodeId;
+import io.paxos.GroupCounters.Counter;
+import io.paxos.testing.TestHostCluster;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,15 +19,17 @@ class IdleGroupTest {
     @TempDir
     Path root;
 
-    private static List<PaxosNode> replicas(TestHosts hosts) {
-        return hosts.all().stream()
+    private final GroupCounters counters = new GroupCounters();
+
+    private static List<PaxosNode> replicas(TestHostCluster<Counter> hosts) {
+        return hosts.hosts().stream()
                 .flatMap(host -> host.group(1).stream())
                 .map(HostedGroup::node)
                 .toList();
     }
 
     /** Returns the leader. */
-    private static PaxosNode awaitIdle(TestHosts hosts) {
+    private static PaxosNode awaitIdle(TestHostCluster<Counter> hosts) {
         PaxosNode[] leader = new PaxosNode[1];
         eventually("three idle replicas", () -> {
             List<PaxosNode> idle = replicas(hosts).stream()
@@ -39,25 +43,19 @@ class IdleGroupTest {
 
     @Test
     void anIdleGroupTakesCommandsAndReplacesASilentLeader() {
-        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
+        try (var hosts = counters.on(root, 3, 1).start()) {
             awaitIdle(hosts);
-            assertEquals(1, hosts.increment(1));
+            assertEquals(1, increment(hosts, 1));
 
             PaxosNode leader = awaitIdle(hosts);
-            NodeId silent = leader.runtime().status().self().node();
-            for (NodeId other : TestHosts.nodes(1, 2, 3)) {
-                if (!other.equals(silent)) {
-                    hosts.network.cut(silent, other);
-                    hosts.network.cut(other, silent);
-                }
-            }
+            hosts.isolate(hosts.host(leader.configuration().node().number()));
             eventually(
                     "another leader",
                     () -> !leader.isLeader() && replicas(hosts).stream().anyMatch(PaxosNode::isLeader));
 
-            hosts.network.healAll();
+            hosts.heal();
             awaitIdle(hosts);
-            assertEquals(2, hosts.increment(1));
+            assertEquals(2, increment(hosts, 1));
         }
     }
 }

@@ -1,16 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.TestHosts.TIMEOUT;
+import static io.paxos.GroupCounters.HANG;
+import static io.paxos.GroupCounters.THROW;
+import static io.paxos.GroupCounters.increment;
+import static io.paxos.GroupCounters.nodes;
+import static io.paxos.GroupCounters.replicaDirectories;
+import static io.paxos.GroupCounters.replicaDirectory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.GroupCounters.Counter;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
+import io.paxos.testing.TestHostCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +30,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs real hosts in one process, through the public API. */
@@ -35,13 +44,15 @@ class PaxosHostTest {
     @TempDir
     Path root;
 
+    private final GroupCounters counters = new GroupCounters();
+
     private static String refusalOf(CompletableFuture<Void> change) {
         Throwable cause = assertThrows(CompletionException.class, change::join).getCause();
         return assertInstanceOf(IllegalArgumentException.class, cause).getMessage();
     }
 
-    private static List<Long> leaderCounts(TestHosts hosts) {
-        return hosts.all().stream()
+    private static List<Long> leaderCounts(TestHostCluster<Counter> hosts) {
+        return hosts.hosts().stream()
                 .map(host -> host.groups().stream()
                         .filter(group -> group.node().isLeader())
                         .count())
@@ -50,44 +61,44 @@ class PaxosHostTest {
 
     @Test
     void groupsSpreadOverAnAddedHostAndLeaveADrainedOne() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 3, 4).startAll()) {
-            IntStream.rangeClosed(1, 4).forEach(group -> assertEquals(1, hosts.increment(group)));
+        try (var hosts = counters.on(root, 3, 4).start()) {
+            IntStream.rangeClosed(1, 4).forEach(group -> assertEquals(1, increment(hosts, group)));
             assertEquals(3, hosts.host(1).groupOf("foo"));
             assertEquals(
                     "cannot drain n2: 2 hosts would remain for 3 replicas; add a host first",
                     refusalOf(hosts.host(1).drainHost(N2, TIMEOUT)));
 
-            hosts.start(hosts.builder(4).join(true)).advertise("redis", "127.0.0.1:7204");
+            hosts.start(4).advertise("redis", "127.0.0.1:7204");
             hosts.host(1).addHost(N4, "", "", TIMEOUT).join();
-            hosts.awaitSettled(1);
+            hosts.awaitSettled();
             eventually("each host leads one group", () -> leaderCounts(hosts).equals(List.of(1L, 1L, 1L, 1L)));
             eventually("three replicas on each host", () -> IntStream.rangeClosed(1, 4)
-                    .allMatch(host -> hosts.replicaDirectories(host).size() == 3));
+                    .allMatch(host -> replicaDirectories(hosts, host).size() == 3));
             assertEquals(
                     Map.of("redis", "127.0.0.1:7204"),
                     hosts.host(1).layout().host(N4).orElseThrow().addresses());
 
             hosts.host(2).drainHost(N1, TIMEOUT).join();
-            hosts.awaitSettled(2);
+            hosts.awaitSettled();
             assertEquals(Optional.empty(), hosts.host(2).layout().host(N1));
-            eventually("n1 has deleted its replicas", () -> hosts.replicaDirectories(1)
+            eventually("n1 has deleted its replicas", () -> replicaDirectories(hosts, 1)
                     .isEmpty());
             eventually("n1 knows", () -> hosts.host(1)
                     .health()
                     .reasons()
                     .contains("n1 is drained. Stop it, and delete its directory"));
-            hosts.stop(1);
-            IntStream.rangeClosed(1, 4).forEach(group -> assertEquals(2, hosts.increment(group)));
+            hosts.stop(hosts.host(1));
+            IntStream.rangeClosed(1, 4).forEach(group -> assertEquals(2, increment(hosts, group)));
         }
     }
 
     @Test
     void aMoveWaitsForTheLastReplicaWithAHold() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 4, 1).startAll()) {
+        try (var hosts = counters.on(root, 4, 1).start()) {
             PaxosHost<?> first = hosts.host(1);
-            first.moveGroup(1, TestHosts.nodes(1, 2, 3), TIMEOUT).join();
-            hosts.awaitSettled(1);
-            assertEquals(1, hosts.increment(1));
+            first.moveGroup(1, nodes(1, 2, 3), TIMEOUT).join();
+            hosts.awaitSettled();
+            assertEquals(1, increment(hosts, 1));
             LogReader reader = hosts.host(3).group(1).orElseThrow().node().reader();
             long revision = first.layout().revision();
             reader.hold("audit", reader.end().join()).join();
@@ -95,7 +106,7 @@ class PaxosHostTest {
             LogReader other = hosts.host(2).group(1).orElseThrow().node().reader();
             other.hold("cdc", other.end().join()).join();
 
-            first.moveGroup(1, TestHosts.nodes(1, 2, 4), TIMEOUT).join();
+            first.moveGroup(1, nodes(1, 2, 4), TIMEOUT).join();
             eventually("n4 has caught up", () -> hosts.host(4)
                     .group(1)
                     .filter(group -> group.node().status().isReady())
@@ -106,45 +117,46 @@ class PaxosHostTest {
                     first.layout().pendingWork());
 
             reader.release("audit").join();
-            hosts.awaitSettled(1);
+            hosts.awaitSettled();
             eventually("the old replica has ended", () -> hosts.host(3).group(1).isEmpty());
-            assertEquals(2, hosts.increment(1));
+            assertEquals(2, increment(hosts, 1));
             assertTrue(first.layout().revision() < revision + 20, "an unchanged hold is reported once");
         }
     }
 
     @Test
     void aWipedHostVotesAgainOnlyAfterItIsReplaced() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 3, 2).startAll()) {
-            assertEquals(1, hosts.increment(1));
-            hosts.stop(3);
+        try (var hosts = counters.on(root, 3, 2).start()) {
+            assertEquals(1, increment(hosts, 1));
+            hosts.stop(hosts.host(3));
             Files.move(hosts.directory(3), root.resolve("lost"));
-            hosts.start(hosts.builder(3).join(true));
+            hosts.start(3, builder -> builder.join(true));
             eventually("the lost votes are known", () -> hosts.host(1)
                     .health()
                     .reasons()
                     .contains("groups 1, 2: n3 has lost its vote with its directory; run host replace n3"));
 
             hosts.host(1).replaceHost(N3, TIMEOUT).join();
-            hosts.awaitSettled(1);
-            hosts.stop(2);
-            assertEquals(2, hosts.increment(1));
-            assertEquals(1, hosts.increment(2));
+            hosts.awaitSettled();
+            hosts.stop(hosts.host(2));
+            assertEquals(2, increment(hosts, 1));
+            assertEquals(1, increment(hosts, 2));
             hosts.host(3).createGroup(9, TIMEOUT).join();
         }
     }
 
     @Test
     void aStateMachineThatThrowsOrHangsStopsOnlyItsGroup() {
-        try (TestHosts hosts = new TestHosts(root, 3, 3).startAll()) {
-            var unusedThrow = hosts.replicaOf(1).node().execute(TestHosts.THROW);
-            var unusedHang = hosts.replicaOf(2).node().execute(TestHosts.HANG);
-            eventually("group 1 has stopped", () -> hosts.all().stream()
+        try (var hosts = counters.on(root, 3, 3).start();
+                counters) {
+            var unusedThrow = hosts.replica(1).node().execute(THROW);
+            var unusedHang = hosts.replica(2).node().execute(HANG);
+            eventually("group 1 has stopped", () -> hosts.hosts().stream()
                     .anyMatch(host -> host.failedGroups().containsKey(1)));
             for (long expected = 1; expected <= 20; expected++) {
-                assertEquals(expected, hosts.increment(3));
+                assertEquals(expected, increment(hosts, 3));
             }
-            PaxosHost<?> failed = hosts.all().stream()
+            PaxosHost<?> failed = hosts.hosts().stream()
                     .filter(host -> host.failedGroups().containsKey(1))
                     .findFirst()
                     .orElseThrow();
@@ -157,38 +169,37 @@ class PaxosHostTest {
 
     @Test
     void groupsRestartWhileThePlacementHasNoQuorum() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 5, 1).startAll()) {
-            hosts.host(1).moveGroup(1, TestHosts.nodes(2, 1, 4), TIMEOUT).join();
-            hosts.awaitSettled(1);
-            hosts.awaitSettled(2);
+        try (var hosts = counters.on(root, 5, 1).start()) {
+            hosts.host(1).moveGroup(1, nodes(2, 1, 4), TIMEOUT).join();
+            hosts.awaitSettled();
             eventually(
                     "n2 leads",
                     () -> hosts.host(2).group(1).orElseThrow().node().isLeader());
-            assertEquals(1, hosts.increment(1));
-            IntStream.rangeClosed(1, 5).forEach(hosts::stop);
+            assertEquals(1, increment(hosts, 1));
+            hosts.hosts().forEach(hosts::stop);
 
-            hosts.start(hosts.builder(1));
-            hosts.start(hosts.builder(2));
-            assertEquals(2, hosts.increment(1));
+            hosts.start(1);
+            hosts.start(2);
+            assertEquals(2, increment(hosts, 1));
             eventually("n1 is ready", () -> hosts.host(1).health().isReady());
         }
     }
 
     @Test
     void aTenantsGroupIsCreatedAndDeletedOnce() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 3, 1).startAll()) {
+        try (var hosts = counters.on(root, 3, 1).start()) {
             PaxosHost<?> host = hosts.host(1);
             host.createGroup(70, TIMEOUT).join();
-            assertEquals(1, hosts.increment(70));
+            assertEquals(1, increment(hosts, 70));
             host.createGroup(70, TIMEOUT).join();
-            assertEquals(2, hosts.increment(70));
-            PaxosNode node = hosts.replicaOf(70).node();
+            assertEquals(2, increment(hosts, 70));
+            PaxosNode node = hosts.replica(70).node();
             assertThrows(UnsupportedOperationException.class, node::close);
 
             assertEquals("cannot delete group 1: it owns hash slots", refusalOf(host.deleteGroup(1, TIMEOUT)));
             host.deleteGroup(70, TIMEOUT).join();
             eventually("the directories are deleted", () -> IntStream.rangeClosed(1, 3)
-                    .allMatch(each -> hosts.replicaDirectories(each).size() == 1));
+                    .allMatch(each -> replicaDirectories(hosts, each).size() == 1));
             assertEquals("group 70 was deleted; use another number", refusalOf(host.createGroup(70, TIMEOUT)));
         }
     }
@@ -196,82 +207,81 @@ class PaxosHostTest {
     @Test
     void aGroupIsRestoredFromABackupAndFromASurvivor() throws Exception {
         BackupListener listener = new BackupListener() {};
-        try (TestHosts hosts = new TestHosts(root, 3, 2).startAll()) {
-            PaxosHost<TestHosts.Counter> host = hosts.host(1);
-            assertEquals(1, hosts.increment(1));
-            HostedGroup<TestHosts.Counter> replica = host.group(1).orElseThrow();
+        try (var hosts = counters.on(root, 3, 2).start()) {
+            PaxosHost<Counter> host = hosts.host(1);
+            assertEquals(1, increment(hosts, 1));
+            HostedGroup<Counter> replica = host.group(1).orElseThrow();
             replica.node().read(ReadLevel.LINEARIZABLE, () -> 0).join();
             replica.node().snapshot().join();
             Path backup = root.resolve("backup");
-            Backup.copy(hosts.replicaDirectory(1, 1), backup);
-            assertEquals(2, hosts.increment(1));
+            Backup.copy(replicaDirectory(hosts, 1, 1), backup);
+            assertEquals(2, increment(hosts, 1));
 
             assertEquals(
                     "the source holds group 1 of 2, not group 2 of 2",
                     assertThrows(IllegalArgumentException.class, () -> host.restoreGroup(2, backup, listener, TIMEOUT))
                             .getMessage());
-            assertEquals(1, hosts.increment(2));
+            assertEquals(1, increment(hosts, 2));
 
             host.restoreGroup(1, backup, listener, TIMEOUT);
-            hosts.awaitSettled(1);
-            assertEquals(2, hosts.increment(1));
-            assertTrue(hosts.replicaDirectories(2).contains("1-1.kept"));
+            hosts.awaitSettled();
+            assertEquals(2, increment(hosts, 1));
+            assertTrue(replicaDirectories(hosts, 2).contains("1-1.kept"));
 
             host.group(1)
                     .orElseThrow()
                     .node()
                     .read(ReadLevel.LINEARIZABLE, () -> 0)
                     .join();
-            host.restoreGroup(1, hosts.replicaDirectory(1, 1), listener, TIMEOUT);
-            hosts.awaitSettled(1);
-            hosts.stop(1);
-            assertEquals(3, hosts.increment(1));
+            host.restoreGroup(1, replicaDirectory(hosts, 1, 1), listener, TIMEOUT);
+            hosts.awaitSettled();
+            hosts.stop(hosts.host(1));
+            assertEquals(3, increment(hosts, 1));
         }
     }
 
     @Test
     void hostsAndNodesRefuseEachOthersDirectories() {
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
-            hosts.start(hosts.builder(1).replicas(1)).awaitReady(TIMEOUT);
-            assertEquals(1, hosts.increment(1));
-            hosts.stop(1);
+        try (var hosts = counters.on(root, 1, 1).build()) {
+            hosts.start(1).awaitReady(TIMEOUT);
+            assertEquals(1, increment(hosts, 1));
+            hosts.stop(hosts.host(1));
             NodeBuilder node = PaxosNode.builder()
                     .cluster("test")
                     .node(N1)
                     .voters(N1)
                     .directory(hosts.directory(1))
                     .formatIfEmpty(true)
-                    .transport(hosts.network.transport(N1))
+                    .transport(hosts.network().transport(N1))
                     .stateMachine(Entry::command);
             String ofNode = assertThrows(NodeStartException.class, node::start).getMessage();
             assertTrue(ofNode.contains("holds groups; start with --groups"), ofNode);
 
             node.directory(root.resolve("log")).start().close();
-            HostBuilder<?> host = hosts.builder(1).replicas(1).directory(root.resolve("log"));
-            String ofHost = assertThrows(NodeStartException.class, host::start).getMessage();
+            Executable start = () -> hosts.start(1, builder -> builder.directory(root.resolve("log")));
+            String ofHost = assertThrows(NodeStartException.class, start).getMessage();
             assertTrue(ofHost.contains("holds one log; start without --groups"), ofHost);
         }
     }
 
     @Test
     void aHostNeverJudgesItsReplicasByThePlacementOfAnotherCluster() throws Exception {
-        try (TestHosts hosts = new TestHosts(root, 1, 1)) {
-            hosts.start(hosts.builder(1).replicas(1).groups(0).directory(root.resolve("other")))
+        try (var hosts = counters.on(root, 1, 1).build()) {
+            hosts.start(1, builder -> builder.groups(0).directory(root.resolve("other")))
                     .awaitReady(TIMEOUT);
-            hosts.stop(1);
-            hosts.start(hosts.builder(1).replicas(1)).awaitReady(TIMEOUT);
-            hosts.stop(1);
+            hosts.stop(hosts.host(1));
+            hosts.start(1).awaitReady(TIMEOUT);
+            hosts.stop(hosts.host(1));
             Files.move(hosts.directory(1).resolve("placement"), root.resolve("lost"));
-            String missing = assertThrows(
-                            NodeStartException.class, hosts.builder(1).replicas(1)::start)
-                    .getMessage();
+            String missing =
+                    assertThrows(NodeStartException.class, () -> hosts.start(1)).getMessage();
             assertTrue(missing.contains("placement holds no log"), missing);
 
             Files.move(root.resolve("other/placement"), hosts.directory(1).resolve("placement"));
-            PaxosHost<?> host = hosts.start(hosts.builder(1).replicas(1));
+            PaxosHost<?> host = hosts.start(1);
             NodeEnd end = host.awaitEnd();
             assertTrue(end.failed() && host.needsOperator() && end.reason().contains("founded again"), end::reason);
-            assertEquals(List.of("1-1"), hosts.replicaDirectories(1));
+            assertEquals(List.of("1-1"), replicaDirectories(hosts, 1));
         }
     }
 }

@@ -5,12 +5,7 @@ import io.paxos.MembershipChange;
 import io.paxos.MembershipOutcome;
 import io.paxos.MembershipStatus;
 import io.paxos.NodeBuilder;
-import io.paxos.NodeClosedException;
-import io.paxos.NodeFailedException;
-import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
-import io.paxos.ReadLevel;
-import io.paxos.ReadResult;
 import io.paxos.StateMachine;
 import io.paxos.instance.UsedMachines;
 import io.paxos.model.NodeId;
@@ -22,21 +17,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -59,10 +47,6 @@ import java.util.stream.Stream;
  */
 public final class TestCluster<M extends StateMachine> implements AutoCloseable {
 
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-
-    private record Started<M>(PaxosNode node, M machine) {}
-
     private final Supplier<? extends M> machines;
     private final List<Consumer<NodeBuilder>> settings;
     private final List<Consumer<PaxosNode>> startActions;
@@ -70,28 +54,23 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
     private final List<NodeId> learners;
     private final Duration timeout;
     private final TestDirectories directories;
-    private final InProcessNetwork network = new InProcessNetwork();
-    private final Map<NodeId, Started<M>> started = new ConcurrentSkipListMap<>();
-    private final Set<NodeId> isolated = ConcurrentHashMap.newKeySet();
+    private final TestLinks links;
+    private final TestWaits waits;
+    private final Map<NodeId, StartedNode<M>> started = new ConcurrentSkipListMap<>();
 
     /** The suppliers that {@link #restart(PaxosNode, Supplier)} has installed. */
     private final Map<NodeId, Supplier<? extends M>> releases = new TreeMap<>();
-
-    private int highestNumber;
 
     TestCluster(TestClusterBuilder<M> builder) {
         this.machines = builder.machines;
         this.settings = List.copyOf(builder.settings);
         this.startActions = List.copyOf(builder.startActions);
-        this.highestNumber = builder.voters + builder.learners;
-        this.voters = ids(1, builder.voters);
-        this.learners = ids(builder.voters + 1, highestNumber);
+        this.links = new TestLinks(builder.voters + builder.learners);
+        this.voters = TestLinks.ids(1, builder.voters);
+        this.learners = TestLinks.ids(builder.voters + 1, builder.voters + builder.learners);
         this.timeout = builder.timeout;
+        this.waits = new TestWaits(timeout, this::toString);
         this.directories = new TestDirectories(builder.directory);
-    }
-
-    private static List<NodeId> ids(int first, int last) {
-        return IntStream.rangeClosed(first, last).mapToObj(NodeId::new).toList();
     }
 
     /** Starts this number of voters, and waits until they are ready. */
@@ -112,20 +91,20 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
 
     /** Returns the latest start of a node, which may have stopped. The number of n1 is 1. */
     public PaxosNode node(int number) {
-        return startOf(new NodeId(number)).node;
+        return startOf(new NodeId(number)).node();
     }
 
     /** Returns the running nodes, ordered by id. */
     public List<PaxosNode> nodes() {
         return started.values().stream()
-                .map(Started::node)
+                .map(StartedNode::node)
                 .filter(TestCluster::isRunning)
                 .toList();
     }
 
     /** Returns the state machine of a node's latest start. The node uses it on its own thread. */
     public M machine(PaxosNode node) {
-        return startOf(idOf(node)).machine;
+        return startOf(idOf(node)).machine();
     }
 
     /** Returns a node's directory, which may not exist yet. */
@@ -135,12 +114,12 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
 
     /** Returns the network, for partitions that {@link #isolate} cannot express. {@link #heal} ends them too. */
     public InProcessNetwork network() {
-        return network;
+        return links.network;
     }
 
     /** Waits until a node leads that is not isolated, and returns it. */
     public PaxosNode leader() {
-        return awaitPresent("a node leads", () -> connectedNodes().stream()
+        return waits.awaitPresent("a node leads", () -> connectedNodes().stream()
                 .filter(PaxosNode::isLeader)
                 .max(Comparator.comparing(node -> node.status().promised())));
     }
@@ -180,8 +159,6 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
         if (runs(id)) {
             throw new IllegalStateException(id + " is running; stop it first");
         }
-        highestNumber = Math.max(highestNumber, number);
-        isolated.forEach(other -> cutBothWays(id, other));
         boolean isFounder = voters.contains(id) || learners.contains(id);
         NodeBuilder builder = PaxosNode.builder()
                 .cluster("test")
@@ -191,12 +168,12 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
                 .join(!isFounder)
                 .directory(directories.of(id))
                 .formatIfEmpty(true)
-                .transport(network.transport(id))
+                .transport(links.connect(id))
                 .stateMachine(machine);
         settings.forEach(each -> each.accept(builder));
         more.accept(builder);
         PaxosNode node = builder.start();
-        started.put(id, new Started<>(node, machine));
+        started.put(id, new StartedNode<>(node, machine));
         startActions.forEach(action -> action.accept(node));
         return node;
     }
@@ -211,7 +188,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
 
     /** Closes a node. A leader first transfers its leadership. */
     public void stop(PaxosNode node) {
-        startOf(idOf(node)).node.close();
+        startOf(idOf(node)).node().close();
     }
 
     /**
@@ -219,7 +196,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
      * on disk is closed normally; {@code StateMachineCheck} tests its crashes.
      */
     public void kill(PaxosNode node) {
-        startOf(idOf(node)).node.configuration().transport().close();
+        startOf(idOf(node)).node().configuration().transport().close();
         stop(node);
     }
 
@@ -239,15 +216,12 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
 
     /** Cuts all links of a node, until {@link #heal}. */
     public void isolate(PaxosNode node) {
-        NodeId id = idOf(node);
-        isolated.add(id);
-        ids(1, highestNumber).forEach(other -> cutBothWays(id, other));
+        links.isolate(idOf(node));
     }
 
     /** Restores all links. */
     public void heal() {
-        network.healAll();
-        isolated.clear();
+        links.heal();
     }
 
     /** Deletes a node's directory, and replaces it as an operator would. Returns the new node once it is a member. */
@@ -268,7 +242,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
 
     /** Starts a node with a new id, and returns it once it is a ready voter. */
     public PaxosNode add() {
-        PaxosNode node = start(highestNumber + 1);
+        PaxosNode node = start(links.unusedNumber());
         changeMembers(change -> change.add(idOf(node)));
         awaitReady(List.of(node));
         return node;
@@ -286,7 +260,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
                 edit.apply(MembershipChange.from(leader.status().membership()));
         MembershipOutcome outcome = leader.changeMembership(change, timeout).join();
         if (!(outcome instanceof MembershipOutcome.Done done)) {
-            throw failure("the " + change + " ended as " + outcome);
+            throw waits.failure("the " + change + " ended as " + outcome);
         }
         // The next change is based on a leader's status, which can be older than this outcome.
         await("a leader reports version " + done.version(), () -> {
@@ -315,38 +289,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
      * @param view runs on the node's thread, and must return a copy or an immutable value
      */
     public void awaitEqualState(Function<? super M, ?> view) {
-        Map<NodeId, ReadResult<Object>> states = awaitPresent("all nodes are at one slot", () -> readAtOneSlot(view));
-        ReadResult<Object> first = states.values().iterator().next();
-        if (!states.values().stream().allMatch(state -> Objects.deepEquals(state.value(), first.value()))) {
-            StringJoiner text = new StringJoiner(", ", "the states differ at slot " + first.slot() + ": ", "");
-            states.forEach((id, state) -> text.add(id + " has " + StateViews.describe(state.value())));
-            throw failure(text.toString());
-        }
-    }
-
-    private Optional<Map<NodeId, ReadResult<Object>>> readAtOneSlot(Function<? super M, ?> view) {
-        Map<NodeId, ReadResult<Object>> states = new TreeMap<>();
-        for (Started<M> each : started.values()) {
-            try {
-                Supplier<Object> reader = () -> view.apply(each.machine);
-                states.put(
-                        idOf(each.node),
-                        each.node.read(ReadLevel.LINEARIZABLE, reader, timeout).join());
-            } catch (CompletionException failed) {
-                if (failed.getCause() instanceof NodeFailedException) {
-                    throw failure(idOf(each.node) + " has failed");
-                }
-                if (!(failed.getCause() instanceof PaxosException)) {
-                    throw failed.getCause() instanceof RuntimeException ofView ? ofView : failed;
-                }
-                if (!(failed.getCause() instanceof NodeClosedException)) {
-                    return Optional.empty();
-                }
-            }
-        }
-        boolean isOneSlot =
-                states.values().stream().map(ReadResult::slot).distinct().count() == 1;
-        return isOneSlot ? Optional.of(states) : Optional.empty();
+        waits.awaitEqualState("", started::values, view);
     }
 
     /**
@@ -355,41 +298,20 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
      * @param description the expected state for the failure message, such as {@code "the job has run"}
      */
     public void await(String description, BooleanSupplier condition) {
-        awaitPresent(description, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
+        waits.await(description, condition);
     }
 
     private void awaitReady(List<PaxosNode> nodes) {
         await("the started nodes are ready", () -> {
             if (!nodes.stream().allMatch(TestCluster::isRunning)) {
-                throw failure("a node has stopped before all were ready");
+                throw waits.failure("a node has stopped before all were ready");
             }
             return nodes.stream().allMatch(node -> node.health().isReady());
         });
     }
 
-    private <T> T awaitPresent(String description, Supplier<Optional<T>> attempt) {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        while (true) {
-            Optional<T> result = attempt.get();
-            if (result.isPresent()) {
-                return result.get();
-            }
-            if (Thread.currentThread().isInterrupted()) {
-                throw failure("interrupted before " + description);
-            }
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw failure("not within " + timeout.toMillis() + " ms: " + description);
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-    }
-
-    private AssertionError failure(String finding) {
-        return new AssertionError(finding + "\n" + this);
-    }
-
-    private Started<M> startOf(NodeId id) {
-        Started<M> start = started.get(id);
+    private StartedNode<M> startOf(NodeId id) {
+        StartedNode<M> start = started.get(id);
         if (start == null) {
             throw new IllegalArgumentException(id + " is not among the started nodes " + started.keySet());
         }
@@ -403,18 +325,11 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
     }
 
     private boolean runs(NodeId id) {
-        return started.containsKey(id) && isRunning(startOf(id).node);
+        return started.containsKey(id) && isRunning(startOf(id).node());
     }
 
     private List<PaxosNode> connectedNodes() {
-        return nodes().stream().filter(node -> !isolated.contains(idOf(node))).toList();
-    }
-
-    private void cutBothWays(NodeId first, NodeId second) {
-        if (!first.equals(second)) {
-            network.cut(first, second);
-            network.cut(second, first);
-        }
+        return nodes().stream().filter(node -> !links.isIsolated(idOf(node))).toList();
     }
 
     private static boolean isRunning(PaxosNode node) {
@@ -428,9 +343,8 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
     /** Stops all nodes, and deletes a temporary directory. */
     @Override
     public void close() {
-        List<NodeId> all = ids(1, highestNumber);
-        all.forEach(from -> all.forEach(to -> network.cut(from, to))); // No leader then waits for a transfer.
-        started.values().forEach(each -> each.node.close());
+        links.cutAll();
+        started.values().forEach(each -> each.node().close());
         directories.deleteIfTemporary();
     }
 
@@ -439,7 +353,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
     public String toString() {
         StringJoiner lines = new StringJoiner("\n");
         started.forEach((id, each) -> lines.add(
-                each.node.status() + "; " + each.node.health() + (isolated.contains(id) ? "; isolated" : "")));
+                each.node().status() + "; " + each.node().health() + (links.isIsolated(id) ? "; isolated" : "")));
         return lines.toString();
     }
 }

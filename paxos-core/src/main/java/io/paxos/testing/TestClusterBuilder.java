@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ public final class TestClusterBuilder<M extends StateMachine> {
     final List<Consumer<PaxosNode>> startActions = new ArrayList<>();
     int voters = 3;
     int learners;
-    Duration timeout = Duration.ofSeconds(30);
+    Duration timeout = TestWaits.TIMEOUT_DEFAULT;
 
     @Nullable
     Path directory;
@@ -57,8 +56,7 @@ public final class TestClusterBuilder<M extends StateMachine> {
 
     /** Sets the limit of each wait. Default: 30 s. Range: 1 ms to 1 day. */
     public TestClusterBuilder<M> timeout(Duration limit) {
-        AllowedRange.require("timeout in ms", TimeUnit.MILLISECONDS.convert(limit), 1, TimeUnit.DAYS.toMillis(1));
-        timeout = limit;
+        timeout = TestWaits.requireTimeout(limit);
         return this;
     }
 

@@ -11,10 +11,11 @@ class GroupsPageTest {
     private final MarkdownPage page = MarkdownPage.read("docs/groups.md");
 
     @Test
-    void theSnippetCompiles(@TempDir Path project) throws IOException {
+    void theSnippetsCompile(@TempDir Path project) throws IOException {
         SnippetCompiler.compile(List.of("""
                 import io.paxos.*;
                 import io.paxos.model.*;
+                import io.paxos.testing.*;
                 import io.paxos.transport.netty.*;
                 import io.paxos.transport.netty.client.*;
                 import java.nio.file.Path;
@@ -28,6 +29,6 @@ class GroupsPageTest {
                         %s
                     }
                 }
-                """.formatted(page.codeBlocks("java").get(0))), project);
+                """.formatted(String.join("", page.codeBlocks("java")))), project);
     }
 }

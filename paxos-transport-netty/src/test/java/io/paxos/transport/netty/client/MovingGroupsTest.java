@@ -58,7 +58,7 @@ class MovingGroupsTest {
             client.group(1).watch(ONE, result -> watched.set(numberOf(result.value())));
             try (CountingClient counting = new CountingClient(client, 1)) {
                 for (int target : List.of(1, 2, 1)) {
-                    hosts.move(1, target);
+                    hosts.cluster.move(1, target);
                     counting.awaitProgress();
                 }
             }
@@ -217,8 +217,8 @@ class MovingGroupsTest {
     @Tag("thorough")
     void groupWithoutAQuorumDoesNotBlockTheOthers() throws Exception {
         try (SocketHosts hosts = new SocketHosts(root, 5, 2, 3).start()) {
-            hosts.move(1, 1, 2, 3);
-            hosts.move(2, 1, 4, 5);
+            hosts.cluster.move(1, 1, 2, 3);
+            hosts.cluster.move(2, 1, 4, 5);
             PaxosClient client = hosts.connect(1);
             increment(client.group(2));
             hosts.stop(4);
@@ -250,10 +250,10 @@ class MovingGroupsTest {
                 first.awaitProgress();
                 second.awaitProgress();
                 hosts.startHost(2);
-                hosts.awaitSettled(1);
+                hosts.cluster.awaitSettled();
                 for (NodeId host : nodes(1, 2, 3)) {
                     hosts.host(4).drainHost(host, TIMEOUT).join();
-                    hosts.awaitSettled(4);
+                    hosts.cluster.awaitSettled();
                     until(
                             host + " has left",
                             () -> hosts.host(4).layout().host(host).isEmpty());

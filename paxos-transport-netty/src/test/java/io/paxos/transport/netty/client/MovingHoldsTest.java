@@ -31,7 +31,7 @@ class MovingHoldsTest {
     @BeforeEach
     void beginMove(@TempDir Path root) throws IOException, InterruptedException {
         hosts = new SocketHosts(root, 2, 1, 1).start();
-        hosts.move(1, 1);
+        hosts.cluster.move(1, 1);
         try (PaxosClient client = hosts.connect(1)) {
             increment(client.group(1));
             client.group(1).reader().hold("audit", Position.FIRST).join();
@@ -65,7 +65,7 @@ class MovingHoldsTest {
 
         assertEquals(List.of(), reader.hold("audit", Position.FIRST).join().missed());
 
-        hosts.awaitSettled(2);
+        hosts.cluster.awaitSettled();
         assertEquals(new GroupHolds(auditOn(2), Map.of(), Map.of()), holds());
         assertEquals(1, reader.readAndWait(Position.FIRST, TIMEOUT).entries().size());
         assertEquals(answer(1, 2), increment(group));
@@ -77,7 +77,7 @@ class MovingHoldsTest {
                 List.of(),
                 hosts.connect(1).group(1).reader().release("audit").join().missed());
 
-        hosts.awaitSettled(2);
+        hosts.cluster.awaitSettled();
         assertEquals(new GroupHolds(Map.of(), Map.of(), Map.of()), holds());
     }
 }

@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.paxos.HostBuilder;
 import io.paxos.PaxosHost;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import io.paxos.transport.netty.Fixtures;
+import io.paxos.testing.TestHostCluster;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.Ports;
@@ -31,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Hosts in this process, which reach each other and their clients over sockets. */
+/** A {@link TestHostCluster} whose hosts reach each other and their clients over sockets. */
 final class SocketHosts implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
     static final String LOOPBACK = "127.0.0.1";
@@ -48,14 +45,12 @@ final class SocketHosts implements AutoCloseable {
     /** Ends a {@link #HANG}. */
     final CompletableFuture<Void> release = new CompletableFuture<>();
 
-    private final Map<Integer, PaxosHost<Sum>> hosts = new ConcurrentHashMap<>();
+    final TestHostCluster<Sum> cluster;
+
     private final Map<Integer, NettyClientEndpoint> endpoints = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> memberPorts = new ConcurrentHashMap<>();
     private final List<PaxosClient> clients = new ArrayList<>();
-    private final Path root;
     private final int firstHosts;
-    private final int groups;
-    private final int replicas;
     private int clientPort;
     private Consumer<NettyClientEndpointBuilder> endpointSettings = builder -> {};
 
@@ -97,10 +92,16 @@ final class SocketHosts implements AutoCloseable {
     }
 
     SocketHosts(Path root, int firstHosts, int groups, int replicas) {
-        this.root = root;
         this.firstHosts = firstHosts;
-        this.groups = groups;
-        this.replicas = replicas;
+        this.cluster = TestHostCluster.builder(Sum::new)
+                .hosts(firstHosts)
+                .groups(groups)
+                .directory(root)
+                .configure(
+                        host -> host.replicas(replicas).eachReplica(replica -> replica.heartbeat(Duration.ofMillis(20))
+                                .electionTimeout(Duration.ofMillis(200), Duration.ofMillis(300))
+                                .diskResignAfter(Duration.ofSeconds(5))))
+                .build();
     }
 
     static long answer(int group, long sum) {
@@ -139,7 +140,7 @@ final class SocketHosts implements AutoCloseable {
         for (int number = 1; number <= firstHosts; number++) {
             startHost(number);
         }
-        hosts.values().forEach(host -> host.awaitReady(TIMEOUT));
+        cluster.startAll();
         return this;
     }
 
@@ -158,21 +159,9 @@ final class SocketHosts implements AutoCloseable {
                 transport.peer(new NodeId(peer), LOOPBACK, memberPort(peer));
             }
         }
-        HostBuilder<Sum> builder = PaxosHost.builder(Sum::new)
-                .cluster("test")
-                .node(new NodeId(number))
-                .hosts(nodes(IntStream.rangeClosed(1, firstHosts).toArray()))
-                .groups(groups)
-                .replicas(replicas)
-                .directory(root.resolve("n" + number))
-                .formatIfEmpty(true)
-                .join(number > firstHosts)
-                .leaderWait(Duration.ofMillis(300))
-                .transport(transport.build())
-                .eachReplica(replica -> replica.heartbeat(Duration.ofMillis(20))
-                        .electionTimeout(Duration.ofMillis(200), Duration.ofMillis(300))
-                        .diskResignAfter(Duration.ofSeconds(5)));
-        hosts.put(number, builder.start());
+        cluster.start(number, host -> host.hosts(
+                        nodes(IntStream.rangeClosed(1, firstHosts).toArray()))
+                .transport(transport.build()));
         startEndpoint(number);
     }
 
@@ -192,28 +181,12 @@ final class SocketHosts implements AutoCloseable {
                 .join();
     }
 
-    void awaitSettled(int number) throws InterruptedException {
-        assertTrue(
-                host(number).awaitSettled(TIMEOUT),
-                () -> host(number).layout().pendingWork().toString());
-    }
-
-    /** Moves a group, and waits until its old replicas have ended. */
-    void move(int group, int... targets) throws InterruptedException {
-        List<NodeId> voters = nodes(targets);
-        host(targets[0]).moveGroup(group, voters, TIMEOUT).join();
-        awaitSettled(targets[0]);
-        Fixtures.until("the old replicas have ended", () -> hosts.values().stream()
-                .allMatch(host ->
-                        voters.contains(host.node()) == host.group(group).isPresent()));
-    }
-
     PaxosHost<Sum> host(int number) {
-        return hosts.get(number);
+        return cluster.host(number);
     }
 
     Path replicaDirectory(int number, int group) throws IOException {
-        try (Stream<Path> all = Files.list(root.resolve("n" + number).resolve("groups"))) {
+        try (Stream<Path> all = Files.list(cluster.directory(number).resolve("groups"))) {
             return all.filter(path -> path.getFileName().toString().matches(group + "-[0-9]+"))
                     .findAny()
                     .orElseThrow();
@@ -226,7 +199,7 @@ final class SocketHosts implements AutoCloseable {
 
     void stop(int number) {
         endpoints.remove(number).close();
-        hosts.remove(number).close();
+        cluster.stop(host(number));
     }
 
     /** Returns a client that is configured with only this host. */
@@ -249,6 +222,6 @@ final class SocketHosts implements AutoCloseable {
         release.complete(null);
         clients.forEach(client -> client.close(Duration.ZERO));
         endpoints.values().forEach(NettyClientEndpoint::close);
-        hosts.values().parallelStream().forEach(PaxosHost::close);
+        cluster.close();
     }
 }
