@@ -23,6 +23,7 @@ import io.paxos.node.JournalWrite;
 import io.paxos.node.NodeCore;
 import io.paxos.node.NodeSeeds;
 import io.paxos.node.NodeWorkers;
+import io.paxos.node.ScriptedJournal;
 import io.paxos.protocol.Notice;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.transport.Peer;
@@ -45,7 +46,7 @@ final class TurnedNode implements DriverPorts {
 
     final MemberId self;
     final RecordLog log;
-    final RecordJournal journal;
+    final ScriptedJournal journal;
     final Driver driver;
     final SubmissionLimiter limiter;
     final LogApplier apply;
@@ -95,7 +96,7 @@ final class TurnedNode implements DriverPorts {
         };
         this.self = recovered.self();
         this.log = log;
-        this.journal = new RecordJournal(log, recovered);
+        this.journal = new ScriptedJournal(log, recovered);
         this.limiter = limiter;
         Application application = new Application() {
             @Override

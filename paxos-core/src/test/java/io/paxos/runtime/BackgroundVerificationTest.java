@@ -26,14 +26,14 @@ class BackgroundVerificationTest {
         log.append(List.of(new DurableRecord.KnownChosen(applied)));
 
         FaultyParts parts = new FaultyParts(1, log, 2);
-        parts.verification = new CompletableFuture<>();
+        parts.journal.verification = new CompletableFuture<>();
         NodeRuntime restarted = parts.assemble();
         restarted.start();
         try {
             assertTrue(restarted.awaitReady(10_000));
-            assertFalse(parts.isVerified());
+            assertFalse(parts.journal.isVerified());
         } finally {
-            parts.verification.complete(null);
+            parts.journal.verification.complete(null);
             restarted.close();
         }
         assertEquals(0, parts.failedCalls.get());

@@ -86,7 +86,7 @@ class FailStopTest {
 
         node.close();
         assertEquals(parts.sentWhenFailed.get(), parts.sent.get(), "frames sent after the failure");
-        assertTrue(parts.transportClosed && parts.journalClosed);
+        assertTrue(parts.transportClosed && parts.journal.closed);
         assertInstanceOf(CommandOutcome.Failed.class, submit(node, "later"));
         assertEquals(1, parts.failedCalls.get());
     }
@@ -185,9 +185,9 @@ class FailStopTest {
         node.start();
         assertTrue(appending.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         node.close();
-        assertFalse(parts.journalClosed);
+        assertFalse(parts.journal.closed);
         release.countDown();
-        eventually("the journal is closed", () -> parts.journalClosed);
+        eventually("the journal is closed", () -> parts.journal.closed);
     }
 
     @Test
@@ -199,7 +199,7 @@ class FailStopTest {
         node.close();
         assertEquals(NodeOutcomes.CLOSED, outcomes.poll(1, TimeUnit.SECONDS));
         assertEquals(0, parts.failedCalls.get());
-        assertTrue(parts.transportClosed && parts.journalClosed);
+        assertTrue(parts.transportClosed && parts.journal.closed);
     }
 
     private RecordLog logOfAnEarlierBoot() throws Exception {

@@ -7,24 +7,18 @@ import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.RecordLog;
-import io.paxos.journal.Journal;
-import io.paxos.journal.JournalDamage;
-import io.paxos.journal.JournalSpace;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.message.Frame;
 import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
-import io.paxos.model.SlotRange;
 import io.paxos.node.NodeEnvironment;
+import io.paxos.node.ScriptedJournal;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import io.paxos.transport.Introduction;
@@ -32,14 +26,13 @@ import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /** The components of one node, with an in-memory journal. They count calls, and a test can make each one throw. */
-final class FaultyParts implements Journal, Transport, Application, RuntimeListener {
+final class FaultyParts implements Transport, Application, RuntimeListener {
 
     /** Where to throw. */
     enum Place {
@@ -60,23 +53,24 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
     volatile Runnable onAppend = () -> {};
     volatile Runnable onApply = () -> {};
     volatile Runnable onSend = () -> {};
-    volatile CompletableFuture<Void> verification = CompletableFuture.completedFuture(null);
     volatile Executor completionExecutor;
     volatile String reason = "";
     volatile Throwable cause;
     volatile boolean transportClosed;
-    volatile boolean journalClosed;
+    final ScriptedJournal journal;
 
-    private final RecordLog log;
-    private final DurableState recovered;
     private final int voters;
     private volatile Place place;
     private volatile Throwable throwable;
 
     FaultyParts(int voters, RecordLog log, long boot) {
         this.voters = voters;
-        this.log = log;
-        this.recovered = log.recover(new MemberId(new NodeId(1), new Incarnation(4_711)), boot);
+        this.journal = new ScriptedJournal(log, log.recover(new MemberId(new NodeId(1), new Incarnation(4_711)), boot));
+        journal.beforeAppend = () -> {
+            onAppend.run();
+            maybeThrow(Place.APPEND);
+        };
+        journal.beforeRead = () -> maybeThrow(Place.READ);
     }
 
     /** Makes all later calls at the given place throw. */
@@ -111,70 +105,15 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
                         100,
                         100,
                         1 << 24),
-                this,
+                journal,
                 new MemoryStorage(),
                 this,
                 this,
                 completionExecutor,
                 this,
                 OptionalLong::empty,
-                NodeEnvironment.alone(recovered().self().node()),
+                NodeEnvironment.alone(journal.recovered().self().node()),
                 ThreadSource.OWN));
-    }
-
-    // ---- journal --------------------------------------------------------------------------------------------
-
-    @Override
-    public DurableState recovered() {
-        return recovered;
-    }
-
-    @Override
-    public void append(List<DurableRecord> records) {
-        onAppend.run();
-        maybeThrow(Place.APPEND);
-        synchronized (log) {
-            log.append(records);
-        }
-    }
-
-    @Override
-    public void markIdle() {}
-
-    @Override
-    public void prepare() {}
-
-    @Override
-    public JournalSpace space() {
-        return JournalSpace.ENOUGH;
-    }
-
-    @Override
-    public List<JournalDamage> damage() {
-        return List.of();
-    }
-
-    @Override
-    public List<SlotRange> unknown() {
-        return List.of();
-    }
-
-    @Override
-    public List<Proposal> readChosen(SlotRange slots, int bytesMax) {
-        maybeThrow(Place.READ);
-        synchronized (log) {
-            return log.readChosen(slots, bytesMax);
-        }
-    }
-
-    @Override
-    public boolean isVerified() {
-        return verification.isDone();
-    }
-
-    @Override
-    public void verifyNextSegment() {
-        verification.join();
     }
 
     // ---- transport ------------------------------------------------------------------------------------------
@@ -199,10 +138,8 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
         return false;
     }
 
-    /** The first call closes the transport, and the second closes the journal. */
     @Override
     public void close() {
-        journalClosed = transportClosed;
         transportClosed = true;
     }
 

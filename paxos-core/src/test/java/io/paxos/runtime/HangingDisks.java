@@ -8,22 +8,17 @@ import io.paxos.driver.DiskTimeouts;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.RecordLog;
-import io.paxos.journal.Journal;
-import io.paxos.journal.JournalDamage;
 import io.paxos.journal.JournalSpace;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
-import io.paxos.model.SlotRange;
 import io.paxos.node.NodeEnvironment;
+import io.paxos.node.ScriptedJournal;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
@@ -33,8 +28,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 
 /** Running nodes with in-memory journals. A test can block and resume their forces. */
@@ -55,18 +50,18 @@ final class HangingDisks {
     }
 
     /** One node with its disk, its state machine and its listener. */
-    final class Node implements Journal, RuntimeListener {
+    final class Node implements RuntimeListener {
 
-        private final RecordLog log = new RecordLog();
-        private final MemberId self;
+        private final ScriptedJournal journal;
         private final List<DiskStatus> disks = new CopyOnWriteArrayList<>();
         private final List<String> commands = new CopyOnWriteArrayList<>();
         private final NodeRuntime runtime;
-        private volatile CountDownLatch hanging = new CountDownLatch(0);
-        private volatile JournalSpace space = JournalSpace.ENOUGH;
+        private volatile CompletableFuture<Void> hanging = CompletableFuture.completedFuture(null);
 
         private Node(NodeId id) throws IOException {
-            self = new MemberId(id, new Incarnation(100 + id.number()));
+            RecordLog log = new RecordLog();
+            journal = new ScriptedJournal(log, log.recover(new MemberId(id, new Incarnation(100 + id.number())), 1));
+            journal.beforeAppend = () -> hanging.join();
             runtime = new NodeRuntime(new NodeComponents(
                     new NodeSettings(
                             new ClusterId("test"),
@@ -78,7 +73,7 @@ final class HangingDisks {
                             100,
                             100,
                             1 << 24),
-                    this,
+                    journal,
                     new MemoryStorage(),
                     network.transport(id),
                     entry -> {
@@ -88,7 +83,7 @@ final class HangingDisks {
                     null,
                     this,
                     OptionalLong::empty,
-                    NodeEnvironment.alone(recovered().self().node()),
+                    NodeEnvironment.alone(journal.recovered().self().node()),
                     ThreadSource.OWN));
         }
 
@@ -107,69 +102,21 @@ final class HangingDisks {
 
         /** Blocks every force until {@link #goOn} is called. */
         void hang() {
-            hanging = new CountDownLatch(1);
+            hanging = new CompletableFuture<>();
         }
 
         void goOn() {
-            hanging.countDown();
+            hanging.complete(null);
         }
 
         /** From now on there is no space for a next segment. */
         void fill() {
-            space = new JournalSpace(true, "no next segment: 0 bytes are left");
+            journal.reserve = new JournalSpace(true, "no next segment: 0 bytes are left");
         }
 
         void free() {
-            space = JournalSpace.ENOUGH;
+            journal.reserve = JournalSpace.ENOUGH;
         }
-
-        @Override
-        public DurableState recovered() {
-            return log.recover(self, 1);
-        }
-
-        @Override
-        public void append(List<DurableRecord> records) throws IOException {
-            try {
-                hanging.await();
-            } catch (InterruptedException never) {
-                throw new IOException("interrupted", never);
-            }
-            synchronized (log) {
-                log.append(records);
-            }
-        }
-
-        @Override
-        public void markIdle() {}
-
-        @Override
-        public void prepare() {}
-
-        @Override
-        public JournalSpace space() {
-            return space;
-        }
-
-        @Override
-        public List<JournalDamage> damage() {
-            return List.of();
-        }
-
-        @Override
-        public List<SlotRange> unknown() {
-            return List.of();
-        }
-
-        @Override
-        public List<Proposal> readChosen(SlotRange slots, int bytesMax) {
-            synchronized (log) {
-                return log.readChosen(slots, bytesMax);
-            }
-        }
-
-        @Override
-        public void close() {}
 
         @Override
         public void leaderChanged(Ballot leader, boolean leadsHere) {}

@@ -19,18 +19,25 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.Value;
 import io.paxos.node.DriverInput;
+import io.paxos.node.FileTask;
 import io.paxos.node.JournalTasks;
 import io.paxos.node.JournalWrite;
 import io.paxos.node.NodeEnvironment;
+import io.paxos.node.ScriptedJournal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -44,10 +51,14 @@ class JournalWriterTest {
     private static final DriverInput SOMETHING = Driver::endIteration; // only compared, never run
     private static final Ballot BALLOT = new Ballot(1, new MemberId(new NodeId(1), new Incarnation(1)));
 
+    /** One value of each size, because the journal keeps all records. */
+    private static final Map<Integer, Value> VALUES = new ConcurrentHashMap<>();
+
+    private final Map<Thread, FileTask> nextAppends = new ConcurrentHashMap<>();
     private final StopSignal stop = new StopSignal();
     private final CoreInbox inbox =
             new CoreInbox(NodeEnvironment.alone(new NodeId(1)), 1_000, true, stop, message -> {});
-    private final RecordingJournal journal = new RecordingJournal();
+    private final ScriptedJournal journal = new ScriptedJournal();
     private final NodeClock clock = new NodeClock();
     private final JournalWriter writer = new JournalWriter(
             new JournalTasks(journal, inbox, clock::nowMillis),
@@ -56,11 +67,33 @@ class JournalWriterTest {
             new NodeInstruments("n1", clock, 20),
             Journal.OWNERSHIP_CHECK_MILLIS);
     private final Thread thread = new Thread(() -> DedicatedThread.run("journal", writer, stop));
+    private final CountDownLatch hangs = new CountDownLatch(1);
+    private final CompletableFuture<Void> resumed = new CompletableFuture<>();
     private long sequence;
+
+    @BeforeEach
+    void scriptAppends() {
+        journal.beforeAppend = () -> Objects.requireNonNullElse(nextAppends.remove(Thread.currentThread()), () -> {})
+                .run();
+    }
+
+    /** The next append by that thread hangs until {@link #resumed}. */
+    private void hangFor(Thread appender) {
+        nextAppends.put(appender, () -> {
+            hangs.countDown();
+            resumed.orTimeout(30, TimeUnit.SECONDS).join();
+        });
+    }
+
+    private void throwFor(Thread appender, Error thrown) {
+        nextAppends.put(appender, () -> {
+            throw thrown;
+        });
+    }
 
     @AfterEach
     void end() throws InterruptedException {
-        journal.goesOn.countDown();
+        resumed.complete(null);
         stop.close();
         writer.close();
         thread.join();
@@ -68,7 +101,8 @@ class JournalWriterTest {
     }
 
     private static List<JournalWrite> write(long sequence, int bytes) {
-        Proposal proposal = new Proposal(sequence, BALLOT, Value.of(new byte[bytes]));
+        Proposal proposal =
+                new Proposal(sequence, BALLOT, VALUES.computeIfAbsent(bytes, size -> Value.of(new byte[size])));
         return List.of(new JournalWrite(sequence, List.of(new DurableRecord.Accepted(proposal))));
     }
 
@@ -95,7 +129,7 @@ class JournalWriterTest {
     /** Returns a borrowed thread that is blocked in an append. The thread ends after that append. */
     private Thread lentThatHangs() throws InterruptedException {
         Thread lent = new Thread(() -> {
-            journal.hangFor(Thread.currentThread());
+            hangFor(Thread.currentThread());
             try {
                 turnUntilOneAppendsItself();
             } catch (IOException thrown) {
@@ -103,7 +137,7 @@ class JournalWriterTest {
             }
         });
         lent.start();
-        assertTrue(journal.hangs.await(30, TimeUnit.SECONDS));
+        assertTrue(hangs.await(30, TimeUnit.SECONDS));
         return lent;
     }
 
@@ -138,7 +172,7 @@ class JournalWriterTest {
         Thread lent = lentThatHangs();
         // Block long enough to use up even the highest latency score.
         assertFalse(stop.requestedLatch().await(LatencyTracker.SCORE_MAX, TimeUnit.MILLISECONDS));
-        journal.goesOn.countDown();
+        resumed.complete(null);
         lent.join();
         assertSame(thread, turn(1, true));
     }
@@ -187,7 +221,7 @@ class JournalWriterTest {
         writer.append(write(last + 3, 1), true);
         writer.appendReserved();
         assertEquals(upTo(last - 1), journal.appended());
-        journal.goesOn.countDown();
+        resumed.complete(null);
         lent.join();
         eventually("all are appended", () -> journal.appended().equals(upTo(last + 3)));
     }
@@ -208,11 +242,11 @@ class JournalWriterTest {
     @Test
     void anEndByFailureWritesNothingMore() throws Exception {
         writer.append(write(++sequence, 1), false);
-        journal.hangFor(thread);
+        hangFor(thread);
         thread.start();
-        assertTrue(journal.hangs.await(30, TimeUnit.SECONDS));
+        assertTrue(hangs.await(30, TimeUnit.SECONDS));
         stop.fail("the host's apply threw");
-        journal.goesOn.countDown();
+        resumed.complete(null);
         thread.join();
         assertEquals(0, journal.times("mark"));
     }
@@ -226,7 +260,7 @@ class JournalWriterTest {
             turn(8 << 10, true);
         }
         long inARow = 0;
-        for (RecordingJournal.Step step : journal.steps()) {
+        for (ScriptedJournal.Step step : journal.steps()) {
             inARow = step.by() == thread ? 0 : inARow + step.bytes();
             assertTrue(inARow <= (256 << 10) + (16 << 10), () -> "in a row, before " + step);
         }
@@ -239,7 +273,7 @@ class JournalWriterTest {
         for (int i = 0; i < 5; i++) {
             turnUntilOneAppendsItself();
             eventually("it is marked", () -> {
-                List<RecordingJournal.Step> steps = journal.steps().stream()
+                List<ScriptedJournal.Step> steps = journal.steps().stream()
                         .filter(step -> !step.what().equals("prepare"))
                         .toList();
                 return steps.get(steps.size() - 1).what().equals("mark");
@@ -264,7 +298,7 @@ class JournalWriterTest {
         Thread lent = lentThatHangs();
         core.join(TimeUnit.SECONDS.toMillis(30));
         assertFalse(core.isAlive(), "the core's thread was not woken");
-        journal.goesOn.countDown();
+        resumed.complete(null);
         lent.join();
     }
 
@@ -274,7 +308,7 @@ class JournalWriterTest {
         thread.start();
         turnUntilOneAppendsItself();
         OutOfMemoryError planted = new OutOfMemoryError("planted");
-        journal.throwFor(Thread.currentThread(), planted);
+        throwFor(Thread.currentThread(), planted);
         assertSame(planted, assertThrows(OutOfMemoryError.class, this::turnUntilOneAppendsItself));
         assertNotNull(stop.reason());
         assertSame(planted, stop.reason().cause());
@@ -290,7 +324,7 @@ class JournalWriterTest {
         turnUntilOneAppendsItself();
         long last = sequence;
         OutOfMemoryError planted = new OutOfMemoryError("planted");
-        journal.throwFor(thread, planted);
+        throwFor(thread, planted);
         writer.append(write(last + 1, 1), false);
         thread.join();
         assertSame(planted, stop.reason().cause());
@@ -309,7 +343,7 @@ class JournalWriterTest {
         writer.close();
         thread.join(20);
         assertTrue(thread.isAlive(), "an append is in progress");
-        journal.goesOn.countDown();
+        resumed.complete(null);
         lent.join();
         thread.join();
         for (boolean mayWait : new boolean[] {true, false}) {
@@ -375,7 +409,7 @@ class JournalWriterTest {
 
     @Test
     void writeThatLacksSpaceIsNeitherReportedNorPassed() throws Exception {
-        journal.limitTo(1);
+        journal.slotMax = 1;
         writer.append(write(1, 1), false);
         writer.append(write(2, 1), false);
         thread.start();
@@ -387,7 +421,7 @@ class JournalWriterTest {
         assertEquals(upTo(1), journal.appended());
         assertEquals(1, inbox.poll().size(), "the driver learns only of the shortage");
 
-        journal.limitTo(Long.MAX_VALUE);
+        journal.slotMax = Long.MAX_VALUE;
         eventually("the driver learns of the force", () -> !inbox.isEmpty());
         assertEquals(upTo(3), journal.appended());
     }
