@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> what receives the frames of one group
  */
-public final class FrameRouter<T> {
+final class FrameRouter<T> {
     private record Route<T>(int group, FoundingId founding, T receiver) {}
 
     /** The routes in ascending order of their groups. The search uses an array, because it needs few cache lines. */
@@ -36,12 +36,12 @@ public final class FrameRouter<T> {
     private volatile Table<T> table = new Table<>(List.of());
 
     /** Returns the frame as a replica of the group sends it between hosts. Group 0 returns it to a node's form. */
-    public static Frame inGroup(int group, Frame frame) {
+    static Frame inGroup(int group, Frame frame) {
         return new Frame(frame.founding(), group, frame.sender(), frame.boot(), frame.message());
     }
 
     /** Adds a group above 0. One thread at a time may add and remove. */
-    public void add(int group, FoundingId founding, T receiver) {
+    void add(int group, FoundingId founding, T receiver) {
         List<Route<T>> next = new ArrayList<>(table.routes);
         Route<T> route = new Route<>(group, founding, receiver);
         int index = table.indexOf(group);
@@ -54,7 +54,7 @@ public final class FrameRouter<T> {
     }
 
     /** Removes the group, unless it has another receiver by now. */
-    public void remove(int group, T receiver) {
+    void remove(int group, T receiver) {
         List<Route<T>> next = new ArrayList<>(table.routes);
         next.removeIf(route -> route.group == group && route.receiver.equals(receiver));
         table = new Table<>(next);
@@ -64,7 +64,8 @@ public final class FrameRouter<T> {
      * Returns the receiver, or null if the frame must be dropped. A new replica adopts the first founding that it
      * receives. So only frames of the expected founding pass, besides the first request of a new replica.
      */
-    public @Nullable T receiverOf(Frame frame) {
+    @Nullable
+    T receiverOf(Frame frame) {
         Table<T> current = table;
         int index = current.indexOf(frame.group());
         if (index < 0) {

@@ -6,17 +6,14 @@ import io.paxos.journal.JournalInspection;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.journal.SurvivingLog;
-import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
 import io.paxos.model.Incarnation;
 import io.paxos.node.NodeStart;
 import io.paxos.storage.Storage;
 import java.io.IOException;
-import java.util.List;
 
 /** Gives each replica a {@link SegmentedJournal} in its own directory. */
 record SeparateJournals(JournalOptions options) implements HostJournals {
-    private static final JournalOptions SMALL = new JournalOptions(64 << 10);
 
     @Override
     public void format(NodeStart replica, Incarnation incarnation) throws IOException {
@@ -30,10 +27,7 @@ record SeparateJournals(JournalOptions options) implements HostJournals {
 
     @Override
     public void adopt(NodeStart replica, Founding founding) throws IOException {
-        try (Journal journal = SegmentedJournal.open(replica.directory(), replica.cluster(), replica.node(), SMALL)) {
-            journal.append(List.of(
-                    new DurableRecord.FoundingAdopted(founding), new DurableRecord.FoundingActivated(founding.id())));
-        }
+        replica.adopt(founding);
     }
 
     @Override

@@ -30,7 +30,8 @@ final class DiskFaults implements FaultScheduler.Fault {
     @Override
     public void begin() {
         RunConfig config = cluster.config();
-        if (config.has(FaultClass.SLOW_DISK)) {
+        boolean ownsDisks = !cluster.nodes().get(0).isReplica(); // A host's disk is slow or full for all its groups.
+        if (ownsDisks && config.has(FaultClass.SLOW_DISK)) {
             faultScheduler.repeat(800, this::slowDownDisk);
         }
         if (config.has(FaultClass.FORCE_FAILS)) {
@@ -42,7 +43,7 @@ final class DiskFaults implements FaultScheduler.Fault {
         if (config.has(FaultClass.READ_FAILS)) {
             faultScheduler.repeat(800, this::failRead);
         }
-        if (config.has(FaultClass.DISK_FULL)) {
+        if (ownsDisks && config.has(FaultClass.DISK_FULL)) {
             faultScheduler.repeat(1_000, this::fillDisk);
         }
         if (config.has(FaultClass.BIT_FLIPS)) {
@@ -115,7 +116,7 @@ final class DiskFaults implements FaultScheduler.Fault {
     private void fillDisk() {
         SimulatedNode node = randomNode();
         int freeBytes = faultScheduler.random().nextInt(FREE_BYTES_MAX);
-        node.disk().limitCapacity(node.disk().bytesUsed() + freeBytes);
+        node.disk().limitCapacity(node.disk().volume().usedBytes() + freeBytes);
         record(node, Harm.FULL, freeBytes + " bytes are left");
         cluster.scheduler().after(1_000 * faultScheduler.logUniform(50, 2_000), () -> node.disk()
                 .limitCapacity(Long.MAX_VALUE));

@@ -3,7 +3,6 @@ package io.paxos.simulation;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** Drives a phase between a run's random faults and its check of progress. The ordinary clients pause meanwhile. */
 final class ExtraPhase {
@@ -32,17 +31,5 @@ final class ExtraPhase {
             runUntil.accept(cluster.nowMicros() + STEP_MICROS);
         }
         return true;
-    }
-
-    /** Returns a node other than {@code except} that takes commands as the leader, or null. */
-    @Nullable
-    SimulatedNode leaderExcept(@Nullable SimulatedNode except) {
-        for (SimulatedNode node : cluster.nodes()) {
-            SimulatedProcess process = node.process();
-            if (process != null && process.isLeading() && !node.equals(except)) {
-                return node;
-            }
-        }
-        return null;
     }
 }

@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,14 +35,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class HostChecks {
     private final HostCluster cluster;
-    private final BiFunction<GroupName, Founding, SimulatedGroup<?, ?, ?>> groupFactory;
+    private final HostCluster.GroupFactory groupFactory;
     private final List<Placement> placements = new ArrayList<>(List.of(Placement.EMPTY));
     private final Map<FoundingId, SimulatedGroup<?, ?, ?>> groups = new LinkedHashMap<>();
     private final Map<FoundingId, Founding> restoredFoundings = new LinkedHashMap<>();
+    private final Map<FoundingId, SimulatedGroup.RestoredData> restoredData = new LinkedHashMap<>();
     private final Set<MemberId> deletedDirectories = new TreeSet<>();
     private BiConsumer<Placement, Placement> placementListener = (previous, next) -> {};
 
-    HostChecks(HostCluster cluster, BiFunction<GroupName, Founding, SimulatedGroup<?, ?, ?>> groupFactory) {
+    HostChecks(HostCluster cluster, HostCluster.GroupFactory groupFactory) {
         this.cluster = cluster;
         this.groupFactory = groupFactory;
     }
@@ -67,7 +67,10 @@ final class HostChecks {
         placementListener = listener;
     }
 
-    void allowRestored(Founding founding) {
+    void allowRestored(Founding founding, SimulatedGroup.@Nullable RestoredData data) {
+        if (data != null) {
+            restoredData.put(founding.id(), data);
+        }
         restoredFoundings.put(founding.id(), founding);
     }
 
@@ -109,7 +112,7 @@ final class HostChecks {
         }
         var name =
                 new GroupName(SimulatedCluster.NAME, number, cluster.settings().groups());
-        SimulatedGroup<?, ?, ?> group = groupFactory.apply(name, founding);
+        SimulatedGroup<?, ?, ?> group = groupFactory.create(cluster, name, founding, restoredData.get(founding.id()));
         groups.put(founding.id(), group);
         group.cluster().recorder().setMembershipListener(() -> checkVoters(group));
         checkVoters(group);

@@ -27,10 +27,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The simulated hosts of one run, and their group 0. At most one host, the <em>victim</em>, ever loses data. */
 final class HostCluster {
     private static final int HOSTS_MAX = 8;
+    private static final int GROUPS_MAX = 16;
+    private static final long BACKLOG_BYTES_MIN = 500;
     private static final int ALPHA_MAX = 8;
     private static final int STALL_TIMEOUTS_MAX = 16;
 
@@ -54,7 +57,8 @@ final class HostCluster {
 
     /** Creates one group. It receives this cluster, because the constructor has not returned yet. */
     interface GroupFactory {
-        SimulatedGroup<?, ?, ?> create(HostCluster cluster, GroupName name, Founding founding);
+        SimulatedGroup<?, ?, ?> create(
+                HostCluster cluster, GroupName name, Founding founding, SimulatedGroup.@Nullable RestoredData restored);
     }
 
     private static final class GroupZero extends PlacementMachine implements StateMachine {
@@ -76,7 +80,7 @@ final class HostCluster {
         int replicas = random.nextInt(8) > 0 ? 3 : random.nextBoolean() ? 1 : 5;
         int firstHosts = Math.max(replicas, random.nextInt(3, 7));
         int allHosts = Math.min(HOSTS_MAX, firstHosts + random.nextInt(1, 3));
-        this.settings = new PlacementSettings(random.nextInt(1, 3), replicas, Math.min(config.alpha(), ALPHA_MAX));
+        this.settings = new PlacementSettings(drawGroups(random), replicas, Math.min(config.alpha(), ALPHA_MAX));
         SplittableRandom traits = scheduler.independentRandom("hosts");
         if (random.nextInt(4) == 0) {
             traits.ints(allHosts, 0, HostZones.ZONES).forEach(zone -> zones.add("zone-" + zone));
@@ -106,13 +110,18 @@ final class HostCluster {
         this.hostSettings = new HostSettings(
                 agentSettings,
                 config.driverOptions().timing().heartbeatMillis(),
-                Long.MAX_VALUE,
-                1,
+                traits.nextInt(4) == 0 ? traits.nextLong(BACKLOG_BYTES_MIN, 8 * BACKLOG_BYTES_MIN) : Long.MAX_VALUE,
+                traits.nextInt(1, 3),
                 placementGroup.journalOptions());
         placementGroup.forbidStores();
         placementGroup.limitLossesTo(node -> isVictim(node.id()));
-        this.checks = new HostChecks(this, (name, founding) -> groups.create(this, name, founding));
+        this.checks = new HostChecks(this, groups);
         placementGroup.nodes().forEach(node -> hosts.add(new SimulatedHost(this, node, random.split())));
+    }
+
+    /** Most runs have one or two groups, because each further one makes a seed slower. */
+    private static int drawGroups(SplittableRandom random) {
+        return random.nextInt(8) > 0 ? random.nextInt(1, 3) : random.nextInt(3, GROUPS_MAX + 1);
     }
 
     /** The commands of group 0 are no operations of a model, so the properties of clients do not apply. */
@@ -125,7 +134,6 @@ final class HostCluster {
 
     void begin() {
         placementGroup.begin();
-        hosts.forEach(SimulatedHost::run);
     }
 
     VirtualTimeScheduler scheduler() {
@@ -233,7 +241,9 @@ final class HostCluster {
     public String toString() {
         return hosts.size() + " hosts, " + settings + (zones.isEmpty() ? "" : ", " + zones)
                 + (hasLimits ? ", limits" : "")
-                + (hasSlowStateMachines ? ", slow state machines" : "") + ", victim " + victim + ", "
+                + (hasSlowStateMachines ? ", slow state machines" : "")
+                + (hostSettings.backlogBytesMax() < Long.MAX_VALUE ? ", small backlog" : "") + ", victim " + victim
+                + ", "
                 + config;
     }
 }

@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects the replicas of one group through their hosts. */
 interface HostNetwork {
-    /** Returns the group's number. */
-    int group();
 
     /** Returns whether the first host has a connection to the second. */
     boolean connects(NodeId from, NodeId to);

@@ -2,36 +2,19 @@
 package io.paxos.simulation;
 
 import io.paxos.host.PlacementMembers;
-import io.paxos.host.ReplicaDirectories;
 import io.paxos.host.ReplicaDirectory;
-import io.paxos.host.RestoredDirectory;
-import io.paxos.journal.Journal;
-import io.paxos.journal.SegmentedJournal;
-import io.paxos.model.ClusterId;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.Founding;
-import io.paxos.model.GroupName;
-import io.paxos.model.Incarnation;
-import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
-import io.paxos.model.QuorumSystem;
-import io.paxos.node.NodeSeeds;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.GroupRecord.Phase;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.Plan;
 import io.paxos.placement.ReplicaRecord;
-import io.paxos.storage.Storage;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -48,10 +31,16 @@ final class HostOperator {
     private final FaultScheduler faultScheduler;
     private final SplittableRandom random;
     private final boolean restores;
-    private final Map<Long, SimulatedHostProcess> offeredRestores = new TreeMap<>();
+    private final GroupRestores groupRestores;
 
     /** Whether the victim stays down after the faults, so that it must be drained. */
     private final boolean victimDies;
+
+    /** Whether drains use {@code --force}. */
+    private final boolean forces;
+
+    /** Whether a group is still to be restored once the dead victim is abandoned. */
+    private boolean restoresAfterLoss;
 
     HostOperator(HostCluster cluster) {
         this.cluster = cluster;
@@ -60,6 +49,10 @@ final class HostOperator {
         // A restored group has one voter at first, so it survives no loss.
         this.restores = cluster.victim().isNone() && cluster.config().has(FaultClass.RESTORES);
         this.victimDies = !cluster.victim().isNone() && random.nextInt(3) == 0;
+        // An abandoned host that still runs would not confirm the stop of a group.
+        this.forces = !restores && random.nextBoolean();
+        this.restoresAfterLoss = forces && cluster.config().has(FaultClass.RESTORES);
+        this.groupRestores = new GroupRestores(cluster, faultScheduler);
     }
 
     void begin() {
@@ -69,6 +62,11 @@ final class HostOperator {
         faultScheduler.repeat(2 * timeoutMillis, this::repair);
         if (random.nextBoolean()) {
             cluster.checks().setPlacementListener(this::maybeCancelMove);
+        }
+        if (random.nextBoolean()) {
+            faultScheduler.repeat(
+                    4 * timeoutMillis,
+                    () -> cluster.checks().groups().forEach(group -> group.setIdle(random.nextBoolean())));
         }
         if (cluster.hasSlowStateMachines()) {
             faultScheduler.repeat(4 * timeoutMillis, this::stallSomeStateMachine);
@@ -167,7 +165,7 @@ final class HostOperator {
     }
 
     private void drain(NodeId host) {
-        plan(planner -> planner.drainHost(host, false));
+        plan(planner -> planner.drainHost(host, forces && random.nextBoolean()));
         maybeTakeBack(() -> add(host));
     }
 
@@ -260,7 +258,10 @@ final class HostOperator {
                     .findFirst()
                     .ifPresent(this::add);
         } else if (latest().isServing(victim.id())) {
-            plan(planner -> planner.drainHost(victim.id(), false));
+            plan(planner -> planner.drainHost(victim.id(), forces));
+        } else if (restoresAfterLoss && latest().isAbandoned(victim.id())) {
+            restoresAfterLoss = false;
+            plan(planner -> planner.stopGroup(1));
         }
     }
 
@@ -303,44 +304,11 @@ final class HostOperator {
                 NodeId host = faultScheduler.oneOf(servingHosts());
                 plan(planner -> planner.restoreGroup(group.number(), host));
             } else if (group.phase() == Phase.RESTORING) {
-                group.replicas().forEach((host, replica) -> offerRestored(group.number(), host, replica.assignment()));
+                group.replicas()
+                        .forEach((host, replica) ->
+                                groupRestores.offer(group.number(), cluster.host(host), replica.assignment()));
             }
         }
-    }
-
-    /** Writes an empty group with one voter. {@link RestoreFaults} checks the content of restored directories. */
-    private void offerRestored(int group, NodeId node, long assignment) {
-        SimulatedHost host = cluster.host(node);
-        SimulatedHostProcess process = host.process();
-        if (process == null || process.equals(offeredRestores.put(assignment, process))) {
-            return;
-        }
-        MemberId voter = new MemberId(node, new Incarnation(random.nextLong(1, Long.MAX_VALUE)));
-        var membership = new Membership(
-                1,
-                List.of(voter),
-                List.of(),
-                new QuorumSystem.Majority(),
-                cluster.settings().alpha());
-        Founding founding = new Founding(NodeSeeds.draw(random).foundingId(), membership);
-        var restored = new RestoredDirectory(group, assignment, ReplicaDirectories.restoreName(group, assignment));
-        try {
-            Storage directory = host.storage().directory(restored.name());
-            ClusterId name = new GroupName(
-                            SimulatedCluster.NAME, group, cluster.settings().groups())
-                    .toClusterId();
-            SegmentedJournal.format(directory, name, node, voter.incarnation());
-            try (Journal journal = SegmentedJournal.open(
-                    directory, name, node, cluster.placementGroup().journalOptions())) {
-                journal.append(List.of(
-                        new DurableRecord.FoundingAdopted(founding),
-                        new DurableRecord.FoundingActivated(founding.id())));
-            }
-        } catch (IOException failed) {
-            throw new IllegalStateException("a new directory cannot be written: " + failed, failed);
-        }
-        cluster.checks().allowRestored(founding);
-        process.core().agent().offer(restored);
     }
 
     /** Returns what keeps the cluster from its targets, or null. */

@@ -3,10 +3,12 @@ package io.paxos.simulation;
 
 import io.paxos.model.NodeId;
 import io.paxos.simulation.check.Verdict;
+import io.paxos.simulation.property.ClientsSeeOneOrder;
 import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.Property;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Faults hit hosts and single directories, while operators give contradicting commands.
  *   <li>The faults end. Every group must reach its target, and no surplus directory may remain. Some runs then
- *       add a {@link HeldMove}.
+ *       add a {@link HeldMove}, or {@link ReplicaFailures}.
  *   <li>Group 0 loses its quorum, and in some runs all hosts restart. Every other group must answer its clients.
  * </ol>
  */
@@ -28,7 +30,7 @@ final class HostRun<S, I, O> {
     /** A move needs several steps in two logs, so the faults last longer than for one log. */
     private static final int FAULT_PHASE_FACTOR = 3;
 
-    private static final int HELD_MOVE_ONE_IN = 3;
+    private static final int SCENES = 3;
     private static final int TARGET_ELECTION_TIMEOUTS = 300;
     private static final int SETTLE_ELECTION_TIMEOUTS = 40;
     private static final long SLICE_MICROS = 10_000;
@@ -65,9 +67,11 @@ final class HostRun<S, I, O> {
         this.budget = budget;
         this.scheduler = new VirtualTimeScheduler(seed);
         this.config = new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), overrides);
-        this.cluster = new HostCluster(scheduler, options, config, (hosts, name, founding) -> {
-            Judges judges = new Judges(properties.apply(hosts.checks().groups().size()));
-            return new SimulatedGroup<>(hosts, name, founding, workload, judges);
+        this.cluster = new HostCluster(scheduler, options, config, (hosts, name, founding, restored) -> {
+            List<Property> checked =
+                    new ArrayList<>(properties.apply(hosts.checks().groups().size()));
+            checked.removeIf(property -> restored != null && property instanceof ClientsSeeOneOrder);
+            return new SimulatedGroup<>(hosts, name, founding, restored, workload, new Judges(checked));
         });
         this.operator = new HostOperator(cluster);
     }
@@ -75,9 +79,12 @@ final class HostRun<S, I, O> {
     SimulationResult execute() {
         runFaults();
         reachTargets();
-        moveHeldGroup();
+        addScene();
         answerWithoutPlacement();
         checkHistories();
+        if (isSceneDue(2) && config.permits(FaultClass.WIPED_DIRECTORY)) {
+            new ReplicaFailures(cluster, activeGroups(), this::await).startOnCopy();
+        }
         List<SimulatedGroup<?, ?, ?>> groups = cluster.checks().groups();
         Trace trace = (groups.isEmpty()
                         ? cluster.placementGroup()
@@ -126,11 +133,21 @@ final class HostRun<S, I, O> {
         }
     }
 
-    private void moveHeldGroup() {
-        if (seed % HELD_MOVE_ONE_IN == 0 && !hasViolation() && !activeGroups().isEmpty()) {
+    private void addScene() {
+        if (isSceneDue(0)) {
             new HeldMove(cluster, activeGroups().get(0)).run(this::await);
             reachTargets();
+        } else if (isSceneDue(1) && config.permits(FaultClass.POWER_LOSS)) {
+            new ReplicaFailures(cluster, activeGroups(), this::await).loseIdleLeader();
+            reachTargets();
         }
+    }
+
+    /** Consecutive seeds take turns, so that a few of them cover all scenes. */
+    private boolean isSceneDue(int scene) {
+        return Math.floorMod(seed, SCENES) == scene
+                && !hasViolation()
+                && !activeGroups().isEmpty();
     }
 
     private void checkZonesOfPlacement() {

@@ -46,8 +46,8 @@ final class IdlePeriods {
         long electionMillis = ELECTION_TIMEOUTS_MAX * cluster.config().electionTimeoutMaxMillis();
         phase.run(electionMillis + draws.logUniform(IDLE_MILLIS_MIN, idleMillisMax));
         for (int leaders = draws.random().nextInt(2, LEADERS_MAX + 1); leaders > 0; leaders--) {
-            phase.await(electionMillis, () -> phase.leaderExcept(isolated) != null);
-            SimulatedNode leader = phase.leaderExcept(isolated);
+            phase.await(electionMillis, () -> cluster.leaderExcept(isolated) != null);
+            SimulatedNode leader = cluster.leaderExcept(isolated);
             if (leader != null) {
                 boolean staysIdle = isolated == null && !draws.oneIn(4);
                 submit(leader, staysIdle ? 0 : draws.random().nextInt(1, 3));
@@ -60,7 +60,7 @@ final class IdlePeriods {
                 submit(leader, draws.oneIn(4) ? 0 : draws.random().nextInt(COMMANDS_MAX / 2, COMMANDS_MAX + 1));
             }
         }
-        phase.await(electionMillis, () -> phase.leaderExcept(isolated) != null);
+        phase.await(electionMillis, () -> cluster.leaderExcept(isolated) != null);
         reconnect();
     }
 

@@ -160,6 +160,11 @@ final class RestoreOracle {
         }
 
         @Override
+        public byte[] query(byte[] query) {
+            return machine.query(query);
+        }
+
+        @Override
         public Snapshot snapshot() {
             return machine.snapshot();
         }

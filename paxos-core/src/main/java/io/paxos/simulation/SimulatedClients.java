@@ -87,6 +87,10 @@ final class SimulatedClients<I, O> {
         operationsLeft = Math.max(operationsLeft, config.clients());
     }
 
+    void limitOperations(int operationsMax) {
+        operationsLeft = Math.min(operationsLeft, operationsMax);
+    }
+
     /** Suspends or resumes the operations of the ordinary clients. */
     void setPaused(boolean pause) {
         paused = pause;

@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The nodes of one run, with their shared network and configuration. */
 final class SimulatedCluster {
@@ -39,6 +40,7 @@ final class SimulatedCluster {
     private final StoreChecks storeChecks;
     private LogObserver logObserver = LogObserver.NONE;
     private boolean mayHaveStores = true;
+    private long firstSlot = 1;
     private Predicate<SimulatedNode> mayBeLost = node -> true;
 
     /** Creates the nodes and formats their directories, without starting them. */
@@ -156,7 +158,6 @@ final class SimulatedCluster {
         nodes.forEach(SimulatedNode::start);
     }
 
-    /** Returns the membership history after all chosen (committed) slots. The nodes may not know that history yet. */
     /** Like {@link #begin()}, for a group whose hosts format and start the nodes. */
     void beginOnHosts(Membership founding, HostNetwork hosts, SimulatedNetwork linksOfHosts) {
         network.runOn(hosts, linksOfHosts);
@@ -166,6 +167,15 @@ final class SimulatedCluster {
         }
         recorder.record(
                 new TraceEvent.RunBegan(nowMicros(), founding, config.electionTimeoutMaxMillis(), config.bounds()));
+    }
+
+    /** Declares that lower slots belong to an earlier cluster, so their commands stay out of the trace. */
+    void setFirstSlot(long slot) {
+        firstSlot = slot;
+    }
+
+    long firstSlot() {
+        return firstSlot;
     }
 
     /** Keeps the state of all nodes in memory, as group 0 does. */
@@ -182,6 +192,7 @@ final class SimulatedCluster {
         mayBeLost = candidates;
     }
 
+    /** Returns the membership history after all chosen (committed) slots. The nodes may not know that history yet. */
     MembershipHistory history() {
         return recorder.historyAsOf(Long.MAX_VALUE);
     }
@@ -220,5 +231,17 @@ final class SimulatedCluster {
 
     SimulatedNode node(NodeId id) {
         return nodes.get(id.number() - 1);
+    }
+
+    /** Returns a node other than {@code except} that takes commands as the leader, or null. */
+    @Nullable
+    SimulatedNode leaderExcept(@Nullable SimulatedNode except) {
+        for (SimulatedNode node : nodes) {
+            SimulatedProcess process = node.process();
+            if (process != null && process.isLeading() && !node.equals(except)) {
+                return node;
+            }
+        }
+        return null;
     }
 }

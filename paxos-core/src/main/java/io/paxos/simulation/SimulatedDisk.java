@@ -54,7 +54,7 @@ final class SimulatedDisk implements Storage {
     private int forcesUntilFailure;
     private int readsUntilFailure;
     private boolean keepsOlderSectors;
-    private long capacityBytes = Long.MAX_VALUE;
+    private SimulatedVolume volume = new SimulatedVolume(this::bytesUsed);
     private boolean hasFailed;
     private boolean hasEverFailed;
 
@@ -109,9 +109,17 @@ final class SimulatedDisk implements Storage {
         files.values().forEach(SimulatedFile::keepOlderSectors);
     }
 
-    /** Limits the total size of all files. */
+    SimulatedVolume volume() {
+        return volume;
+    }
+
+    void placeOn(SimulatedVolume shared) {
+        volume = shared;
+    }
+
+    /** Limits the total size of all files on the volume. */
     void limitCapacity(long bytes) {
-        capacityBytes = bytes;
+        volume.capacityBytes = bytes;
     }
 
     /**
@@ -449,7 +457,7 @@ final class SimulatedDisk implements Storage {
                 throw failure("input/output error");
             }
             long growth = position + source.remaining() - file.length();
-            if (growth > 0 && capacityBytes != Long.MAX_VALUE && bytesUsed() + growth > capacityBytes) {
+            if (growth > 0 && volume.lacksSpaceFor(growth)) {
                 throw failure("no space left on device");
             }
             return file.write(source, (int) position);

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.backup.RestoredSlots;
 import io.paxos.message.Frame;
+import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.GroupName;
@@ -17,7 +19,17 @@ import org.jspecify.annotations.Nullable;
 
 /** One founding of a group, with its own clients, disk faults and properties. */
 final class SimulatedGroup<S, I, O> implements HostNetwork {
+    /** Further groups for keys get few operations and no reads, so they are mostly idle. */
+    private static final int BUSY_GROUPS = 2;
+
+    private static final int QUIET_OPERATIONS_MAX = 12;
+
+    /** The state that a restore has taken from an earlier founding, and the first slot of the new log. */
+    record RestoredData(RestoreOracle oracle, long firstSlot) {}
+
     private final HostCluster hosts;
+    private final boolean beginsEmpty;
+    private final OldCluster chosenLog = new OldCluster();
     private final int number;
     private final Workload<S, I, O> workload;
     private final SimulatedCluster cluster;
@@ -27,7 +39,15 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
     private @Nullable FaultInjector faults;
     private boolean isRetired;
 
-    SimulatedGroup(HostCluster hosts, GroupName name, Founding founding, Workload<S, I, O> workload, Judges judges) {
+    /** @param restored the data with which the group begins, or null if it begins empty */
+    SimulatedGroup(
+            HostCluster hosts,
+            GroupName name,
+            Founding founding,
+            @Nullable RestoredData restored,
+            Workload<S, I, O> workload,
+            Judges judges) {
+        this.beginsEmpty = restored == null;
         this.hosts = hosts;
         this.number = name.group();
         this.workload = workload;
@@ -36,25 +56,38 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
                 hosts.scheduler(),
                 new EventRecorder(hosts.scheduler(), new Trace(hosts.options().traceEventsMax()), judges),
                 hosts.config(),
-                workload::newStateMachine,
+                () -> restored == null
+                        ? workload.newStateMachine()
+                        : restored.oracle().watch(workload.newStateMachine()),
                 name.toClusterId(),
                 plan,
                 hosts.hosts().size() - plan.voters().size());
         cluster.beginOnHosts(founding.membership(), this, hosts.placementGroup().network());
+        cluster.nodes().forEach(node -> node.runOn(hosts.host(node.id())));
         cluster.limitLossesTo(
                 node -> hosts.isVictim(node.id()) && !node.disk().list().isEmpty());
+        cluster.recorder().setEventListener(chosenLog::observe);
+        if (restored != null) {
+            cluster.setFirstSlot(restored.firstSlot());
+        }
         this.clients = new SimulatedClients<>(cluster, workload);
         this.reads = new SimulatedReads<>(
                 cluster, workload, clients.historyBuilder(), hosts.scheduler().newRandom());
-        this.logReaders = new SimulatedLogReaders(cluster);
+        boolean isBusy = number <= BUSY_GROUPS || number > hosts.settings().groups();
+        this.logReaders = new SimulatedLogReaders(cluster, isBusy && beginsEmpty);
         clients.setSlotListener(reads::onAcknowledged);
         clients.start();
-        reads.start();
-        logReaders.start();
+        if (isBusy) {
+            reads.start();
+            logReaders.start();
+        } else {
+            clients.limitOperations(QUIET_OPERATIONS_MAX);
+        }
         if (hosts.hasFaults()) {
             faults = new FaultInjector(cluster);
             faults.begin();
-        } else if (hosts.config().hasStores()) {
+        }
+        if (hosts.config().hasStores() && !(hosts.hasFaults() && beginsEmpty)) {
             cluster.nodes().forEach(SimulatedNode::migrateToStore);
         }
     }
@@ -67,8 +100,7 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
         return clients;
     }
 
-    @Override
-    public int group() {
+    int group() {
         return number;
     }
 
@@ -79,8 +111,7 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
 
     @Override
     public @Nullable Loss deliver(NodeId host, Frame frame, int bytes) {
-        SimulatedHostProcess process = hosts.host(host).process();
-        return process == null ? Loss.RECEIVER_DOWN : process.receive(frame, bytes);
+        return cluster.node(host).receive(frame, bytes);
     }
 
     /** The group was deleted or stopped. */
@@ -103,9 +134,21 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
         }
     }
 
+    /** Suspends or resumes all requests, so that the replicas can fall asleep. */
+    void setIdle(boolean isIdle) {
+        clients.setPaused(isIdle);
+        reads.setPaused(isIdle);
+        if (isIdle || isRetired) {
+            logReaders.stop();
+        } else {
+            logReaders.start();
+        }
+    }
+
     /** From now on, the clients must get answers. */
     void requireProgress() {
         cluster.recorder().record(new TraceEvent.FaultsEnded(cluster.nowMicros()));
+        setIdle(false);
         clients.endFaults();
         reads.stop();
     }
@@ -143,7 +186,30 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
         logReaders.readUpTo(appliedSlot(), new ExtraPhase(cluster, runUntil), waitMillis);
     }
 
+    /** Returns the directories from which a restore can take this group's data, and be checked. */
+    List<Survivor> survivors() {
+        return cluster.nodes().stream()
+                .filter(node -> beginsEmpty
+                        && node.knownChosenDurably() > 0
+                        && !node.isDamaged()
+                        && !node.disk().list().isEmpty())
+                .map(node -> Survivor.copyOf(node, cluster.nowMicros(), Ballot.NONE))
+                .toList();
+    }
+
+    /** Returns the check that a later founding continues these slots of this group's log. */
+    RestoredData expectedAfter(RestoredSlots slots) {
+        var oracle = new RestoreOracle(workload.newStateMachine(), slots, text -> cluster.recorder()
+                .reportViolation("RestoreKeepsState", text));
+        oracle.applyOldLog(cluster.recorder().historyAsOf(0).current(), chosenLog.logUpTo(slots.certain()));
+        return new RestoredData(oracle, slots.firstNew());
+    }
+
+    /** Returns null after a restore with data. The model begins empty, so the oracle checks the results instead. */
+    @Nullable
     Verdict<I, O> checkHistory(SearchBudget budget) {
-        return budget.newChecker(workload.model(), hosts.options()).check(clients.history());
+        return beginsEmpty
+                ? budget.newChecker(workload.model(), hosts.options()).check(clients.history())
+                : null;
     }
 }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.host.HostIdentity;
+import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** One host: its node of group 0, its directories, and the process that runs them. They crash together. */
+/** One host: its node of group 0, its directories, and the process that runs them. They share one disk. */
 final class SimulatedHost {
     private final HostCluster cluster;
     private final SimulatedNode placementNode;
@@ -22,6 +22,9 @@ final class SimulatedHost {
         this.random = random;
         this.root = new SimulatedDisk("root of " + id(), random.split());
         this.storage = new SimulatedHostStorage(id(), random.split(), cluster.checks()::onDeleted);
+        storage.shareDiskWith(root);
+        storage.shareDiskWith(placementNode.disk());
+        placementNode.runOn(this);
         placementNode.setEndListener(this::onCrash);
     }
 
@@ -46,25 +49,23 @@ final class SimulatedHost {
         return process;
     }
 
-    /** Runs the agent now and periodically. Starts a process whenever the node of group 0 has started. */
-    void run() {
-        SimulatedProcess node = placementNode.process();
-        if (process == null && node != null) {
-            start(node);
+    void startProcess() {
+        try {
+            process = new SimulatedHostProcess(this, cluster, root);
+            if (!process.begin()) {
+                process = null;
+            }
+        } catch (IOException refused) {
+            if (!root.hasFailed()) {
+                cluster.checks()
+                        .report("StopsOnlyForCause", id() + " cannot open its directory: " + refused.getMessage());
+            }
         }
-        if (process != null) {
-            process.step();
-        }
-        long intervalMicros = 2_000 * cluster.config().driverOptions().timing().heartbeatMillis();
-        cluster.scheduler().after(process == null ? intervalMicros / 8 : intervalMicros, this::run);
     }
 
-    private void start(SimulatedProcess node) {
-        try {
-            HostIdentity identity = HostIdentity.open(root, SimulatedCluster.NAME, id());
-            process = new SimulatedHostProcess(this, cluster, node, identity, root);
-        } catch (IOException refused) {
-            cluster.checks().report("StopsOnlyForCause", id() + " cannot open its directory: " + refused.getMessage());
+    void onArrival(Frame frame) {
+        if (process != null) {
+            process.transport().onArrival(frame);
         }
     }
 

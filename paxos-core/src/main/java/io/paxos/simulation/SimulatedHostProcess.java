@@ -2,22 +2,18 @@
 package io.paxos.simulation;
 
 import io.paxos.host.CapacitySource;
-import io.paxos.host.FrameRouter;
 import io.paxos.host.HostCore;
 import io.paxos.host.HostIdentity;
 import io.paxos.host.HostLinks;
 import io.paxos.host.HostPlatform;
 import io.paxos.host.HostPorts;
-import io.paxos.host.HostedNode;
 import io.paxos.host.PlacementMachine;
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.SurvivingLog;
-import io.paxos.message.Frame;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
-import io.paxos.simulation.trace.TraceEvent.Loss;
-import io.paxos.storage.Storage;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,43 +34,61 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
 
     private final SimulatedHost host;
     private final HostCluster cluster;
-    private final SimulatedProcess placementProcess;
-    private final HostedNode placementNode;
+    private final SimulatedDisk root;
     private final SplittableRandom random;
-    private final FrameRouter<SimulatedNode> router = new FrameRouter<>();
+    private final SimulatedHostTransport transport;
+    private final SimulatedHostThreads threads;
     private final HostLinks.Pass pass = new HostLinks.Pass();
     private final HostCore<SimulatedHostedNode> core;
 
+    private @Nullable SimulatedHostedNode placementNode;
     private Placement view = Placement.EMPTY;
     private long frozenUntilMicros;
-    private long pausedUntilMicros;
     private boolean isStepScheduled;
 
-    SimulatedHostProcess(
-            SimulatedHost host,
-            HostCluster cluster,
-            SimulatedProcess placementProcess,
-            HostIdentity identity,
-            Storage root)
-            throws IOException {
+    SimulatedHostProcess(SimulatedHost host, HostCluster cluster, SimulatedDisk root) throws IOException {
         this.host = host;
         this.cluster = cluster;
-        this.placementProcess = placementProcess;
-        this.placementNode =
-                new SimulatedHostedNode(cluster.placementGroup(), host.placementNode(), placementProcess, () -> {});
+        this.root = root;
+        this.transport = new SimulatedHostTransport(this, cluster, host.placementNode());
+        this.threads = new SimulatedHostThreads(this, cluster);
         this.random = host.random();
-        this.core = new HostCore<>(
-                cluster.hostSettings(),
-                identity,
-                root,
-                host.storage(),
-                new SimulatedHostTransport(cluster, host.id()),
-                this,
-                random.split());
+        HostIdentity identity = HostIdentity.open(root, SimulatedCluster.NAME, host.id());
+        this.core =
+                new HostCore<>(cluster.hostSettings(), identity, root, host.storage(), transport, this, random.split());
         if (cluster.hasFaults() && random.nextBoolean()) {
             view = cluster.checks().drawEarlierPlacement(random);
             freezePlacement();
         }
+    }
+
+    /** Starts the node of group 0, the timer and the agent. Returns false if that node refuses to start. */
+    boolean begin() {
+        SimulatedNode node = host.placementNode();
+        SimulatedProcess started = node.startNow(new ProcessParts(
+                core.placementEnvironment(),
+                core.links().placementTransport(),
+                node.ownParts().journal(),
+                null));
+        if (started != null) {
+            placementNode = new SimulatedHostedNode(cluster.placementGroup(), node, started);
+            transport.setSender(0, started);
+            threads.runTimer();
+            cluster.scheduler().after(1, this::runAgent);
+        }
+        return started != null;
+    }
+
+    boolean hasEnded() {
+        return placementNode().process().isDead();
+    }
+
+    boolean isRunning() {
+        return !hasEnded() && host.placementNode().pausedUntilMicros() <= cluster.nowMicros();
+    }
+
+    SimulatedHostTransport transport() {
+        return transport;
     }
 
     HostCore<SimulatedHostedNode> core() {
@@ -82,7 +96,7 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
     }
 
     Placement appliedPlacement() {
-        return ((PlacementMachine) placementProcess.stateMachine()).placement();
+        return ((PlacementMachine) placementNode().process().stateMachine()).placement();
     }
 
     /** Hides newer placements from the agent for a while, as a slow replay or a lagging node does. */
@@ -99,26 +113,23 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
         }
     }
 
-    void step() {
+    private void runAgent() {
+        step();
+        if (!hasEnded()) {
+            cluster.scheduler().after(2_000 * cluster.hostSettings().heartbeatMillis(), this::runAgent);
+        }
+    }
+
+    private void step() {
         isStepScheduled = false;
-        if (placementProcess.isDead() || followPause()) {
+        if (!isRunning()) {
             return;
         }
         try {
             core.step(host.placementNode().clock().millisAt(cluster.nowMicros()));
         } catch (IOException | RuntimeException thrown) {
-            cluster.checks().report("StopsOnlyForCause", "the agent of " + host.id() + " threw " + thrown);
+            core.onFailure(thrown);
         }
-    }
-
-    /** Pauses the replicas together with the node of group 0. Returns whether the host is paused. */
-    private boolean followPause() {
-        long untilMicros = host.placementNode().pausedUntilMicros();
-        if (untilMicros > cluster.nowMicros() && untilMicros != pausedUntilMicros) {
-            pausedUntilMicros = untilMicros;
-            cluster.replicasOn(host.id()).forEach(replica -> replica.pause(untilMicros - cluster.nowMicros()));
-        }
-        return untilMicros > cluster.nowMicros();
     }
 
     private void wake() {
@@ -128,18 +139,13 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
         }
     }
 
-    @Nullable
-    Loss receive(Frame frame, int bytes) {
-        SimulatedNode replica = router.receiverOf(frame);
-        return replica == null ? Loss.RECEIVER_DOWN : replica.receive(FrameRouter.inGroup(0, frame), bytes);
-    }
-
     @Override
     public Placement placement() {
         Placement applied = appliedPlacement();
         cluster.checks().onPlacement(applied);
-        boolean isFrozen =
-                cluster.hasFaults() && cluster.nowMicros() < frozenUntilMicros && !placementProcess.isLeading();
+        boolean isFrozen = cluster.hasFaults()
+                && cluster.nowMicros() < frozenUntilMicros
+                && !placementNode().process().isLeading();
         if (!isFrozen && applied.revision() > view.revision()) {
             view = applied;
         }
@@ -147,8 +153,8 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
     }
 
     @Override
-    public HostedNode placementNode() {
-        return placementNode;
+    public SimulatedHostedNode placementNode() {
+        return Objects.requireNonNull(placementNode);
     }
 
     @Override
@@ -177,14 +183,18 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
 
     @Override
     public CapacitySource capacity() {
-        return cluster.hasLimits() ? new SimulatedCapacity(cluster, random.nextInt(1, 3)) : CapacitySource.UNLIMITED;
+        return cluster.hasLimits()
+                ? new SimulatedCapacity(
+                        cluster,
+                        random.nextInt(1, Math.max(2, cluster.settings().groups()) + 1))
+                : CapacitySource.UNLIMITED;
     }
 
     @Override
     public <T> CompletableFuture<T> runInBackground(Supplier<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         cluster.scheduler().after(random.nextLong(1, WORK_MICROS_MAX), () -> {
-            if (placementProcess.isDead()) {
+            if (hasEnded()) {
                 return;
             }
             if (cluster.hasFaults()
@@ -214,24 +224,35 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
             throw new IOException("the founding is unknown");
         }
         SimulatedNode node = group.cluster().node(host.id());
-        SimulatedProcess process = node.startReplica(directory, owner.member().incarnation(), start.contacts());
+        SimulatedProcess process = node.startReplica(
+                directory,
+                owner.member().incarnation(),
+                start.contacts(),
+                new ProcessParts(parts.environment(), parts.link(), parts.journal(), threads));
         if (process == null) {
             throw new IOException("the start was refused");
         }
         if (cluster.hasFaults() && cluster.hasSlowStateMachines() && random.nextBoolean()) {
             process.stallStateMachine(cluster.drawStallMicros(random));
         }
-        router.add(start.group(), start.founding(), node);
-        return new SimulatedHostedNode(group.cluster(), node, process, () -> router.remove(start.group(), node));
+        var replica = new SimulatedHostedNode(group.cluster(), node, process);
+        transport.setSender(start.group(), process);
+        node.setEndListener(powerLost -> cluster.scheduler().after(1, () -> {
+            if (!hasEnded()) {
+                core.onEnded(start.group(), replica);
+                wake();
+            }
+        }));
+        return replica;
     }
 
     @Override
     public void stopAsCopy(String reason) {
-        placementProcess.fail(reason, true);
+        placementNode().process().stopAsCopy(reason);
     }
 
     @Override
     public void requestStop() {
-        cluster.checks().report("StopsOnlyForCause", host.id() + ": " + core.failure());
+        placementNode().process().fail(Objects.requireNonNull(core.failure()).reason(), root.hasFailed());
     }
 }

@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The directories of a simulated host's replicas. A power loss undoes the last renames and deletes since a force. */
 final class SimulatedHostStorage implements HostStorage {
@@ -26,6 +27,8 @@ final class SimulatedHostStorage implements HostStorage {
     private final SimulatedDisk power;
 
     private final List<SimulatedDisk> armed = new ArrayList<>();
+    private final List<SimulatedDisk> otherDirectories = new ArrayList<>();
+    private final SimulatedVolume volume = new SimulatedVolume(this::usedBytes);
     private int callsUntilPowerLoss;
     private boolean isMarked;
 
@@ -35,6 +38,18 @@ final class SimulatedHostStorage implements HostStorage {
         this.random = random;
         this.deletionListener = deletionListener;
         this.power = new SimulatedDisk("power of " + host, random.split());
+    }
+
+    /** Puts a directory that is no replica on the same disk. */
+    void shareDiskWith(SimulatedDisk directory) {
+        otherDirectories.add(directory);
+        directory.placeOn(volume);
+    }
+
+    private long usedBytes() {
+        return Stream.concat(otherDirectories.stream(), current().values().stream())
+                .mapToLong(SimulatedDisk::bytesUsed)
+                .sum();
     }
 
     private SortedMap<String, SimulatedDisk> current() {
@@ -59,6 +74,7 @@ final class SimulatedHostStorage implements HostStorage {
         SimulatedDisk disk = current().get(name);
         if (disk == null) {
             disk = new SimulatedDisk(host + "/" + name, random.split());
+            disk.placeOn(volume);
             change().put(name, disk);
         }
         arm(disk);
@@ -151,9 +167,6 @@ final class SimulatedHostStorage implements HostStorage {
 
     /** Ends the planned failures of all directories. */
     void repair() {
-        for (SimulatedDisk disk : current().values()) {
-            disk.forgetFailures();
-            disk.limitCapacity(Long.MAX_VALUE);
-        }
+        current().values().forEach(SimulatedDisk::forgetFailures);
     }
 }

@@ -5,23 +5,87 @@ import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 
-/** Connects one process of a host to the simulated network. */
-record SimulatedHostTransport(HostCluster cluster, NodeId self) implements Transport {
-    @Override
-    public void start(Introduction introduction, Receiver receiver) {}
+/**
+ * Connects one process of a host to the simulated network. As with sockets, frames leave only at a flush, and those
+ * that arrive together form one batch. Checks {@code FramesAreFlushed}: no frame waits for the flush of a later pass.
+ */
+final class SimulatedHostTransport implements Transport {
+    private final SimulatedHostProcess process;
+    private final HostCluster cluster;
+    private final SimulatedNode placementNode;
 
-    @Override
-    public void send(NodeId to, Frame frame) {
-        throw new UnsupportedOperationException("replicas send through the network of their group");
+    /** The node that each group last started here. Its network records the frames in the group's trace. */
+    private final Map<Integer, SimulatedProcess> senders = new HashMap<>();
+
+    private final List<Runnable> unflushed = new ArrayList<>();
+    private final Map<NodeId, List<Frame>> unread = new HashMap<>();
+    private long unflushedSinceMicros;
+    private Receiver receiver = frame -> {};
+
+    SimulatedHostTransport(SimulatedHostProcess process, HostCluster cluster, SimulatedNode placementNode) {
+        this.process = process;
+        this.cluster = cluster;
+        this.placementNode = placementNode;
+    }
+
+    void setSender(int group, SimulatedProcess sender) {
+        senders.put(group, sender);
     }
 
     @Override
-    public void flush() {}
+    public void start(Introduction self, Receiver frames) {
+        receiver = frames;
+    }
+
+    @Override
+    public void send(NodeId to, Frame frame) {
+        if (unflushed.isEmpty()) {
+            unflushedSinceMicros = cluster.nowMicros();
+        }
+        unflushed.add(Objects.requireNonNull(senders.get(frame.group())).prepareSend(to, frame));
+    }
+
+    @Override
+    public void flush() {
+        if (!unflushed.isEmpty() && unflushedSinceMicros < cluster.nowMicros()) {
+            cluster.checks().report("FramesAreFlushed", placementNode.id() + " has kept a frame after its pass");
+        }
+        unflushed.forEach(Runnable::run);
+        unflushed.clear();
+    }
+
+    void onArrival(Frame frame) {
+        List<Frame> batch = unread.computeIfAbsent(frame.sender().node(), sender -> new ArrayList<>());
+        if (batch.isEmpty()) {
+            cluster.scheduler().after(cluster.config().iterationMicros(), () -> read(batch));
+        }
+        batch.add(frame);
+    }
+
+    private void read(List<Frame> batch) {
+        if (process.isRunning()) {
+            receiver.receive(batch);
+        } else if (!process.hasEnded()) {
+            batch.forEach(receiver::receive); // This only queues the frames.
+        }
+        batch.clear();
+    }
 
     @Override
     public boolean isReachable(NodeId peer) {
-        return cluster.connects(self, peer);
+        return cluster.connects(placementNode.id(), peer);
+    }
+
+    @Override
+    public Set<NodeId> backloggedPeers() {
+        return cluster.placementGroup().network().backloggedSenders(placementNode);
     }
 
     @Override

@@ -4,7 +4,7 @@ package io.paxos.simulation;
 import io.paxos.driver.ChangeOutcome;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
-import io.paxos.host.HostAgent;
+import io.paxos.host.HostCore;
 import io.paxos.host.HostedNode;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Presents one process of a simulated node to a {@link HostAgent}. */
-record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, SimulatedProcess process, Runnable beforeClose)
+/** Presents one process of a simulated node to a {@link HostCore}. */
+record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, SimulatedProcess process)
         implements HostedNode {
 
     @Override
@@ -26,7 +26,12 @@ record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, Simulat
 
     @Override
     public @Nullable Failure failure() {
-        return process.isDead() ? new Failure("the replica has stopped", false, null) : null;
+        return process.isDead() ? new Failure("the replica has stopped", process.needsOperator(), null) : null;
+    }
+
+    @Override
+    public boolean hasStoppedAsCopy() {
+        return process.isMarkedAsCopy();
     }
 
     @Override
@@ -67,7 +72,6 @@ record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, Simulat
 
     @Override
     public void close() {
-        beforeClose.run();
         if (!process.isDead()) {
             node.close();
         }

@@ -14,8 +14,12 @@ final class SimulatedLogReaders {
     private final List<SimulatedLogReader> readers = new ArrayList<>();
 
     SimulatedLogReaders(SimulatedCluster cluster) {
+        this(cluster, true);
+    }
+
+    SimulatedLogReaders(SimulatedCluster cluster, boolean mayRead) {
         this.cluster = cluster;
-        if (cluster.config().has(FaultClass.LOG_READERS)) {
+        if (mayRead && cluster.config().has(FaultClass.LOG_READERS)) {
             LogChecks checks = new LogChecks(cluster);
             cluster.setLogObserver(checks);
             SplittableRandom random = cluster.scheduler().independentRandom("readers of the log");

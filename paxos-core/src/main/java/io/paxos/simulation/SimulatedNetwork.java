@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.host.FrameRouter;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.NodeId;
@@ -71,7 +70,7 @@ final class SimulatedNetwork {
 
         private @Nullable Loss deliver() {
             if (hosts != null) {
-                return hosts.deliver(to.id(), FrameRouter.inGroup(hosts.group(), frame), bytes);
+                return hosts.deliver(to.id(), frame, bytes);
             }
             boolean refused = to.isUp() && !connections.isAccepted(from, to.id(), address);
             return refused ? Loss.CUT : to.receive(frame, bytes);
@@ -92,7 +91,7 @@ final class SimulatedNetwork {
     private final boolean encodes;
     private final AddressBook addresses = new AddressBook();
     private final PeerConnections connections = new PeerConnections(this::isCut);
-    private int[][] cutCounts;
+    private final int[][] cutCounts;
     private final long[][] busySinceMicros;
     private final long[][] busyUntilMicros;
     private final long[][] lastArrivalMicros;
@@ -101,7 +100,12 @@ final class SimulatedNetwork {
     private long lastFrameId;
     private @Nullable Regions regions;
     private @Nullable HostNetwork hosts;
+
+    /** The network whose links carry the packets. All groups share those of their hosts. */
+    private SimulatedNetwork links = this;
+
     private boolean isMuted;
+    private NodeId busySender = NodeId.NONE;
 
     /** @param encodes whether frames pass through the codec */
     SimulatedNetwork(
@@ -141,15 +145,15 @@ final class SimulatedNetwork {
     void throttle(long bytesPerMilli, long queueBytesMax) {
         conditions.bytesPerMilli = bytesPerMilli;
         conditions.linkQueueBytesMax = queueBytesMax;
-        for (long[] links : busyUntilMicros) {
-            Arrays.fill(links, 0);
+        for (long[] ofSender : busyUntilMicros) {
+            Arrays.fill(ofSender, 0);
         }
     }
 
     /** Returns the nodes whose link to the receiver has been busy without a break, and still is. */
     Set<NodeId> backloggedSenders(SimulatedNode receiver) {
         if (conditions.bytesPerMilli == 0) {
-            return Set.of();
+            return busySender.isNone() || busySender.equals(receiver.id()) ? Set.of() : Set.of(busySender);
         }
         Set<NodeId> senders = new TreeSet<>();
         long nowMicros = scheduler.nowMicros();
@@ -163,6 +167,11 @@ final class SimulatedNetwork {
         return senders;
     }
 
+    /** Lets the fast links from one node count as backlogged, as an endless transfer would. */
+    void setBusySender(NodeId sender) {
+        busySender = sender;
+    }
+
     /** Adds the delays between regions to all later packets. */
     void setRegions(Regions placement) {
         regions = placement;
@@ -171,7 +180,7 @@ final class SimulatedNetwork {
     /** Sends all frames through hosts, whose links are those of the other network. */
     void runOn(HostNetwork hostNetwork, SimulatedNetwork ofHosts) {
         hosts = hostNetwork;
-        cutCounts = ofHosts.cutCounts;
+        links = ofHosts;
     }
 
     /** Drops all frames of this network from now on. Networks that share its links are not affected. */
@@ -209,12 +218,13 @@ final class SimulatedNetwork {
     }
 
     private boolean isCut(NodeId from, NodeId to) {
-        return cutCounts[from.number() - 1][to.number() - 1] > 0;
+        return links.cutCounts[from.number() - 1][to.number() - 1] > 0;
     }
 
     // ---- frames ---------------------------------------------------------------------------------------------
 
-    void send(SimulatedTransport from, NodeId receiver, Frame frame) {
+    /** Records a frame as sent. It leaves when the result runs. */
+    Runnable prepareSend(SimulatedTransport from, NodeId receiver, Frame frame) {
         SimulatedNode to = nodes.get(receiver.number() - 1);
         Frame carried = conditions.damagedPiecesPerMille > 0
                 ? pieceCorruption.maybeCorrupt(frame, conditions.damagedPiecesPerMille)
@@ -230,19 +240,21 @@ final class SimulatedNetwork {
         recorder.recordSent(id, from.self(), receiver, carried.message(), bytes);
         TracedFrame traced = new TracedFrame(id, from, to, carried, bytes);
         if (hosts == null ? from.connectsTo(receiver, traced.address) : hosts.connects(from.self(), receiver)) {
-            carry(nodes.get(from.self().number() - 1), to, bytes, traced);
-        } else {
-            traced.onLoss(Loss.CUT);
+            return () -> carry(nodes.get(from.self().number() - 1), to, bytes, traced);
         }
+        return () -> traced.onLoss(Loss.CUT);
     }
 
     /** Sends any payload, subject to the current cuts and conditions. */
     void carry(SimulatedNode from, SimulatedNode to, int bytes, Payload payload) {
-        Packet packet = new Packet(from, to, bytes, payload);
-        if (isMuted || cutCounts[from.index()][to.index()] > 0) {
-            packet.payload.onLoss(Loss.CUT);
-            return;
+        if (isMuted || isCut(from.id(), to.id())) {
+            payload.onLoss(Loss.CUT);
+        } else {
+            links.carry(new Packet(from, to, bytes, payload));
         }
+    }
+
+    private void carry(Packet packet) {
         if (conditions.lossPerMille > 0 && random.nextInt(1000) < conditions.lossPerMille) {
             packet.payload.onLoss(Loss.LOST);
             return;

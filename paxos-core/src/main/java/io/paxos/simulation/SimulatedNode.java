@@ -11,6 +11,7 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.node.NodeEnvironment;
 import io.paxos.node.NodeStart;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
@@ -38,7 +39,7 @@ final class SimulatedNode {
     private final NodeId id;
     private Incarnation incarnation;
     private SimulatedDisk disk;
-    private final SimulatedClock clock;
+    private SimulatedClock clock;
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
     private final SplittableRandom crashRandom;
@@ -46,7 +47,6 @@ final class SimulatedNode {
     private long pausedUntilMicros;
     private long starts;
     private boolean lostPermanently;
-    private boolean diskIsSlow;
     private boolean damaged;
     private @Nullable CrashPoint crashPoint;
     private boolean voted;
@@ -63,6 +63,7 @@ final class SimulatedNode {
     /** The nodes that a replica of a host asks. Null for any other node. */
     private @Nullable FoundingPlan contacts;
 
+    private @Nullable SimulatedHost host;
     private @Nullable SharedHardware hardware;
     private Consumer<Boolean> endListener = powerLost -> {};
 
@@ -228,11 +229,11 @@ final class SimulatedNode {
     }
 
     long pausedUntilMicros() {
-        return pausedUntilMicros;
+        return (host == null ? this : host.placementNode()).pausedUntilMicros;
     }
 
     void setDiskSlow(boolean slow) {
-        diskIsSlow = slow;
+        disk.volume().isSlow = slow;
     }
 
     /** Marks the node's directory as corrupted. */
@@ -246,7 +247,7 @@ final class SimulatedNode {
 
     /** Returns whether an injected fault would explain a stop of this node. */
     boolean hasCauseToStop() {
-        return disk.hasFailed() || diskIsSlow || damaged || formattedByMistake;
+        return disk.hasFailed() || disk.volume().isSlow || damaged || formattedByMistake;
     }
 
     /** Draws the duration of the next force (fsync). */
@@ -256,7 +257,8 @@ final class SimulatedNode {
         }
         EnvironmentConditions conditions = cluster.conditions();
         long micros = random.nextLong(conditions.forceMicrosMin, conditions.forceMicrosMax + 1);
-        return diskIsSlow ? micros + random.nextLong(cluster.config().slowForceMicrosMax()) : micros;
+        micros += disk.volume().isSlow ? random.nextLong(cluster.config().slowForceMicrosMax()) : 0;
+        return host == null ? micros : disk.volume().queueForce(cluster.nowMicros(), micros);
     }
 
     // ---- lifecycle -----------------------------------------------------------------------------------------
@@ -306,6 +308,12 @@ final class SimulatedNode {
         joining = true;
     }
 
+    /** Gives the node the clock and the disk of a host. */
+    void runOn(SimulatedHost machine) {
+        host = machine;
+        clock = machine.placementNode().clock;
+    }
+
     void runOn(SharedHardware machine) {
         hardware = machine;
     }
@@ -322,15 +330,15 @@ final class SimulatedNode {
 
     /** Starts a replica on a directory of its host. Returns the process, or null if the start was refused. */
     @Nullable
-    SimulatedProcess startReplica(SimulatedDisk directory, Incarnation identity, FoundingPlan nodesToAsk) {
+    SimulatedProcess startReplica(
+            SimulatedDisk directory, Incarnation identity, FoundingPlan nodesToAsk, ProcessParts parts) {
         if (!identity.equals(incarnation)) {
             forgetDirectory();
         }
         disk = directory;
         incarnation = identity;
         contacts = nodesToAsk;
-        startNow();
-        return process;
+        return startNow(parts);
     }
 
     /** The host has deleted or lost the replica's directory. */
@@ -424,36 +432,61 @@ final class SimulatedNode {
         knownChosenDurably = Math.max(knownChosenDurably, slot);
     }
 
+    /** Returns the parts of a process that shares nothing. */
+    ProcessParts ownParts() {
+        return new ProcessParts(
+                NodeEnvironment.alone(id),
+                null,
+                (start, withStore) -> start.open(cluster.journalOptions(), withStore),
+                null);
+    }
+
     private void startNow() {
         pausedUntilMicros = 0;
+        if (host == null) {
+            startNow(ownParts());
+        } else {
+            host.startProcess();
+        }
+    }
+
+    /** Returns the process, or null if the start was refused. */
+    @Nullable
+    SimulatedProcess startNow(ProcessParts parts) {
         try {
-            Journal journal = openJournal();
+            Journal journal = openJournal(parts);
             cluster.recorder().record(new TraceEvent.Started(cluster.nowMicros(), journal.recovered()));
             joined = journal.recovered().activated();
             configuredVoters = plan().voters();
             hasStore = wantsStore && !oldRelease;
-            SimulatedProcess started = new SimulatedProcess(this, cluster, journal);
+            SimulatedProcess started = new SimulatedProcess(this, cluster, journal, parts);
             process = started;
             started.begin();
         } catch (IOException refused) {
             disk.kill();
+            if (isReplica() && disk.hasFailed()) { // The trace of group 0 has the faults of the whole disk.
+                cluster.recorder()
+                        .record(new TraceEvent.DiskFault(
+                                cluster.nowMicros(), id, TraceEvent.Harm.WRITE_FAILS, "at a start"));
+            }
             cluster.recorder()
                     .record(new TraceEvent.StartRefused(cluster.nowMicros(), id, String.valueOf(refused.getMessage())));
         }
+        return process;
     }
 
     private NodeStart nodeStart() {
         return new NodeStart(disk, cluster.name(), id);
     }
 
-    private Journal openJournal() throws IOException {
-        return nodeStart().open(cluster.journalOptions(), disk.stores().hasStore());
+    private Journal openJournal(ProcessParts parts) throws IOException {
+        return parts.journal().open(nodeStart(), disk.stores().hasStore());
     }
 
     /** Runs journal recovery, and cuts the power at its n-th call that changes the disk. */
     void crashDuringStart(int callNumber) {
         disk.losePowerAtCall(callNumber);
-        try (Journal journal = openJournal()) {
+        try (Journal journal = openJournal(ownParts())) {
             if (hasStore) {
                 disk.losePowerAtCall(1 + crashRandom.nextInt(STORE_START_CALLS_MAX));
                 SimulatedProcess.openStoreOnly(this, cluster, journal);
@@ -529,6 +562,10 @@ final class SimulatedNode {
     @Nullable
     Loss receive(Frame frame, int bytes) {
         SimulatedProcess running = process;
+        if (host != null) {
+            host.onArrival(frame);
+            return running == null ? Loss.RECEIVER_DOWN : null;
+        }
         return running == null ? Loss.RECEIVER_DOWN : running.receive(frame, bytes);
     }
 

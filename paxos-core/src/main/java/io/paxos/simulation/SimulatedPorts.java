@@ -11,8 +11,10 @@ import io.paxos.model.NodeId;
 import io.paxos.protocol.Notice;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.transport.Peer;
+import io.paxos.transport.Transport;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Connects the driver of one process to the simulated network, and records its events. */
 final class SimulatedPorts implements DriverPorts {
@@ -21,18 +23,16 @@ final class SimulatedPorts implements DriverPorts {
     private final SimulatedNode node;
     private final SimulatedCluster cluster;
     private final SimulatedTransport transport;
+    private final @Nullable Transport link;
     private final PeerPorts peers;
 
     SimulatedPorts(
-            SimulatedProcess process,
-            SimulatedNode node,
-            SimulatedCluster cluster,
-            SimulatedTransport transport,
-            long boot) {
+            SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, ProcessParts parts, long boot) {
         this.process = process;
         this.node = node;
         this.cluster = cluster;
-        this.transport = transport;
+        this.transport = process.transport();
+        this.link = parts.link();
         this.peers = node.isReplica()
                 ? PeerPorts.NONE
                 : cluster.network().addresses().newPorts(node, boot, transport, cluster.network());
@@ -45,7 +45,12 @@ final class SimulatedPorts implements DriverPorts {
                 && !cluster.config().has(FaultClass.MEMBERSHIP);
         if (!process.isDead() && !isLost) {
             cluster.logObserver().onSent(node, frame.message());
-            cluster.network().send(transport, to, frame);
+            process.ticks().onSent(frame.message());
+            if (link == null) {
+                process.prepareSend(to, frame).run();
+            } else {
+                link.send(to, frame);
+            }
         }
     }
 
@@ -63,6 +68,9 @@ final class SimulatedPorts implements DriverPorts {
 
     @Override
     public Set<NodeId> backloggedPeers() {
+        if (link != null) {
+            return link.backloggedPeers();
+        }
         return node.runsOldRelease() ? Set.of() : cluster.network().backloggedSenders(node);
     }
 

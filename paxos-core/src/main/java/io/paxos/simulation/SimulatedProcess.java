@@ -31,11 +31,15 @@ import io.paxos.model.SessionId;
 import io.paxos.node.DriverInput;
 import io.paxos.node.JournalWrite;
 import io.paxos.node.NodeCore;
+import io.paxos.node.NodeLoad;
 import io.paxos.node.NodeSeeds;
+import io.paxos.node.NodeTicks;
 import io.paxos.node.NodeWorkers;
 import io.paxos.node.ReportInbox;
 import io.paxos.node.SnapshotTask;
 import io.paxos.node.SnapshotTasks;
+import io.paxos.node.StateWrite;
+import io.paxos.node.VolumeShare;
 import io.paxos.node.WorkQueues;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.ReplicaStatus;
@@ -44,14 +48,16 @@ import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.SimulatedRelease.UnmarkingReceiver;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
+import io.paxos.transport.Introduction;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,9 +66,8 @@ import org.jspecify.annotations.Nullable;
  * {@link NodeWorkers}, and replaces the threads of a real node with actions in virtual time. Each iteration passes all
  * pending inputs to the core. The workers proceed independently of the iterations.
  */
-final class SimulatedProcess implements WorkQueues {
+final class SimulatedProcess implements WorkQueues, NodeLoad {
 
-    private static final long NEVER = Long.MAX_VALUE;
     private static final int HOLDS_DISK_CALLS_MAX = 12;
 
     /**
@@ -84,22 +89,27 @@ final class SimulatedProcess implements WorkQueues {
     private final NodeWorkers workers;
     private final NodeCore core;
     private final Driver driver;
+    private final VolumeShare volume;
 
-    private List<DriverInput> inputs = new ArrayList<>();
-    private List<DriverInput> spareInputs = new ArrayList<>();
-    private long inboxBytes;
-    private long droppedFrames;
+    private final Journal journal;
+    private final ProcessParts parts;
+    private final SimulatedInbox inbox;
+
     private long fencingToken;
-    private long nextIterationMicros = NEVER;
     private final LinkedHashSet<OnceCompletion> pendingCommands = new LinkedHashSet<>();
     private final Map<SessionId, UnmarkingReceiver> receivers = new LinkedHashMap<>();
     private final LinkedHashSet<SimulatedReads.Caller> readers = new LinkedHashSet<>();
     private final LinkedHashSet<Consumer<ChangeOutcome>> operators = new LinkedHashSet<>();
     private @Nullable SortedMap<HoldName, Long> unstoredHolds;
     private boolean dead;
+    private boolean needsOperator;
 
     /** @throws IOException if the snapshots of the directory cannot be read */
-    SimulatedProcess(SimulatedNode node, SimulatedCluster cluster, Journal journal) throws IOException {
+    SimulatedProcess(SimulatedNode node, SimulatedCluster cluster, Journal journal, ProcessParts parts)
+            throws IOException {
+        this.journal = journal;
+        this.parts = parts;
+        this.inbox = new SimulatedInbox(this, node, cluster, parts);
         this.node = node;
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
@@ -108,7 +118,8 @@ final class SimulatedProcess implements WorkQueues {
         this.limiter = new SubmissionLimiter(config.submittedCommandsMax(), config.submittedBytesMax());
         this.release = SimulatedRelease.draw(scheduler, node.id(), recovered.boot());
         this.application = new TracedApplication(node, cluster, release, recovered.boot());
-        this.snapshots = new SimulatedSnapshots(this, node, cluster);
+        this.snapshots =
+                new SimulatedSnapshots(this, node, cluster, parts.environment().limits());
         this.workers = assemble(node, cluster, journal, application, this::enqueue, snapshots);
         if (workers.restored().slot() >= Math.max(1, recovered.floor())) {
             application.recordRestore(workers.restored());
@@ -125,9 +136,12 @@ final class SimulatedProcess implements WorkQueues {
                 node.isJoining(),
                 cluster.driverOptions(),
                 limiter,
-                new SimulatedPorts(this, node, cluster, transport, recovered.boot()),
+                new SimulatedPorts(this, node, cluster, parts, recovered.boot()),
                 NodeSeeds.draw(node.random()));
         this.driver = core.driver();
+        this.volume = new VolumeShare(
+                0, OptionalLong::empty, parts.environment().limits().volumeUsage());
+        driver.log().useVolume(volume);
         driver.advertise(new NodeAddress(transport.address(), ""));
     }
 
@@ -165,62 +179,51 @@ final class SimulatedProcess implements WorkQueues {
 
     // ---- iterations ----------------------------------------------------------------------------------------
 
-    void begin() {
+    void begin() throws IOException {
+        ticks().begin(cluster.driverOptions(), this, 0);
+        parts.environment().limits().join(this);
+        if (parts.link() != null) {
+            parts.link()
+                    .start(
+                            new Introduction(
+                                    cluster.name(),
+                                    node.member(),
+                                    workers.recovered().boot()),
+                            inbox);
+        }
         cluster.network().connections().onStarted(transport);
         journalWriter.begin();
-        scheduleIterationBy(scheduler.nowMicros());
+        inbox.begin();
     }
 
     /** Schedules an iteration after a pause that ended early. */
     void resume() {
-        scheduleIterationBy(scheduler.nowMicros());
-    }
-
-    private void scheduleIterationBy(long atMicros) {
-        if (atMicros < nextIterationMicros) {
-            nextIterationMicros = atMicros;
-            scheduler.at(atMicros, this::runIterationIfDue);
-        }
+        inbox.scheduleIterationBy(scheduler.nowMicros());
     }
 
     /** Queues an input for the next iteration, which follows after a short delay. */
     void enqueue(DriverInput input) {
-        inputs.add(input);
-        scheduleIterationBy(scheduler.nowMicros() + cluster.config().iterationMicros());
+        inbox.put(input);
     }
 
-    private void runIterationIfDue() {
-        if (dead || scheduler.nowMicros() != nextIterationMicros) {
-            return;
-        }
-        nextIterationMicros = NEVER;
-        if (scheduler.nowMicros() < node.pausedUntilMicros()) {
-            scheduleIterationBy(node.pausedUntilMicros());
-            return;
-        }
+    /** Returns false if the process has ended. */
+    boolean runIteration(List<DriverInput> inputs, long droppedFrames) {
         try {
-            runIteration();
+            ticks().beforeIteration(driver);
+            if (dead || !core.runIteration(nowMillis(), inputs, this::isDead) || dead) {
+                return false;
+            }
+            if (droppedFrames > 0) {
+                driver.onFramesDropped(DropReason.INBOX_FULL, droppedFrames);
+            }
+            core.dispatchOutput(this);
+            checkFencingToken();
+            cluster.logObserver().onFirstSlot(node, driver.log().firstSlot());
+            ticks().afterIteration(driver, TimeUnit.MILLISECONDS.toNanos(nowMillis()), inputs.size());
         } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
             fail("the core threw " + thrown, false);
         }
-    }
-
-    private void runIteration() {
-        List<DriverInput> batch = inputs;
-        inputs = spareInputs;
-        if (!core.runIteration(nowMillis(), batch, this::isDead) || dead) {
-            return;
-        }
-        batch.clear();
-        spareInputs = batch;
-        if (droppedFrames > 0) {
-            driver.onFramesDropped(DropReason.INBOX_FULL, droppedFrames);
-            droppedFrames = 0;
-        }
-        core.dispatchOutput(this);
-        checkFencingToken();
-        cluster.logObserver().onFirstSlot(node, driver.log().firstSlot());
-        scheduleIterationBy(scheduler.nowMicros() + cluster.config().tickMicros());
+        return !dead;
     }
 
     private void checkFencingToken() {
@@ -238,16 +241,38 @@ final class SimulatedProcess implements WorkQueues {
 
     @Nullable
     Loss receive(Frame frame, int bytes) {
-        if (inboxBytes > 0 && inboxBytes + bytes > cluster.config().inboxBytesMax()) {
-            droppedFrames++;
-            return Loss.INBOX_FULL;
-        }
-        inboxBytes += bytes;
-        enqueue(target -> {
-            inboxBytes -= bytes;
-            target.receive(frame);
-        });
-        return null;
+        return inbox.admit(frame, bytes);
+    }
+
+    /** Records a frame as sent. It leaves when the result runs. */
+    Runnable prepareSend(NodeId to, Frame frame) {
+        return cluster.network().prepareSend(transport, to, frame);
+    }
+
+    NodeTicks ticks() {
+        return parts.environment().ticks();
+    }
+
+    @Override
+    public long valueBytes() {
+        return inbox.frameBytes() + driver.backlogBytes();
+    }
+
+    @Override
+    public long commandBytes() {
+        return limiter.bytes() + (driver.isLeading() ? driver.replicaStatus().pendingBytes() : 0);
+    }
+
+    @Override
+    public boolean hasOpenRequests() {
+        return !pendingCommands.isEmpty()
+                || !operators.isEmpty()
+                || !readers.stream().allMatch(SimulatedReads.Caller::isCompleted);
+    }
+
+    @Override
+    public boolean hasInputs() {
+        return !inbox.isEmpty();
     }
 
     /** Samples the sizes of the node's queues. */
@@ -260,7 +285,7 @@ final class SimulatedProcess implements WorkQueues {
                 replica.pendingBytes(),
                 limiter.commands(),
                 limiter.bytes(),
-                inboxBytes,
+                inbox.frameBytes(),
                 Math.max(driver.snapshots().bufferedBytes(), snapshots.queuedBytes()));
     }
 
@@ -328,7 +353,7 @@ final class SimulatedProcess implements WorkQueues {
     }
 
     boolean submit(byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion) {
-        if (!limiter.tryReserve(payload.length)) {
+        if (parts.environment().limits().refusesCommands() || !limiter.tryReserve(payload.length)) {
             return false;
         }
         OnceCompletion pending = new OnceCompletion(this, completion);
@@ -441,8 +466,33 @@ final class SimulatedProcess implements WorkQueues {
         }
     }
 
+    /** Injects a failure after which a host does not restart the replica. */
+    void failPermanently(String reason) {
+        needsOperator = true;
+        fail(reason, true);
+    }
+
+    boolean needsOperator() {
+        return needsOperator || isMarkedAsCopy();
+    }
+
+    void stopAsCopy(String reason) {
+        journal.markAsCopy();
+        fail(reason, true);
+    }
+
+    boolean isMarkedAsCopy() {
+        return workers.journal().isMarkedAsCopy();
+    }
+
     private void markDead() {
         dead = true;
+        snapshots.releasePermit();
+        volume.close();
+        parts.environment().limits().leave();
+        if (parts.link() != null) {
+            parts.link().close();
+        }
         cluster.network().connections().onStopped(transport);
     }
 
@@ -462,6 +512,13 @@ final class SimulatedProcess implements WorkQueues {
     }
 
     @Override
+    public void flushFrames() {
+        if (parts.link() != null) {
+            parts.link().flush();
+        }
+    }
+
+    @Override
     public void queueApplyTasks(List<ApplyTask> tasks) {
         tasks.forEach(applyWorker::add);
     }
@@ -469,6 +526,11 @@ final class SimulatedProcess implements WorkQueues {
     @Override
     public void queueSnapshotTask(SnapshotTask task) {
         snapshots.add(task);
+    }
+
+    @Nullable
+    StateWrite writeOf(SnapshotTask task) {
+        return workers.snapshots().writeOf(task);
     }
 
     void runSnapshotTask(SnapshotTask task) {

@@ -46,6 +46,7 @@ final class SimulatedReads<I, O> {
 
     private int pendingReads;
     private boolean stopped;
+    private boolean paused;
 
     private record QueryAtSlot(long slot, int query) {}
 
@@ -130,6 +131,10 @@ final class SimulatedReads<I, O> {
         }
     }
 
+    void setPaused(boolean pause) {
+        paused = pause;
+    }
+
     /** Stops sending reads. */
     void stop() {
         stopped = true;
@@ -159,7 +164,7 @@ final class SimulatedReads<I, O> {
         SimulatedNode node = cluster.drawNode(random);
         I input = drawReadInput();
         SimulatedProcess process = node.process();
-        if (process == null || input == null) {
+        if (process == null || input == null || paused) {
             scheduleNextRead(reader);
             return;
         }

@@ -7,6 +7,7 @@ import io.paxos.backup.RestoredSlots;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Founding;
+import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.storage.DirectoryTree;
@@ -39,11 +40,20 @@ final class SimulatedRestore {
     private final Survivor survivor;
     private final boolean fromBackup;
     private final SplittableRandom random;
+    private ClusterId newName = NAME;
+    private NodeId voter = VOTER;
 
     SimulatedRestore(Survivor survivor, boolean fromBackup, SplittableRandom random) {
         this.survivor = survivor;
         this.fromBackup = fromBackup;
         this.random = random;
+    }
+
+    /** Makes this the restore of a group, which keeps its name. */
+    SimulatedRestore asGroup(ClusterId group, NodeId host) {
+        newName = group;
+        voter = host;
+        return this;
     }
 
     Survivor survivor() {
@@ -80,11 +90,11 @@ final class SimulatedRestore {
 
     private RestoredSlots restoreOnceOrTwice(SimulatedDisk source, SimulatedDisk target) throws IOException {
         if (random.nextInt(SECOND_RESTORE_ONE_IN) > 0) {
-            return restoreWithFaults(source, target, NAME);
+            return restoreWithFaults(source, target, newName);
         }
         SimulatedDisk interim = newDisk("interim");
         RestoredSlots first = restoreWithFaults(source, interim, INTERIM_NAME);
-        long firstNew = writer(target, NAME)
+        long firstNew = writer(target, newName)
                 .restoreDirectory(interim, storesOf(interim))
                 .firstNew();
         return new RestoredSlots(first.certain(), first.current(), first.last(), firstNew, first.afterGaps());
@@ -125,7 +135,11 @@ final class SimulatedRestore {
 
     private RestoreWriter writer(SimulatedDisk target, ClusterId name) {
         long epochMicros = random.nextInt(WRONG_CLOCK_ONE_IN) == 0 ? 0 : EPOCH_MICROS + random.nextInt(1 << 30);
-        return new RestoreWriter(target, name, VOTER, new Random(random.nextLong()), epochMicros, warning -> {});
+        var writer = new RestoreWriter(target, name, voter, new Random(random.nextLong()), epochMicros, warning -> {});
+        if (GroupName.parse(name).isPresent()) {
+            writer.restoreAsGroup(source -> {});
+        }
+        return writer;
     }
 
     private SimulatedDisk newDisk(String name) {

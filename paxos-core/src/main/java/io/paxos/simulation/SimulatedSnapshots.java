@@ -2,8 +2,10 @@
 package io.paxos.simulation;
 
 import io.paxos.model.SnapshotId;
+import io.paxos.node.SharedLimits;
 import io.paxos.node.SnapshotTask;
 import io.paxos.node.SnapshotTasks;
+import io.paxos.node.StateWrite;
 import io.paxos.snapshot.SnapshotException;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -21,11 +23,14 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
     private final SimulatedNode node;
     private final SimulatedCluster cluster;
     private final ArrayDeque<SnapshotTask> queue = new ArrayDeque<>();
+    private final SharedLimits limits;
+    private SharedLimits.@Nullable WritePermit permit;
     private long queuedBytes;
     private boolean busy;
     private boolean firstReceive = true;
 
-    SimulatedSnapshots(SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster) {
+    SimulatedSnapshots(SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, SharedLimits limits) {
+        this.limits = limits;
         this.process = process;
         this.node = node;
         this.cluster = cluster;
@@ -42,9 +47,23 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
     }
 
     private void scheduleNext() {
-        if (!busy && !queue.isEmpty()) {
+        if (busy || queue.isEmpty()) {
+            return;
+        }
+        StateWrite write = permit == null && !process.isDead() ? process.writeOf(queue.getFirst()) : null;
+        if (write != null) {
+            permit = limits.requestWrite(write, () -> cluster.scheduler().after(1, this::scheduleNext));
+        }
+        if (permit == null || permit.tryBegin()) {
             busy = true;
             cluster.scheduler().after(node.forceMicros(), this::runNext);
+        }
+    }
+
+    void releasePermit() {
+        if (permit != null) {
+            permit.release();
+            permit = null;
         }
     }
 
@@ -60,6 +79,7 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
             node.beginStep(step);
         }
         process.runSnapshotTask(task);
+        releasePermit();
         if (!node.endStepAndMaybeCrash()) {
             scheduleNext();
         }

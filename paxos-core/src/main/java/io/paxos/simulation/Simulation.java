@@ -270,7 +270,7 @@ public final class Simulation<S, I, O> {
                 // A cluster that does not recover here is reported by the liveness phase.
                 phase.run(RECOVERY_ELECTION_TIMEOUTS * config.electionTimeoutMaxMillis());
                 long waitMillis = (deadline() - scheduler.nowMicros()) / 1_000;
-                if (phase.await(waitMillis, () -> hasRecovered() && phase.leaderExcept(null) != null)) {
+                if (phase.await(waitMillis, () -> hasRecovered() && cluster.leaderExcept(null) != null)) {
                     new SlowLinks(cluster, clients, phase).run();
                 }
             }

@@ -43,7 +43,7 @@ final class SlowLinks {
 
     /** The cluster must have recovered from the earlier faults. */
     void run() {
-        SimulatedNode leader = phase.leaderExcept(null);
+        SimulatedNode leader = cluster.leaderExcept(null);
         if (leader == null) {
             return;
         }

@@ -115,6 +115,9 @@ final class TracedApplication implements Application {
         cluster.logObserver().onEntry(entry);
         long operation = OperationPayload.operationOf(entry.command());
         byte[] result = machine.apply(unwrap(entry));
+        if (entry.position().slot() < cluster.firstSlot()) {
+            return release.mark(result);
+        }
         ReferenceMachine reference = cluster.recorder().reference();
         if (reference != null) {
             reference.compare(node.id(), unwrap(entry), result);

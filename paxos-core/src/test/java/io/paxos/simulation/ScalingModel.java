@@ -2,10 +2,8 @@
 package io.paxos.simulation;
 
 import io.paxos.host.PlacementMembers;
-import io.paxos.journal.Journal;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.message.Frame;
-import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.FoundingPlan;
@@ -13,6 +11,7 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.node.NodeStart;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.placement.Plan;
@@ -133,18 +132,9 @@ public final class ScalingModel {
             var disk = new SimulatedDisk("disk", scheduler.newRandom());
             var incarnation = new Incarnation(node.id().number());
             SegmentedJournal.format(disk, cluster.name(), node.id(), incarnation);
-            try (Journal journal = SegmentedJournal.open(disk, cluster.name(), node.id(), cluster.journalOptions())) {
-                journal.append(List.of(
-                        new DurableRecord.FoundingAdopted(founding),
-                        new DurableRecord.FoundingActivated(founding.id())));
-            }
+            new NodeStart(disk, cluster.name(), node.id()).adopt(founding);
             node.runOn(hosts.get(node.index()));
-            node.startReplica(disk, incarnation, plan);
-        }
-
-        @Override
-        public int group() {
-            return 0;
+            node.startReplica(disk, incarnation, plan, node.ownParts());
         }
 
         @Override

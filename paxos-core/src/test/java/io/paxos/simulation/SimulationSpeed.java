@@ -4,7 +4,8 @@ package io.paxos.simulation;
 /**
  * Measures how many seeds the simulator runs per second.
  *
- * <p>Usage: {@code java … io.paxos.simulation.SimulationSpeed firstSeed seeds [nodesMin nodesMax]}.
+ * <p>Usage: {@code java … io.paxos.simulation.SimulationSpeed firstSeed seeds [nodesMin nodesMax]}. The property
+ * {@code simulation.kind} selects {@code plain}, {@code stores} or {@code hosts}.
  */
 final class SimulationSpeed {
 
@@ -20,7 +21,7 @@ final class SimulationSpeed {
         if (arguments.length >= 5 && arguments[4].equals("none")) {
             options = options.withFaults(FaultPlan.none());
         }
-        Simulation<?, ?, ?> simulation = Simulation.of(new KeyValueWorkload(4)).with(options);
+        Simulation<?, ?, ?> simulation = TestRuns.ofKind(System.getProperty("simulation.kind", "plain"), options);
         long began = System.nanoTime();
         long bad = 0;
         long lap = began;

@@ -26,7 +26,8 @@ public final class ChosenOnlyByQuorum implements Property {
 
     @Override
     public Set<TraceEvent.Kind> watches() {
-        return EnumSet.of(TraceEvent.Kind.CHOSEN, TraceEvent.Kind.FORCED, TraceEvent.Kind.APPLIED);
+        return EnumSet.of(
+                TraceEvent.Kind.CHOSEN, TraceEvent.Kind.FORCED, TraceEvent.Kind.APPLIED, TraceEvent.Kind.STARTED);
     }
 
     @Override
@@ -36,6 +37,8 @@ public final class ChosenOnlyByQuorum implements Property {
             while (chosen.get(chosenUpTo + 1) != null) {
                 chosenUpTo++;
             }
+        } else if (event instanceof TraceEvent.Started started) {
+            chosenUpTo = StoredPrefixes.chosenAfter(started, chosenUpTo);
         } else if (event instanceof TraceEvent.Applied applied) {
             return check(applied.node(), "applies", applied.proposal());
         } else if (event instanceof TraceEvent.Forced forced) {

@@ -2,11 +2,16 @@
 package io.paxos.simulation.property;
 
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An array-backed map for small consecutive keys, such as slots and operation numbers. */
 final class DenseLongMap<V> {
+
+    /** Holds the high slots of a restored log. */
+    private final Map<Long, V> highKeys = new HashMap<>();
 
     private @Nullable Object[] values = new @Nullable Object[256];
 
@@ -14,10 +19,14 @@ final class DenseLongMap<V> {
     @SuppressWarnings("unchecked") // the array holds only values of type V
     @Nullable
     V get(long key) {
-        return key < values.length ? (V) values[Math.toIntExact(key)] : null;
+        return key < values.length ? (V) values[Math.toIntExact(key)] : highKeys.get(key);
     }
 
     void put(long key, V value) {
+        if (key > Integer.MAX_VALUE) {
+            highKeys.put(key, value);
+            return;
+        }
         int index = Math.toIntExact(key);
         if (index >= values.length) {
             values = Arrays.copyOf(values, Math.max(index + 1, 2 * values.length));

@@ -10,7 +10,6 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
 import io.paxos.model.VoterSet;
 import io.paxos.simulation.trace.TraceEvent;
-import java.util.BitSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class OneMembershipPerSlot implements Property {
 
     private final ObservedMemberships memberships = new ObservedMemberships();
-    private final BitSet chosen = new BitSet();
+    private final DenseLongMap<Boolean> chosen = new DenseLongMap<>();
+    private long chosenUpTo;
 
     /** For each member that has stored a membership history, the slot of that history's last change. */
     private final Map<MemberId, Long> stored = new TreeMap<>();
@@ -61,7 +61,10 @@ public final class OneMembershipPerSlot implements Property {
                     ? checkProposal(accept.proposal())
                     : null;
         } else if (event instanceof TraceEvent.Chosen seen) {
-            chosen.set(Math.toIntExact(seen.proposal().slot()));
+            chosen.put(seen.proposal().slot(), true);
+            while (chosen.get(chosenUpTo + 1) != null) {
+                chosenUpTo++;
+            }
         } else if (event instanceof TraceEvent.ChangeRequested) {
             changeRequested = true;
         } else if (event instanceof TraceEvent.MembershipChanged changed) {
@@ -73,8 +76,9 @@ public final class OneMembershipPerSlot implements Property {
                     return violation;
                 }
             }
-        } else if (event instanceof TraceEvent.Started started && changeRequested) {
-            return checkRecovery(started.remembered());
+        } else if (event instanceof TraceEvent.Started started) {
+            chosenUpTo = StoredPrefixes.chosenAfter(started, chosenUpTo);
+            return changeRequested ? checkRecovery(started.remembered()) : null;
         }
         return null;
     }
@@ -100,7 +104,7 @@ public final class OneMembershipPerSlot implements Property {
     private @Nullable String checkProposal(Proposal proposal) {
         MemberId leader = proposal.ballot().owner();
         Membership membership = memberships.forSlot(proposal.slot());
-        long firstOpen = chosen.nextClearBit(1);
+        long firstOpen = chosenUpTo + 1;
         if (proposal.slot() >= firstOpen + membership.alpha()) {
             return leader + " proposes slot " + proposal.slot() + ", whose membership depends on open slot "
                     + firstOpen;

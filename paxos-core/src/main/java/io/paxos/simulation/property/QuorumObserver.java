@@ -49,6 +49,7 @@ public final class QuorumObserver {
                 }
             }
         } else if (event instanceof TraceEvent.Started started) {
+            prefix = StoredPrefixes.chosenAfter(started, prefix);
             for (Proposal found : started.remembered().votes()) {
                 vote(started.atMicros(), started.member(), found);
             }

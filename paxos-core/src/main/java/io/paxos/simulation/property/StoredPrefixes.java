@@ -7,9 +7,10 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SlotRange;
 import io.paxos.simulation.trace.TraceEvent;
-import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /**
  * Tracks how much of the committed log each data directory holds durably. A directory's <em>prefix</em> ends at its
@@ -18,22 +19,22 @@ import java.util.TreeMap;
 final class StoredPrefixes {
 
     private static final class StoredLog {
-        private final BitSet damagedSlots = new BitSet();
+        private final TreeSet<Long> damagedSlots = new TreeSet<>();
         private long knownChosen;
         private long highestPrefix;
 
         long prefix() {
-            return damagedSlots.isEmpty() ? knownChosen : damagedSlots.nextSetBit(0) - 1;
+            return damagedSlots.isEmpty() ? knownChosen : damagedSlots.first() - 1;
         }
 
         void add(DurableRecord record) {
             if (record instanceof DurableRecord.KnownChosen known) {
                 knownChosen = Math.max(knownChosen, known.slot());
             } else if (record instanceof DurableRecord.Chosen repaired) {
-                damagedSlots.clear(Math.toIntExact(repaired.proposal().slot()));
+                damagedSlots.remove(repaired.proposal().slot());
             } else if (record instanceof DurableRecord.Trimmed trimmed) {
                 knownChosen = Math.max(knownChosen, trimmed.floor());
-                damagedSlots.clear(0, Math.toIntExact(trimmed.floor() + 1));
+                damagedSlots.headSet(trimmed.floor(), true).clear();
             }
             highestPrefix = Math.max(highestPrefix, prefix());
         }
@@ -42,10 +43,8 @@ final class StoredPrefixes {
             knownChosen = recovered.knownChosen();
             damagedSlots.clear();
             for (SlotRange range : recovered.unknown()) {
-                if (range.first() <= knownChosen) {
-                    damagedSlots.set(
-                            Math.toIntExact(range.first()), Math.toIntExact(Math.min(range.last(), knownChosen) + 1));
-                }
+                LongStream.rangeClosed(range.first(), Math.min(range.last(), knownChosen))
+                        .forEach(damagedSlots::add);
             }
             highestPrefix = Math.max(highestPrefix, prefix());
         }
@@ -83,5 +82,11 @@ final class StoredPrefixes {
      */
     long highest(MemberId member) {
         return logOf(member).highestPrefix;
+    }
+
+    /** Returns the chosen prefix after a start. A restored log begins at a high slot, with no votes below it. */
+    static long chosenAfter(TraceEvent.Started started, long prefix) {
+        long floor = started.remembered().floor();
+        return prefix == 0 && floor > Integer.MAX_VALUE ? floor : prefix;
     }
 }

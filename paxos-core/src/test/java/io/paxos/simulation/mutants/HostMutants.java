@@ -20,6 +20,7 @@ final class HostMutants {
 
     static List<Mutant> all() {
         List<Mutant> all = new ArrayList<>(safetyRules());
+        all.addAll(sharedParts());
         all.addAll(others());
         all.addAll(PlanningMutants.all());
         return all.stream().map(Mutant::inRunsWithHosts).toList();
@@ -62,13 +63,31 @@ final class HostMutants {
                         .in(STEP, PROOF, NO_PROOF));
     }
 
+    private static List<Mutant> sharedParts() {
+        return List.of(
+                Mutant.of("sleep-outlasts-timeout", "V8", "an idle follower sleeps through its election timeout")
+                        .in(
+                                "host/IdleDetector",
+                                "return Math.max(0, Math.min(",
+                                "return !isOwnHeartbeat ? 60_000 : Math.max(0, Math.min("),
+                Mutant.of("deferred-flush-lost", "V14", "the answers to a batch of frames wait for a later flush")
+                        .in("host/HostLinks", "if (!wasDeferring) {", "if (wasDeferring) {"),
+                Mutant.of("backlog-excuses-indefinitely", "V14", "the data of other groups hides a dead leader")
+                        .in("host/ReplicaTransport", "return excused;", "return peers;"),
+                Mutant.of("copy-leaves-host-running", "S20", "a replica stops as a copy, but its host continues")
+                        .in(
+                                "host/HostCore",
+                                "ended != null && replica.hasStoppedAsCopy()",
+                                "ended != null && group < 0"));
+    }
+
     private static List<Mutant> others() {
         return List.of(
                 Mutant.of("deletion-without-proof", "M10", "a host deletes every replica that its placement lacks")
                         .in(STEP, PROOF, NO_PROOF)
                         .caughtBy(
                                 "io.paxos.simulation.HostMistakesTest#abandonedHostThatStillRunsKeepsItsReplicaOfARestoredGroup",
-                                "drawn operators abandon no running host, so a simulated scene does"),
+                                "drawn restores abandon no running host, so a simulated scene does"),
                 Mutant.of("unmounted-replicas-replaced", "S18", "a host takes an empty mount point for its disk")
                         .in("host/StartupGuard", "replica != null && replica.isReported()", "replica == null")
                         .caughtBy(

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.backup.RestoredSlots;
+import io.paxos.host.ReplicaDirectories;
+import io.paxos.host.RestoredDirectory;
+import io.paxos.journal.SurvivingLog;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Founding;
+import io.paxos.model.GroupName;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.QuorumSystem;
+import io.paxos.node.NodeSeeds;
+import io.paxos.node.NodeStart;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the restored directories that the placement waits for, and offers them to their hosts. */
+final class GroupRestores {
+    private final HostCluster cluster;
+    private final FaultScheduler draws;
+
+    /** The process that has received a directory, by assignment. A restart deletes that directory. */
+    private final Map<Long, SimulatedHostProcess> offered = new TreeMap<>();
+
+    GroupRestores(HostCluster cluster, FaultScheduler draws) {
+        this.cluster = cluster;
+        this.draws = draws;
+    }
+
+    /** Some restores have no data, because only an empty group can be checked against the workload's model. */
+    void offer(int group, SimulatedHost host, long assignment) {
+        SimulatedHostProcess process = host.process();
+        if (process == null || process.equals(offered.put(assignment, process))) {
+            return;
+        }
+        var staged =
+                new SimulatedDisk("restore of group " + group, draws.random().split());
+        ClusterId name =
+                new GroupName(SimulatedCluster.NAME, group, cluster.settings().groups()).toClusterId();
+        var start = new NodeStart(staged, name, host.id());
+        try {
+            SimulatedGroup.RestoredData data = draws.oneIn(3) ? null : restoreData(group, start, staged);
+            if (data == null) {
+                foundEmpty(start);
+            }
+            cluster.checks()
+                    .allowRestored(
+                            Objects.requireNonNull(SurvivingLog.ownerOf(staged).founding()), data);
+        } catch (IOException failed) {
+            cluster.checks().report("RestoreKeepsState", "the restore of group " + group + " fails: " + failed);
+            return;
+        }
+        var restored = new RestoredDirectory(group, assignment, ReplicaDirectories.restoreName(group, assignment));
+        host.storage().directory(restored.name()).rollBack(staged.copy());
+        process.core().agent().offer(restored);
+    }
+
+    /** Restores a kept replica of the group's first founding, or its backup. Returns null if there is none. */
+    private SimulatedGroup.@Nullable RestoredData restoreData(int group, NodeStart start, SimulatedDisk staged)
+            throws IOException {
+        SimulatedGroup<?, ?, ?> old = cluster.checks().groups().stream()
+                .filter(each -> each.group() == group)
+                .findFirst()
+                .orElse(null);
+        List<Survivor> survivors = old == null ? List.of() : old.survivors();
+        if (old == null || survivors.isEmpty()) {
+            return null;
+        }
+        Survivor source = draws.oneOf(survivors);
+        var restore = new SimulatedRestore(
+                source, source.canBeBackedUp() && draws.oneIn(3), draws.random().split());
+        RestoredSlots slots = restore.asGroup(start.cluster(), start.node())
+                .writeTo(staged)
+                .withStoreAt(SimulatedStore.slotOfArchive(staged));
+        if (slots.certain() < restore.certainSlotMin()) {
+            throw new IOException(restore + " keeps only " + slots);
+        }
+        return old.expectedAfter(slots);
+    }
+
+    private void foundEmpty(NodeStart start) throws IOException {
+        MemberId voter =
+                new MemberId(start.node(), new Incarnation(draws.random().nextLong(1, Long.MAX_VALUE)));
+        var membership = new Membership(
+                1,
+                List.of(voter),
+                List.of(),
+                new QuorumSystem.Majority(),
+                cluster.settings().alpha());
+        start.prepare(NodeStart.Intent.FOUND, voter.incarnation());
+        start.adopt(new Founding(NodeSeeds.draw(draws.random()).foundingId(), membership));
+    }
+}

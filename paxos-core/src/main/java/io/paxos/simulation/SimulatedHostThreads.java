@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.host.HostLinks;
+import io.paxos.host.HostTicks;
+import java.util.ArrayDeque;
+
+/** The timer and the core threads that the replicas of one simulated host share. */
+final class SimulatedHostThreads {
+    private final SimulatedHostProcess process;
+    private final HostCluster cluster;
+    private final ArrayDeque<Runnable> readyCores = new ArrayDeque<>();
+
+    SimulatedHostThreads(SimulatedHostProcess process, HostCluster cluster) {
+        this.process = process;
+        this.cluster = cluster;
+    }
+
+    void addTimed(HostTicks.TimedTask core) {
+        process.core().ticks().add(core);
+    }
+
+    /** Runs a tick now and periodically. */
+    void runTimer() {
+        HostTicks ticks = process.core().ticks();
+        if (process.isRunning()) {
+            ticks.tick(process.nowNanos(), Runnable::run);
+            runReadyCores();
+        }
+        if (!process.hasEnded()) {
+            cluster.scheduler().after(ticks.intervalNanos() / 1_000, this::runTimer);
+        }
+    }
+
+    /** Runs the core after a short delay, together with the others that are ready by then. */
+    void wake(Runnable core) {
+        if (readyCores.isEmpty()) {
+            cluster.scheduler().after(cluster.config().iterationMicros(), this::runReadyCores);
+        }
+        readyCores.add(core);
+    }
+
+    private void runReadyCores() {
+        HostLinks links = process.core().links();
+        while (!readyCores.isEmpty() && process.isRunning()) {
+            links.beforeCore();
+            readyCores.removeFirst().run();
+            links.afterCore(!readyCores.isEmpty());
+        }
+    }
+}
