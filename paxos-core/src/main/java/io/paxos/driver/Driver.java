@@ -186,6 +186,9 @@ public final class Driver {
         if (!core.isStopped()) {
             snapshots.endIteration();
         }
+        if (log.awaitsReadiness() && isReady()) {
+            log.onReady();
+        }
         if (!core.isStopped()) {
             startJournalReads();
             parts.mark.endIteration(disk.mayVote());

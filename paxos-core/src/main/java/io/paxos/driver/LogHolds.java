@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first slot that each named reader needs. A new hold, a lower slot and a release are stored before they complete.
- * An advance is stored at the next snapshot. After a crash its older slot returns, which only retains more.
+ * An advance is stored at the next snapshot. After a crash its older slot returns, so {@link RetainedLog}
+ * must not take that slot as proof that the reader is behind.
  */
 final class LogHolds {
     static final int HOLDS_MAX = 1_024;

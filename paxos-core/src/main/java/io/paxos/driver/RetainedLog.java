@@ -6,7 +6,9 @@ import io.paxos.apply.ReadFailure;
 import io.paxos.model.DurableState;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,13 @@ public final class RetainedLog {
     private final ApplyFeed feed;
     private final LongSupplier damagedSlot;
     private final LogHolds holds;
+
+    /** The holds from the directory that no reader has set since. A crash may have undone their last advance. */
+    private final Set<HoldName> unconfirmed = new TreeSet<>();
+
+    /** The highest slot to which a reader can have advanced before this start. Unknown until the node is ready. */
+    private long advancedSlotMax = Long.MAX_VALUE;
+
     private VolumeLimits limits;
     private LogIndex index = LogIndex.startingAfter(0, 0);
 
@@ -70,6 +79,17 @@ public final class RetainedLog {
         index = restoredIndex;
         sampled = restoredIndex;
         holds.restore(restoredHolds);
+        unconfirmed.addAll(restoredHolds.keySet());
+    }
+
+    /** Returns whether {@link #onReady} is still needed. */
+    boolean awaitsReadiness() {
+        return advancedSlotMax == Long.MAX_VALUE && !unconfirmed.isEmpty();
+    }
+
+    /** Reports that the node knows every slot that was chosen before its start. */
+    void onReady() {
+        advancedSlotMax = feed.knownChosen() + 1;
     }
 
     /** Returns the first readable slot. */
@@ -124,6 +144,7 @@ public final class RetainedLog {
         if (slot < firstSlot()) {
             completion.accept(new LogAnswer.Trimmed(firstSlot()));
         } else if (holds.hasCapacityFor(name)) {
+            unconfirmed.remove(name);
             holds.put(name, slot, failure -> completion.accept(answerOf(failure)));
         } else {
             completion.accept(answerOf(self + " has " + LogHolds.HOLDS_MAX + " holds; release one"));
@@ -183,14 +204,15 @@ public final class RetainedLog {
         boolean rises = newFloor > floor;
         if (newFloor >= firstSlot()) {
             holds.all().forEach((name, slot) -> {
-                if (slot <= newFloor) {
+                boolean mayBeAhead = unconfirmed.contains(name) && newFloor < advancedSlotMax;
+                if (slot <= newFloor && !mayBeAhead) {
                     holds.remove(name, failure -> {});
                     droppedHolds++;
                     ports.onHoldDropped(name, slot, newFloor + 1);
                 }
             });
         }
-        floor = Math.max(floor, newFloor);
+        trimAll(newFloor);
         return rises;
     }
 

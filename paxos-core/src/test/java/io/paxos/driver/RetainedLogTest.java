@@ -13,6 +13,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -94,5 +95,37 @@ class RetainedLogTest {
         log.trimAll(26);
         assertEquals(List.of("onHoldPassed[slow, 15, 16]", "onHoldPassed[fast, 26, 27]"), reports);
         assertEquals(2, log.status().holds().size(), "the holds retain the remaining log");
+    }
+
+    /** The reader had advanced from 5 to 15, but the node crashed before it stored that. */
+    @Test
+    void theBoundKeepsARestoredHoldUntilItPassesEveryEarlierAdvance() {
+        DurableState fresh = DurableState.fresh(SELF);
+        var log = new RetainedLog(
+                fresh,
+                new LogRetention(0, 0, 200, false),
+                ignoring(DriverPorts.class),
+                ignoring(WorkerPorts.class),
+                new ForcedMark(fresh, new PauseAwareClock(300, 100)),
+                new ApplyFeed(14, 14, 1, 1, 1),
+                () -> 0);
+        HoldName reader = new HoldName("reader");
+        log.restore(INDEX, new TreeMap<>(Map.of(reader, 5L)));
+        log.onReady();
+
+        log.trim(30, INDEX);
+        log.trim(30, INDEX);
+        assertEquals(11, log.firstSlot());
+        assertEquals(Set.of(reader), log.status().holds().keySet());
+
+        List<LogIndex.Sample> longer = new ArrayList<>(INDEX.samples());
+        longer.add(new LogIndex.Sample(40, 400, 0));
+        log.trim(40, LogIndex.of(0, List.of(), longer));
+        assertEquals(Map.of(), log.status().holds());
+    }
+
+    private static <T> T ignoring(Class<T> type) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> null));
     }
 }

@@ -49,6 +49,7 @@ class VolumeLimitsTest {
                     () -> 0);
             retained.useVolume(volume);
             retained.restore(indexUpTo(0), new TreeMap<>(holds));
+            retained.onReady();
         }
 
         long floorAfterSnapshotAt(long slot) {

@@ -19,6 +19,12 @@ final class LogReaderMutants {
                                 "if (verdict != SessionTable.Verdict.APPLY && verdict != SessionTable.Verdict.GAP"
                                         + " && command.kind()")
                         .inRunsWithLogReaders(),
+                Mutant.of("restored-hold-dropped", "R9", "the bound drops a hold whose advance a crash has undone")
+                        .in("driver/RetainedLog", "slot <= newFloor && !mayBeAhead", "slot <= newFloor")
+                        .caughtBy(
+                                "io.paxos.driver.RetainedLogTest#"
+                                        + "theBoundKeepsARestoredHoldUntilItPassesEveryEarlierAdvance",
+                                "the bound must fall between the stored and the acknowledged slot"),
                 Mutant.of("late-timestamp-not-recorded", "C7", "readers see a timestamp instead of the agreed time")
                         .in("apply/LogIndexBuilder", "skippedCount > 0 || hasLateTimestamp", "skippedCount > 0")
                         .inRunsWithLogReaders(),
