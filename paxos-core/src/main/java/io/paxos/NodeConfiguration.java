@@ -109,12 +109,13 @@ public final class NodeConfiguration {
         DriverOptions options = DriverOptions.of(
                         timing, limits, applyBacklogBytesMax, journalBacklogBytesMax, diskTimeouts)
                 .with(snapshots(builder, limits))
-                .with(leases)
-                .with(retention(builder))
-                .with(new PreferredLeaders(
-                        builder.preferredLeaders,
-                        requireTimeout("preferredLeaderWait", builder.preferredLeaderWait)
-                                .toMillis()));
+                .with(
+                        leases,
+                        retention(builder),
+                        new PreferredLeaders(
+                                builder.preferredLeaders,
+                                requireTimeout("preferredLeaderWait", builder.preferredLeaderWait)
+                                        .toMillis()));
         settings = new NodeSettings(
                 cluster,
                 plan,

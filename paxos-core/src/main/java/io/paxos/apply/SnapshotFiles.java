@@ -60,11 +60,6 @@ public final class SnapshotFiles {
         return kept.isEmpty() ? SnapshotId.NONE : kept.get(kept.size() - 1);
     }
 
-    /** Writes a captured state without pauses. */
-    public SnapshotId write(Founding founding, SnapshotContent capture) throws IOException {
-        return write(founding, capture, WriteThrottle.NONE);
-    }
-
     /**
      * Writes a captured state and makes it durable. After a failure, deletes the partial file and leaves the other
      * snapshots unchanged. Releases the capture in every case.

@@ -91,8 +91,8 @@ public record DriverOptions(
                 retention);
     }
 
-    /** Returns a copy with other lease durations. */
-    public DriverOptions with(LeaseTerms other) {
+    /** Returns a copy with other lease durations, another retention and other preferred leaders. */
+    public DriverOptions with(LeaseTerms otherLeases, LogRetention otherRetention, PreferredLeaders otherLeaders) {
         return new DriverOptions(
                 timing,
                 limits,
@@ -102,40 +102,8 @@ public record DriverOptions(
                 journalBacklogBytesMax,
                 disk,
                 snapshots,
-                other,
-                preferredLeaders,
-                retention);
-    }
-
-    /** Returns a copy with other preferred leaders. */
-    public DriverOptions with(PreferredLeaders other) {
-        return new DriverOptions(
-                timing,
-                limits,
-                retryMillis,
-                retryMillisMax,
-                applyBacklogBytesMax,
-                journalBacklogBytesMax,
-                disk,
-                snapshots,
-                leases,
-                other,
-                retention);
-    }
-
-    /** Returns a copy with another retention. */
-    public DriverOptions with(LogRetention other) {
-        return new DriverOptions(
-                timing,
-                limits,
-                retryMillis,
-                retryMillisMax,
-                applyBacklogBytesMax,
-                journalBacklogBytesMax,
-                disk,
-                snapshots,
-                leases,
-                preferredLeaders,
-                other);
+                otherLeases,
+                otherLeaders,
+                otherRetention);
     }
 }

@@ -29,9 +29,6 @@ public record SnapshotOptions(
     /** A snapshot every 64 MiB of log, at most 1 GiB retained, 32 pieces of 128 KiB, and no rate limit. */
     public static final SnapshotOptions DEFAULT = new SnapshotOptions(64L << 20, 0, 1L << 30, 128 << 10, 32, 0);
 
-    /** Takes no automatic snapshots, but still fetches and serves snapshots. */
-    public static final SnapshotOptions NEVER = new SnapshotOptions(0, 0, 1L << 30, 128 << 10, 32, 0);
-
     public SnapshotOptions {
         AllowedRange.require("everyBytes", everyBytes, 0, 1L << 50);
         AllowedRange.require("everySlots", everySlots, 0, 1L << 50);

@@ -81,10 +81,6 @@ record SegmentHeader(
                 && founding.equals(ownFounding.id());
     }
 
-    String fileName() {
-        return fileName(sequence);
-    }
-
     static String fileName(long sequence) {
         return PREFIX + HexFormat.of().toHexDigits(sequence) + SUFFIX;
     }

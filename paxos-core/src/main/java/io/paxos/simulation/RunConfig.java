@@ -263,7 +263,7 @@ final class RunConfig {
     }
 
     DriverOptions driverOptions() {
-        return driverOptions.with(leases).with(preferredLeaders).with(retention);
+        return driverOptions.with(leases, retention, preferredLeaders);
     }
 
     /** Returns the number of clients that only query. */

@@ -25,6 +25,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotStore;
+import io.paxos.snapshot.WriteThrottle;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ class SnapshotFilesTest {
         SnapshotFiles files = files();
         for (long slot : slots) {
             writing.apply(slots(writing.applied() + 1, slot));
-            files.write(founding, writing.capture());
+            files.write(founding, writing.capture(), WriteThrottle.NONE);
             chain = writing.capture().chain();
         }
         return files;
@@ -130,7 +131,7 @@ class SnapshotFilesTest {
         List<SnapshotId> written = new ArrayList<>();
         for (long slot = 10; slot <= 50; slot += 10) {
             writing.apply(slots(writing.applied() + 1, slot));
-            written.add(files.write(FOUNDING, writing.capture()));
+            written.add(files.write(FOUNDING, writing.capture(), WriteThrottle.NONE));
             if (slot == 20) {
                 files.hold(written.get(0));
             }

@@ -54,14 +54,6 @@ final class TimeScale {
         return earlier.getValue() + fraction * (later.getValue() - earlier.getValue());
     }
 
-    long firstMicros() {
-        return yByMicros.isEmpty() ? 0 : yByMicros.firstKey();
-    }
-
-    long lastMicros() {
-        return yByMicros.isEmpty() ? 0 : yByMicros.lastKey();
-    }
-
     double bottom() {
         return bottomY;
     }

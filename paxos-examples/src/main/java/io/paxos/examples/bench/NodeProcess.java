@@ -205,11 +205,6 @@ final class NodeProcess {
         return requireProcess().toHandle();
     }
 
-    boolean isAlive() {
-        Process current = process;
-        return current != null && current.isAlive();
-    }
-
     /** Sends SIGKILL without waiting. */
     void kill() {
         Process current = process;

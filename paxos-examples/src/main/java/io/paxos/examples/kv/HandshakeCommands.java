@@ -47,11 +47,6 @@ final class HandshakeCommands {
         this.info = info;
     }
 
-    /** Creates the commands of a server with one log. */
-    HandshakeCommands(String version, Supplier<String> info) {
-        this(version, info, null);
-    }
-
     Optional<ClusterCommands> cluster() {
         return Optional.ofNullable(cluster);
     }

@@ -16,10 +16,6 @@ final class KvStores implements AutoCloseable {
         this.rocksMemory = rocksMemory;
     }
 
-    boolean isOnDisk() {
-        return rocksMemory != null;
-    }
-
     KvStateMachine create() {
         return rocksMemory == null
                 ? new KvStateMachine()

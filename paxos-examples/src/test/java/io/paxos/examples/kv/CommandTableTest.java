@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CommandTableTest {
 
     private final CommandTable table = new CommandTable(
-            new HandshakeCommands("1.2.3", () -> "the page"), new Saves(() -> null, Path.of("absent")), 100_000);
+            new HandshakeCommands("1.2.3", () -> "the page", null), new Saves(() -> null, Path.of("absent")), 100_000);
 
     private final ClientOptions client = new ClientOptions(new RedisLogin(null, () -> "test"));
 

@@ -77,7 +77,7 @@ final class InProcessKvNode implements AutoCloseable {
     }
 
     private static CommandTable table(Saves saves) {
-        return new CommandTable(new HandshakeCommands("test", () -> "info"), saves, 512 << 10);
+        return new CommandTable(new HandshakeCommands("test", () -> "info", null), saves, 512 << 10);
     }
 
     RespSocket connect() throws IOException {

@@ -105,7 +105,7 @@ class KvConnectionTest {
 
     private static CommandTable table() {
         return new CommandTable(
-                new HandshakeCommands("test", () -> "info"), new Saves(() -> null, Path.of("absent")), 512 << 10);
+                new HandshakeCommands("test", () -> "info", null), new Saves(() -> null, Path.of("absent")), 512 << 10);
     }
 
     @AfterEach

@@ -46,20 +46,6 @@ record HandshakeInfo(
         }
     }
 
-    /** Creates an instance without an announcement. */
-    HandshakeInfo(
-            ClusterId cluster,
-            MemberId self,
-            long boot,
-            long run,
-            NodeId other,
-            int group,
-            int wireVersionMin,
-            int wireVersionMax,
-            int frameBytesMax) {
-        this(cluster, self, boot, run, other, group, wireVersionMin, wireVersionMax, frameBytesMax, Announcement.NONE);
-    }
-
     /** Creates an instance with the frame versions of this release. */
     static HandshakeInfo of(Introduction introduction, long run, NodeId other, int frameBytesMax) {
         return new HandshakeInfo(
@@ -71,7 +57,8 @@ record HandshakeInfo(
                 0,
                 FrameCodec.VERSION,
                 FrameCodec.VERSION_MAX,
-                frameBytesMax);
+                frameBytesMax,
+                Announcement.NONE);
     }
 
     HandshakeInfo addressedTo(NodeId node, Announcement announced) {

@@ -30,7 +30,8 @@ class ControlCodecTest {
             0,
             1,
             1,
-            4 << 20);
+            4 << 20,
+            Announcement.NONE);
 
     @Test
     void theHelloIsFrozen() {

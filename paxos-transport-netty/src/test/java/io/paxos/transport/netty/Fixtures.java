@@ -110,8 +110,8 @@ public final class Fixtures {
 
     /** The welcome for n1 of a member that reads frame versions 1 to {@code versionMax}. */
     static byte[] welcomeOf(int number, long boot, int versionMax, int frameBytesMax) {
-        HandshakeInfo greeting =
-                new HandshakeInfo(CLUSTER, member(number), boot, 9, N1, 0, 1, versionMax, frameBytesMax);
+        HandshakeInfo greeting = new HandshakeInfo(
+                CLUSTER, member(number), boot, 9, N1, 0, 1, versionMax, frameBytesMax, Announcement.NONE);
         return ControlCodec.encode(new ControlFrame.Welcome(greeting));
     }
 

@@ -169,8 +169,12 @@ class InboundConnectionTest {
         table.put(HandshakeInfo.of(introduction(2, 3), 1, N3, 1), Reason.WRONG_NODE);
         table.put(greeting(4, 3), Reason.UNKNOWN_NODE);
         table.put(greeting(1, 3), Reason.UNKNOWN_NODE);
-        table.put(new HandshakeInfo(Fixtures.CLUSTER, member(2), 3, 1, N1, 1, 1, 1, 1), Reason.OTHER_GROUP);
-        table.put(new HandshakeInfo(Fixtures.CLUSTER, member(2), 3, 1, N1, 0, 98, 99, 1), Reason.WIRE_VERSION);
+        table.put(
+                new HandshakeInfo(Fixtures.CLUSTER, member(2), 3, 1, N1, 1, 1, 1, 1, Announcement.NONE),
+                Reason.OTHER_GROUP);
+        table.put(
+                new HandshakeInfo(Fixtures.CLUSTER, member(2), 3, 1, N1, 0, 98, 99, 1, Announcement.NONE),
+                Reason.WIRE_VERSION);
         table.forEach((greeting, reason) -> {
             Wire wire = new Wire();
             wire.feedByteByByte(hello(greeting));

@@ -121,7 +121,8 @@ class PeerConnectionTest {
     }
 
     private static void announceFromLoopback(PeerConnector connector, Address address) {
-        HandshakeInfo hello = new HandshakeInfo(new ClusterId("any"), member(2), 1, 1, Fixtures.N1, 0, 1, 1, 1_024)
+        HandshakeInfo hello = new HandshakeInfo(
+                        new ClusterId("any"), member(2), 1, 1, Fixtures.N1, 0, 1, 1, 1_024, Announcement.NONE)
                 .addressedTo(Fixtures.N1, new Announcement(Announcement.SenderStatus.LISTED, address));
         connector.onPeerConnected(hello, new InetSocketAddress(InetAddress.getLoopbackAddress(), 40_000));
     }

@@ -79,17 +79,18 @@ class PeerRegistryTest {
         assertRefused(
                 Reason.OTHER_GROUP,
                 "group 6 of n2/2222 is not group 0 of n1/1111",
-                new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 6, 1, 1, 1));
+                new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 6, 1, 1, 1, Announcement.NONE));
         assertRefused(
                 Reason.WIRE_VERSION,
                 "n2/2222 reads frames of versions 98..99, n1/1111 of 1.." + FrameCodec.VERSION_MAX,
-                new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 98, 99, 1));
+                new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 98, 99, 1, Announcement.NONE));
         assertNull(registry.admit(fits, new Connection()), "none of these left a trace");
     }
 
     @Test
     void aVersionRangeThatOverlapsIsWelcome() {
-        assertNull(registry.admit(new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 0, 4, 1), new Connection()));
+        assertNull(registry.admit(
+                new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 0, 4, 1, Announcement.NONE), new Connection()));
     }
 
     @Test

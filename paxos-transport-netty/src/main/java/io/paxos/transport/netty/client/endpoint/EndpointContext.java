@@ -44,27 +44,13 @@ public final class EndpointContext {
     private @Nullable PageBudget pages;
 
     /**
-     * Creates the state of a node's endpoint without connections.
-     *
-     * @param addresses where clients reach each node; used if the replicated log has no such address for the node
-     * @param logReads whether clients may read the log
-     * @param guard null to serve every client
-     */
-    public EndpointContext(
-            ClientGateway gateway,
-            EndpointLimits limits,
-            Map<NodeId, Address> addresses,
-            RateLimitedLog warnings,
-            boolean logReads,
-            @Nullable EndpointGuard guard) {
-        this(gateway, null, limits, addresses, warnings, logReads, guard);
-    }
-
-    /**
      * Creates the state of an endpoint.
      *
      * @param gateway the node, or the host's {@link HostGateway#placement}
      * @param host null in a cluster with one log
+     * @param addresses where clients reach each node; used if the replicated log has no such address for the node
+     * @param logReads whether clients may read the log
+     * @param guard null to serve every client
      */
     public EndpointContext(
             ClientGateway gateway,

@@ -53,30 +53,6 @@ public record EndpointLimits(
         }
     }
 
-    /** Creates limits with the default memory budget. */
-    public EndpointLimits(
-            int connectionsMax,
-            int sessionsMax,
-            int commandsMax,
-            int commandBytesMax,
-            int readsMax,
-            int frameBytesMax,
-            int answerBytesMax,
-            int helloTimeoutMillis,
-            int ioThreads) {
-        this(
-                connectionsMax,
-                sessionsMax,
-                commandsMax,
-                commandBytesMax,
-                readsMax,
-                frameBytesMax,
-                answerBytesMax,
-                helloTimeoutMillis,
-                ioThreads,
-                0);
-    }
-
     /**
      * Returns the maximum number of connections that have not sent their first message yet. It is high, because all
      * clients reconnect at once after an outage.

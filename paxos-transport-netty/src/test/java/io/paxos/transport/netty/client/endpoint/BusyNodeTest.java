@@ -34,7 +34,7 @@ class BusyNodeTest {
 
     private final Node node = new Node();
     private final EmbeddedClient client = new EmbeddedClient(
-            node, new EndpointLimits(4, 2, COMMANDS_MAX, 4_096, READS_MAX, 1 << 16, 1 << 20, 3_000, 1));
+            node, new EndpointLimits(4, 2, COMMANDS_MAX, 4_096, READS_MAX, 1 << 16, 1 << 20, 3_000, 1, 0));
 
     private static final class Node extends SilentGateway {
         private boolean hasRoom = true;

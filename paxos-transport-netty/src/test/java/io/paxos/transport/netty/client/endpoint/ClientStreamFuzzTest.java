@@ -95,9 +95,9 @@ class ClientStreamFuzzTest {
         RecordingAllocator allocator = new RecordingAllocator();
         String replay = "replay with -Dpaxos.fuzz.seed=" + seed;
         try {
-            EndpointLimits limits = new EndpointLimits(4, 2, 64, 4_096, 8, 1 << 16, 1 << 20, 3_000, 1);
+            EndpointLimits limits = new EndpointLimits(4, 2, 64, 4_096, 8, 1 << 16, 1 << 20, 3_000, 1, 0);
             RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(Recorder.class), System::nanoTime);
-            EndpointContext served = new EndpointContext(recorder, limits, Map.of(), warnings, true, null);
+            EndpointContext served = new EndpointContext(recorder, null, limits, Map.of(), warnings, true, null);
             EmbeddedChannel channel = new EmbeddedChannel();
             channel.config().setAllocator(allocator);
             channel.pipeline().addLast(new EndpointConnection(served));

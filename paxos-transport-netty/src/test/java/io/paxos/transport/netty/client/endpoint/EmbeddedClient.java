@@ -50,7 +50,7 @@ final class EmbeddedClient implements AutoCloseable {
 
     static EndpointContext newEndpoint(ClientGateway node, EndpointLimits limits) {
         RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(EmbeddedClient.class), System::nanoTime);
-        return new EndpointContext(node, limits, Map.of(), warnings, true, null);
+        return new EndpointContext(node, null, limits, Map.of(), warnings, true, null);
     }
 
     boolean isOpen() {
