@@ -102,10 +102,7 @@ final class NodeClientGateway implements ClientGateway {
             if (!allowedForClients) {
                 throw new IllegalArgumentException("kind: a client cannot send " + command);
             }
-            if (command.payload().length > commandBytesMax()) {
-                throw new IllegalArgumentException("command: " + command.payload().length
-                        + " bytes is outside the allowed range 0.." + commandBytesMax());
-            }
+            AllowedRange.require("command", command.payload().length, "bytes", 0, commandBytesMax());
             InvalidCommandException invalid =
                     command.kind() == Command.Kind.COMMAND ? validator.check(command.payload()) : null;
             if (invalid != null) {

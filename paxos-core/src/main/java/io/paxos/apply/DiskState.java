@@ -316,20 +316,11 @@ public final class DiskState {
     }
 
     private WriteThrottle untilStop(WriteThrottle throttle) {
-        return new WriteThrottle() {
-            @Override
-            public void stepDone() {
-                throttle.stepDone();
-                if (isStopping) {
-                    throw new UncheckedIOException("the node has stopped", new InterruptedIOException());
-                }
+        return throttle.observedBy(() -> {
+            if (isStopping) {
+                throw new UncheckedIOException("the node has stopped", new InterruptedIOException());
             }
-
-            @Override
-            public boolean isIdle() {
-                return throttle.isIdle();
-            }
-        };
+        });
     }
 
     /**

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import io.paxos.model.range.AllowedRange;
+
 /**
  * Settings of a journal. Internal: applications must not depend on this class.
  *
@@ -32,9 +34,6 @@ public record JournalOptions(int segmentBytesMax, boolean obtainsAhead, int buff
         if (Integer.bitCount(bufferBytes) != 1 || bufferBytes < 16 << 10 || bufferBytes > WriteBuffer.BYTES_MAX / 2) {
             throw new IllegalArgumentException("bufferBytes: " + bufferBytes + " is no power of two in the range");
         }
-        if (segmentBytesMax < SEGMENT_BYTES_MIN || segmentBytesMax > SEGMENT_BYTES_MAX) {
-            throw new IllegalArgumentException("segmentBytesMax: " + segmentBytesMax
-                    + " bytes is outside the allowed range " + SEGMENT_BYTES_MIN + ".." + SEGMENT_BYTES_MAX);
-        }
+        AllowedRange.require("segmentBytesMax", segmentBytesMax, "bytes", SEGMENT_BYTES_MIN, SEGMENT_BYTES_MAX);
     }
 }

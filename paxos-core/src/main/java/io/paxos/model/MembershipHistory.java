@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import io.paxos.model.range.AllowedRange;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -35,10 +36,7 @@ public record MembershipHistory(
     private static final int FIXED_BYTES = 2 + 8 + 8 + 4;
 
     public MembershipHistory {
-        if (featureLevel < 0 || featureLevel > 0xFFFF) {
-            throw new IllegalArgumentException(
-                    "feature level: " + featureLevel + " is outside the allowed range 0..65535");
-        }
+        AllowedRange.require("feature level", featureLevel, 0, 0xFFFF);
         Slots.requirePrefix(lastChangeSlot);
         Slots.requireSlot(effectiveFrom);
     }

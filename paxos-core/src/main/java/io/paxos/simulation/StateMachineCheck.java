@@ -3,6 +3,7 @@ package io.paxos.simulation;
 
 import io.paxos.DiskStateMachine;
 import io.paxos.StateMachine;
+import io.paxos.model.range.AllowedRange;
 import io.paxos.typed.Codec;
 import io.paxos.wallclock.RealTime;
 import java.nio.file.Path;
@@ -136,10 +137,7 @@ public final class StateMachineCheck<M extends StateMachine> {
      * @throws IllegalArgumentException if {@code count} is below 1
      */
     public StateMachineCheck<M> withSeeds(long first, int count) {
-        if (count < 1) {
-            throw new IllegalArgumentException(
-                    "seeds: " + count + " is outside the allowed range 1.." + Integer.MAX_VALUE);
-        }
+        AllowedRange.require("seeds", count, 1, Integer.MAX_VALUE);
         return change(copy -> {
             copy.firstSeed = first;
             copy.seedCount = count;

@@ -2,6 +2,7 @@
 package io.paxos.synod;
 
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,6 +40,17 @@ public record Effects(List<Memory> writes, List<Envelope> sendNow, List<Envelope
 
     static Effects write(Memory memory) {
         return new Effects(List.of(memory), List.of(), List.of());
+    }
+
+    /** Addresses the message to each voter except the sender. */
+    static List<Envelope> toOthers(Membership group, MemberId self, SynodMessage message) {
+        List<Envelope> envelopes = new ArrayList<>();
+        for (MemberId voter : group.voters()) {
+            if (!voter.equals(self)) {
+                envelopes.add(new Envelope(voter, message));
+            }
+        }
+        return envelopes;
     }
 
     Effects and(Effects later) {

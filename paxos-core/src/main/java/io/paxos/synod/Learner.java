@@ -6,11 +6,8 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.Value;
 import io.paxos.model.VoterSet;
-import io.paxos.synod.Effects.Envelope;
 import io.paxos.synod.SynodMessage.Accepted;
 import io.paxos.synod.SynodMessage.Chosen;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +44,7 @@ public record Learner(
 
     /** Learns a value that has a quorum of votes, and notifies the other members. */
     Step<Learner> announce(MemberId self, Chosen notice) {
-        return new Step<>(learn(notice.value()).next(), Effects.now(toOthers(self, notice)));
+        return new Step<>(learn(notice.value()).next(), Effects.now(Effects.toOthers(group, self, notice)));
     }
 
     Step<Learner> onChosen(Chosen notice) {
@@ -59,15 +56,5 @@ public record Learner(
             throw new IllegalStateException("two values are chosen: " + chosen + " and " + value);
         }
         return new Step<>(new Learner(group, Ballot.NONE, VoterSet.EMPTY, value), Effects.NONE);
-    }
-
-    private List<Envelope> toOthers(MemberId self, SynodMessage message) {
-        List<Envelope> envelopes = new ArrayList<>();
-        for (MemberId member : group.voters()) {
-            if (!member.equals(self)) {
-                envelopes.add(new Envelope(member, message));
-            }
-        }
-        return envelopes;
     }
 }

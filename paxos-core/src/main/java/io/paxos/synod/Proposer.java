@@ -6,13 +6,10 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.Value;
 import io.paxos.model.VoterSet;
-import io.paxos.synod.Effects.Envelope;
 import io.paxos.synod.SynodMessage.Accept;
 import io.paxos.synod.SynodMessage.Prepare;
 import io.paxos.synod.SynodMessage.Promise;
 import io.paxos.synod.SynodMessage.Rejected;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,7 +64,7 @@ public record Proposer(
     Step<Proposer> begin(MemberId self, Ballot localPromise, @Nullable Value preferredValue) {
         Ballot highestKnown = Ballot.max(ballot, Ballot.max(highestSeen, localPromise));
         Ballot next = new Ballot(highestKnown.round() + 1, self);
-        Effects prepares = Effects.afterWrites(toOthers(self, new Prepare(next)));
+        Effects prepares = Effects.afterWrites(Effects.toOthers(group, self, new Prepare(next)));
         return new Step<>(
                 new Proposer(group, Phase.PREPARING, next, highestSeen, preferredValue, VoterSet.EMPTY, null),
                 prepares);
@@ -86,7 +83,9 @@ public record Proposer(
         if (safe == null) {
             return new Step<>(enterPhase(Phase.FOUND_EMPTY, null), Effects.NONE);
         }
-        return new Step<>(enterPhase(Phase.PROPOSING, safe), Effects.now(toOthers(self, new Accept(ballot, safe))));
+        return new Step<>(
+                enterPhase(Phase.PROPOSING, safe),
+                Effects.now(Effects.toOthers(group, self, new Accept(ballot, safe))));
     }
 
     Step<Proposer> onRejected(Rejected rejected) {
@@ -106,15 +105,5 @@ public record Proposer(
     /** Enters the given phase, and discards the collected promises. */
     private Proposer enterPhase(Phase next, @Nullable Value proposed) {
         return new Proposer(group, next, ballot, highestSeen, proposed, VoterSet.EMPTY, null);
-    }
-
-    private List<Envelope> toOthers(MemberId self, SynodMessage message) {
-        List<Envelope> envelopes = new ArrayList<>();
-        for (MemberId voter : group.voters()) {
-            if (!voter.equals(self)) {
-                envelopes.add(new Envelope(voter, message));
-            }
-        }
-        return envelopes;
     }
 }

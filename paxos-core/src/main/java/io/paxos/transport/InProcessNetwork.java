@@ -2,6 +2,7 @@
 package io.paxos.transport;
 
 import io.paxos.model.NodeId;
+import io.paxos.model.range.AllowedRange;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -45,10 +46,7 @@ public final class InProcessNetwork {
      * @throws IllegalArgumentException if the limit is outside 1 KiB..1 TiB
      */
     public InProcessNetwork(long linkBytesMax) {
-        if (linkBytesMax < LINK_BYTES_LOWER_BOUND || linkBytesMax > LINK_BYTES_UPPER_BOUND) {
-            throw new IllegalArgumentException("linkBytesMax: " + linkBytesMax + " is outside the allowed range "
-                    + LINK_BYTES_LOWER_BOUND + ".." + LINK_BYTES_UPPER_BOUND);
-        }
+        AllowedRange.require("linkBytesMax", linkBytesMax, LINK_BYTES_LOWER_BOUND, LINK_BYTES_UPPER_BOUND);
         this.linkBytesMax = linkBytesMax;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.trace;
 
+import io.paxos.model.range.AllowedRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -19,10 +20,7 @@ public final class Trace {
 
     /** Creates a trace that keeps at most {@code eventsMax} events, which may be 0. */
     public Trace(int eventsMax) {
-        if (eventsMax < 0) {
-            throw new IllegalArgumentException(
-                    "eventsMax: " + eventsMax + " is outside the allowed range 0.." + Integer.MAX_VALUE);
-        }
+        AllowedRange.require("eventsMax", eventsMax, 0, Integer.MAX_VALUE);
         this.eventsMax = eventsMax;
     }
 

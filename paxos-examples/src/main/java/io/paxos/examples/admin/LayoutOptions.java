@@ -4,6 +4,7 @@ package io.paxos.examples.admin;
 import io.paxos.examples.admin.ChangeClient.ChangeEnd;
 import io.paxos.examples.admin.ChangeClient.ChangeKind;
 import io.paxos.examples.admin.ChangeClient.ChangeReport;
+import io.paxos.examples.cli.UsageErrors;
 import io.paxos.transport.netty.admin.member.LayoutRequest;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -72,7 +72,7 @@ final class LayoutOptions {
         List<String> words = arguments.stream()
                 .map(word -> word.strip().replaceAll("\\s*,\\s*", ","))
                 .toList();
-        LayoutRequest request = checked(() -> parser.apply(words));
+        LayoutRequest request = UsageErrors.read(spec.commandLine(), () -> parser.apply(words));
         CommandPorts ports = ports();
         if (!request.isRepeatable() && ports.servers().size() > 1) {
             throw usageError("--server: name only the host that has the files");
@@ -105,15 +105,8 @@ final class LayoutOptions {
     }
 
     private CommandPorts ports() {
-        return checked(() -> connection.ports(spec.name().toUpperCase(Locale.ROOT)));
-    }
-
-    private <T> T checked(Supplier<T> value) {
-        try {
-            return value.get();
-        } catch (IllegalArgumentException invalid) {
-            throw usageError(String.valueOf(invalid.getMessage()));
-        }
+        return UsageErrors.read(
+                spec.commandLine(), () -> connection.ports(spec.name().toUpperCase(Locale.ROOT)));
     }
 
     private void printToError(String line) {

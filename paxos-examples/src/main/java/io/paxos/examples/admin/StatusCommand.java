@@ -4,6 +4,7 @@ package io.paxos.examples.admin;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.cli.UsageErrors;
 import io.paxos.examples.login.LoginOptions;
 import io.paxos.examples.login.ServerLogin;
 import java.io.IOException;
@@ -69,7 +70,7 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         OptionRange.require(spec.commandLine(), "--timeout-millis", timeoutMillis, 1, TIMEOUT_MILLIS_MAX);
-        ClusterTable table = new ClusterTable(askAll(addresses(), readLogin()));
+        ClusterTable table = new ClusterTable(askAll(addresses(), UsageErrors.read(spec.commandLine(), login::read)));
         PrintWriter out = spec.commandLine().getOut();
         table.lines().forEach(out::println);
         out.flush();
@@ -79,21 +80,9 @@ public final class StatusCommand implements Callable<Integer> {
         return table.exitCode();
     }
 
-    private ServerLogin readLogin() {
-        try {
-            return login.read();
-        } catch (IllegalArgumentException unusable) {
-            throw usageError(String.valueOf(unusable.getMessage()));
-        }
-    }
-
     private List<ServerAddress> addresses() {
-        List<ServerAddress> addresses;
-        try {
-            addresses = ServerAddress.parseList("addresses", String.join(",", nodes));
-        } catch (IllegalArgumentException e) {
-            throw usageError(String.valueOf(e.getMessage()));
-        }
+        List<ServerAddress> addresses = UsageErrors.read(
+                spec.commandLine(), () -> ServerAddress.parseList("addresses", String.join(",", nodes)));
         if (addresses.size() > NODES_MAX) {
             throw usageError(addresses.size() + " addresses are more than the allowed " + NODES_MAX);
         }

@@ -8,6 +8,7 @@ import io.paxos.examples.admin.SecretOption;
 import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.cli.UsageErrors;
 import io.paxos.examples.journal.HostFiles;
 import io.paxos.examples.login.LoginOptions;
 import io.paxos.examples.login.ServerLogin;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -98,8 +98,8 @@ public final class BackupCommand implements Callable<Integer> {
             if (server != null) {
                 new FreshSnapshot(
                                 addressOf(server),
-                                read(secret::value),
-                                read(login::read),
+                                UsageErrors.read(spec.commandLine(), secret::value),
+                                UsageErrors.read(spec.commandLine(), login::read),
                                 Duration.ofSeconds(waitSeconds),
                                 console)
                         .requestAndAwait(data, allowsStale);
@@ -125,8 +125,8 @@ public final class BackupCommand implements Callable<Integer> {
         GroupSnapshots snapshots = null;
         if (server != null) {
             ServerAddress address = addressOf(server);
-            String adminSecret = read(secret::value);
-            ServerLogin serverLogin = read(login::read);
+            String adminSecret = UsageErrors.read(spec.commandLine(), secret::value);
+            ServerLogin serverLogin = UsageErrors.read(spec.commandLine(), login::read);
             Duration timeout = Duration.ofSeconds(waitSeconds);
             new FreshSnapshot(address, adminSecret, serverLogin, timeout, console).requireOwner(host.placement());
             snapshots = new GroupSnapshots(address, adminSecret, serverLogin, timeout);
@@ -134,20 +134,8 @@ public final class BackupCommand implements Callable<Integer> {
         new HostBackup(host, snapshots, allowsStale, console).writeTo(directory);
     }
 
-    private <T> T read(Supplier<T> option) {
-        try {
-            return option.get();
-        } catch (IllegalArgumentException unusable) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(unusable.getMessage()));
-        }
-    }
-
     private ServerAddress addressOf(String text) {
-        try {
-            LoginOptions.requireNoLogin("--server", text);
-        } catch (IllegalArgumentException refused) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(refused.getMessage()));
-        }
+        UsageErrors.check(spec.commandLine(), () -> LoginOptions.requireNoLogin("--server", text));
         String bracketed = text.strip().replaceFirst("^([0-9A-Fa-f]*:[0-9A-Fa-f:]*):", "[$1]:"); // allows ::1:7001
         List<ServerAddress> addresses;
         try {

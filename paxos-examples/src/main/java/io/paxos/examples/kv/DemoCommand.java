@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
+import io.paxos.examples.cli.UsageErrors;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.model.NodeId;
@@ -207,11 +208,7 @@ final class DemoCommand implements Callable<Integer> {
                 basePort,
                 1,
                 DemoPorts.PORT_MAX - PEER_PORT_OFFSET - ids.get(nodes - 1).number() + 1);
-        try {
-            protocol.validate(nodes);
-        } catch (IllegalArgumentException invalid) {
-            throw new ParameterException(spec.commandLine(), invalid.getMessage());
-        }
+        UsageErrors.check(spec.commandLine(), () -> protocol.validate(nodes));
         return ids;
     }
 

@@ -22,6 +22,7 @@ import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.connect.KeepAlive;
 import io.paxos.transport.netty.guard.MemoryBudget;
@@ -29,7 +30,6 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -108,7 +108,7 @@ final class KvListener implements AutoCloseable {
     static KvListener open(List<InetAddress> hosts, int port, int clientsMax, KvConnection.Port parts)
             throws IOException {
         List<InetAddress> local =
-                hosts.stream().distinct().filter(KvListener::isLocal).toList();
+                hosts.stream().distinct().filter(Address::isLocal).toList();
         KvListener listener = new KvListener(parts, clientsMax);
         try {
             listener.address = listener.bind(new InetSocketAddress((local.isEmpty() ? hosts : local).get(0), port));
@@ -119,15 +119,6 @@ final class KvListener implements AutoCloseable {
         } catch (IOException e) {
             listener.close();
             throw e;
-        }
-    }
-
-    private static boolean isLocal(InetAddress host) {
-        try (Socket socket = new Socket()) {
-            socket.bind(new InetSocketAddress(host, 0));
-            return true;
-        } catch (IOException e) {
-            return false;
         }
     }
 
@@ -159,7 +150,7 @@ final class KvListener implements AutoCloseable {
         if (!(failure instanceof BindException)) {
             return failure.toString();
         }
-        return isLocal(host)
+        return Address.isLocal(host)
                 ? "the port is taken or needs privileges (" + failure.getMessage() + ")"
                 : host.getHostAddress() + " is not an address of this machine";
     }

@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.NodeBuilder;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.OptionTime;
+import io.paxos.examples.cli.UsageErrors;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -54,11 +55,7 @@ final class LogOptions {
         if (retainedBytesMax != null) {
             OptionRange.require(command, "--log-retained-bytes-max", retainedBytesMax, bytesMin, BYTES_LIMIT);
         }
-        try {
-            parseAge();
-        } catch (IllegalArgumentException invalid) {
-            throw new ParameterException(command, invalid.getMessage());
-        }
+        UsageErrors.check(command, this::parseAge);
     }
 
     boolean allowsReads() {

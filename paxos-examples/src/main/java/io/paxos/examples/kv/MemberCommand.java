@@ -8,6 +8,7 @@ import io.paxos.examples.admin.ChangeClient.ChangeReport;
 import io.paxos.examples.admin.CommandPorts;
 import io.paxos.examples.admin.ConnectionOptions;
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.UsageErrors;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import io.paxos.transport.netty.admin.member.MemberRequest;
 import java.io.IOException;
@@ -141,12 +142,7 @@ final class MemberCommand implements Runnable {
             @Parameters(paramLabel = "VOTERS", description = "n4=host:port,n5=host:port,...") String voters,
             @Mixin ChangeOptions options)
             throws IOException, InterruptedException {
-        ClusterOption parsed;
-        try {
-            parsed = ClusterOption.parse(voters);
-        } catch (IllegalArgumentException invalid) {
-            throw usageError(String.valueOf(invalid.getMessage()));
-        }
+        ClusterOption parsed = UsageErrors.read(spec.commandLine(), () -> ClusterOption.parse(voters));
         return change(List.of("set", parsed.toString()), options); // every release reads this form
     }
 
@@ -208,11 +204,7 @@ final class MemberCommand implements Runnable {
         if (options.force) {
             words.add("FORCE");
         }
-        try {
-            MemberRequest.parse(words);
-        } catch (IllegalArgumentException invalid) {
-            throw usageError(String.valueOf(invalid.getMessage()));
-        }
+        UsageErrors.check(spec.commandLine(), () -> MemberRequest.parse(words));
         // Valid arguments may contain spaces. Remove them, because the server splits the request at spaces.
         return words.stream()
                 .map(word -> word.replaceAll("\\p{javaWhitespace}", ""))
@@ -236,11 +228,7 @@ final class MemberCommand implements Runnable {
     }
 
     private CommandPorts ports() {
-        try {
-            return connection.ports("MEMBER");
-        } catch (IllegalArgumentException invalid) {
-            throw usageError(String.valueOf(invalid.getMessage()));
-        }
+        return UsageErrors.read(spec.commandLine(), () -> connection.ports("MEMBER"));
     }
 
     private void printToError(String line) {

@@ -4,10 +4,9 @@ package io.paxos.examples.kv;
 import io.paxos.ClientGateway;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionUser;
+import io.paxos.transport.netty.tls.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * The session id and nonce of a client that sends {@link OnceCommand}s. Both come from the SHA-256 hash of the client's
@@ -43,10 +42,6 @@ record OnceName(SessionUser user, String client, SessionId session, long nonceHi
     }
 
     private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.ISO_8859_1));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return Sha256.of(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 }

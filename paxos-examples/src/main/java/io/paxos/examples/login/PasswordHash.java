@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.login;
 
+import io.paxos.transport.netty.tls.Sha256;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -29,11 +29,7 @@ public final class PasswordHash {
 
     /** Hashes a password. */
     public static PasswordHash of(byte[] password) {
-        try {
-            return new PasswordHash(MessageDigest.getInstance("SHA-256").digest(password));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JVM has SHA-256", impossible);
-        }
+        return new PasswordHash(Sha256.of(password));
     }
 
     /** Reads a word of the users file. Returns empty if it is no hash. */

@@ -3,7 +3,6 @@ package io.paxos.transport.netty;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -11,10 +10,9 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.NetUtil;
 import io.paxos.transport.netty.connect.Address;
-import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.connect.ListeningPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +21,6 @@ final class MemberPort {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
     private static final int SERVER_BACKLOG = 128;
-    private static final long BIND_SECONDS_MAX = 10;
 
     private MemberPort() {}
 
@@ -36,7 +33,7 @@ final class MemberPort {
             PeerLinks links,
             TlsFailures tlsFailures)
             throws IOException {
-        ChannelFuture binding = new ServerBootstrap()
+        ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
                 .channelFactory(local.sockets().listening())
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -52,16 +49,8 @@ final class MemberPort {
                         channel.pipeline().addLast(new TlsDetector(local.tls(), tlsFailures));
                         channel.pipeline().addLast(new InboundConnection(local, links));
                     }
-                })
-                .bind(address.resolveForBind());
-        if (!binding.awaitUninterruptibly(BIND_SECONDS_MAX, TimeUnit.SECONDS)) {
-            ChannelFuture unused = binding.channel().close();
-            throw new IOException("cannot bind " + address + " in " + BIND_SECONDS_MAX + " s");
-        }
-        if (!binding.isSuccess()) {
-            throw FailureText.bindFailure(address, binding.cause());
-        }
-        return binding.channel();
+                });
+        return ListeningPort.bind(bootstrap, address);
     }
 
     static void warnIfUnprotected(InetSocketAddress address, boolean plainByDefault, TlsMode mode) {

@@ -35,13 +35,7 @@ public sealed interface RespRequest {
      * @param error the reply's text, with its error code
      * @param command the command's name, or an empty string if it is unknown
      */
-    record Refused(String error, String command) implements RespRequest {
-
-        /** Creates the refusal of a command whose name is unknown. */
-        public Refused(String error) {
-            this(error, "");
-        }
-    }
+    record Refused(String error, String command) implements RespRequest {}
 
     /**
      * A protocol error. The start of the next request is unknown, so the connection closes after the reply.

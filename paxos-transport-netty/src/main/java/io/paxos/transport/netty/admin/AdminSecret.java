@@ -3,8 +3,8 @@ package io.paxos.transport.netty.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.transport.netty.tls.Sha256;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +41,6 @@ final class AdminSecret {
     }
 
     private static byte[] hashOf(String secret) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(secret.getBytes(UTF_8));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java runtime has SHA-256", impossible);
-        }
+        return Sha256.of(secret.getBytes(UTF_8));
     }
 }

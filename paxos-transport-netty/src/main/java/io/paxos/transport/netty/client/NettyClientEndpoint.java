@@ -27,8 +27,8 @@ import io.paxos.transport.netty.client.wire.HandshakeExecutor;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
-import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.connect.KeepAlive;
+import io.paxos.transport.netty.connect.ListeningPort;
 import io.paxos.transport.netty.connect.NettyVersion;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.io.IOException;
@@ -60,7 +60,6 @@ import org.slf4j.LoggerFactory;
 public final class NettyClientEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NettyClientEndpoint.class);
 
-    private static final int BIND_SECONDS_MAX = 10;
     private static final int CLOSE_SECONDS_MAX = 5;
     private static final int SERVER_BACKLOG = 1_024;
 
@@ -152,7 +151,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
 
     private Channel bind(Address address, Sockets sockets, EventLoopGroup group, @Nullable TlsFactory tls)
             throws IOException {
-        ChannelFuture binding = new ServerBootstrap()
+        ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
                 .channelFactory(sockets.listening())
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -177,16 +176,8 @@ public final class NettyClientEndpoint implements AutoCloseable {
                         }
                         channel.pipeline().addLast(new EndpointConnection(context));
                     }
-                })
-                .bind(address.resolveForBind());
-        if (!binding.awaitUninterruptibly(BIND_SECONDS_MAX, TimeUnit.SECONDS)) {
-            ChannelFuture unused = binding.channel().close();
-            throw new IOException("cannot bind " + address + " in " + BIND_SECONDS_MAX + " s");
-        }
-        if (!binding.isSuccess()) {
-            throw FailureText.bindFailure(address, binding.cause());
-        }
-        return binding.channel();
+                });
+        return ListeningPort.bind(bootstrap, address);
     }
 
     private static void warnIfUnprotected(

@@ -29,10 +29,7 @@ public record Address(String host, int port) {
         if (host.isBlank()) {
             throw new IllegalArgumentException(field + " host: '" + host + "' must not be blank");
         }
-        if (port < portMin || port > PORT_MAX) {
-            throw new IllegalArgumentException(
-                    field + " port: " + port + " is outside the allowed range " + portMin + ".." + PORT_MAX);
-        }
+        SettingRange.require(field + " port", port, portMin, PORT_MAX);
         return new Address(host, port);
     }
 
@@ -116,7 +113,7 @@ public record Address(String host, int port) {
      * Returns whether the address belongs to this machine. It binds port 0 instead of the configured port, so that a
      * port in use does not make the caller choose another address.
      */
-    private static boolean isLocal(InetAddress candidate) {
+    public static boolean isLocal(InetAddress candidate) {
         try (Socket socket = new Socket()) {
             socket.bind(new InetSocketAddress(candidate, 0));
             return true;

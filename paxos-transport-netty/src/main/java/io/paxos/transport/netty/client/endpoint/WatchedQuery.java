@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client.endpoint;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.paxos.transport.netty.tls.Sha256;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -33,18 +32,10 @@ final class WatchedQuery {
 
     /** Records an answer, and returns whether it differs from the previous one. */
     boolean update(byte[] answer) {
-        byte[] next = answer.length <= VERBATIM_BYTES_MAX ? answer : hash(answer);
+        byte[] next = answer.length <= VERBATIM_BYTES_MAX ? answer : Sha256.of(answer);
         boolean differs = answer.length != answerLength || !Arrays.equals(next, fingerprint);
         fingerprint = next;
         answerLength = answer.length;
         return differs;
-    }
-
-    private static byte[] hash(byte[] answer) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(answer);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java runtime has SHA-256", impossible);
-        }
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client.wire;
 
-import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.client.wire.ClientMessage.Group;
@@ -152,11 +151,7 @@ final class GroupFields {
     /** Reads a list that may be empty. */
     private static <T> List<T> readList(
             String name, ByteBuffer in, int elementBytesMin, Function<ByteBuffer, T> element) {
-        int count = in.getInt();
-        if (count < 0 || (long) count * elementBytesMin > in.remaining()) {
-            throw new MalformedFrameException(
-                    "count of " + name + ": " + count + " with " + in.remaining() + " bytes remaining");
-        }
+        int count = LogFields.readCount(in, name, elementBytesMin);
         List<T> list = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             list.add(element.apply(in));

@@ -4,7 +4,6 @@ package io.paxos.transport.netty.client.wire;
 import io.paxos.LogPage;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Entry;
-import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -106,7 +105,10 @@ public final class LogFields {
 
     static Hold readHold(ByteBuffer in) {
         return new Hold(
-                in.getLong(), new HoldName(ClientFields.readText(in)), ClientFields.readPosition(in), readLogId(in));
+                in.getLong(),
+                new HoldName(ClientFields.readText(in)),
+                ClientFields.readPosition(in),
+                GroupFields.readId(in));
     }
 
     static Page readPage(ByteBuffer in) {
@@ -117,12 +119,8 @@ public final class LogFields {
                 ClientFields.requireNotNegative("applied slot", in.getLong()),
                 ClientFields.readText(in),
                 readEntries(in),
-                readLogId(in),
+                GroupFields.readId(in),
                 readMembers(in));
-    }
-
-    private static FoundingId readLogId(ByteBuffer in) {
-        return new FoundingId(in.getLong(), in.getLong());
     }
 
     private static List<NodeId> readMembers(ByteBuffer in) {
@@ -133,7 +131,8 @@ public final class LogFields {
         return members;
     }
 
-    private static int readCount(ByteBuffer in, String elements, int elementBytesMin) {
+    /** Reads the length of a list that may be empty, and checks that the remaining bytes can hold it. */
+    static int readCount(ByteBuffer in, String elements, int elementBytesMin) {
         int count = in.getInt();
         if (count < 0 || (long) count * elementBytesMin > in.remaining()) {
             throw new MalformedFrameException(
