@@ -13,11 +13,14 @@ final class HealthReasons {
 
     private HealthReasons() {}
 
-    /** @param unreachable sentences that name the voters that the transport cannot reach */
-    static List<String> of(NodeStatus status, List<String> unreachable, boolean joining) {
+    /**
+     * @param unreachable sentences that name the voters that the transport cannot reach
+     * @param command the operator command that the advice names: {@code member} or {@code host}
+     */
+    static List<String> of(NodeStatus status, List<String> unreachable, boolean joining, String command) {
         List<String> reasons = new ArrayList<>(status.diskReasons());
         if (!status.driverStatus().ready() && status.mayVote()) {
-            reasons.add(0, describeNotReady(status, unreachable, joining));
+            reasons.add(0, describeNotReady(status, unreachable, joining, command));
         }
         reasons.addAll(0, status.stallReasons());
         if (!status.unknownSlots().isEmpty()) {
@@ -30,11 +33,11 @@ final class HealthReasons {
                     + members.history().voterNodes() + " running");
         }
         if (status.driverStatus().ready() && status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE) {
-            reasons.add(
-                    "has no vote, so the cluster tolerates fewer failures: run `member replace " + status.node() + "`");
+            reasons.add("has no vote, so the cluster tolerates fewer failures: run `" + command + " replace "
+                    + status.node() + "`");
         }
         if (members != null && status.leader().isPresent()) { // without a leader, the first reason names the voters
-            reasons.addAll(describeMissingVotes(status, members, unreachable));
+            reasons.addAll(describeMissingVotes(status, members, unreachable, command));
         }
         List<NodeId> slowPeers = status.driverStatus().cluster().slowPeers();
         if (!slowPeers.isEmpty()) {
@@ -46,14 +49,15 @@ final class HealthReasons {
     }
 
     /** Names the other voters with which this voter could not form a quorum if the leader failed. */
-    private static List<String> describeMissingVotes(NodeStatus status, MembersView members, List<String> unreachable) {
+    private static List<String> describeMissingVotes(
+            NodeStatus status, MembersView members, List<String> unreachable, String command) {
         if (!members.history().current().isVoter(status.driverStatus().self())) {
             return List.of();
         }
         List<String> reasons = new ArrayList<>(unreachable);
         for (NodeId voter : members.wipedVoters()) {
             reasons.add(voter + " has lost its vote, because it runs on a new directory: start it with rejoin, and run"
-                    + " `member replace " + voter + "`");
+                    + " `" + command + " replace " + voter + "`");
         }
         return reasons;
     }
@@ -78,26 +82,28 @@ final class HealthReasons {
         return reason;
     }
 
-    private static String describeNotReady(NodeStatus status, List<String> unreachable, boolean joining) {
+    private static String describeNotReady(
+            NodeStatus status, List<String> unreachable, boolean joining, String command) {
         ClusterView cluster = status.driverStatus().cluster();
         if (status.role() == NodeStatus.Role.REMOVED) {
             return "this node was removed from the cluster: stop it and delete its directory";
         }
-        if (cluster.rivalReason() != null) {
-            return cluster.rivalReason();
+        if (!cluster.rivals().isEmpty()) {
+            return cluster.rivalReason(command);
         }
         if (joining && cluster.membership() == null) {
-            return "waits to be added: run `member add " + status.node() + " HOST:PORT` on a member; asking "
+            return "waits to be added: run `" + command + " add " + status.node() + " HOST:PORT` on a member; asking "
                     + status.waitingFor();
         }
         if (status.role() == NodeStatus.Role.FOUNDING && status.refusedBy().isPresent()) {
             if (cluster.refusingMembership() != null) {
-                return PlanMismatch.ofNewNode(status.node(), status.refusedBy().get(), cluster.refusingMembership());
+                return PlanMismatch.ofNewNode(
+                        status.node(), status.refusedBy().get(), cluster.refusingMembership(), command);
             }
             return "this directory was wiped or replaced: " + status.refusedBy().get()
                     + " reports that this node is not part of"
                     + " its founding, so its votes do not count; start it with rejoin to follow without a vote,"
-                    + " then run `member replace " + status.node() + "`";
+                    + " then run `" + command + " replace " + status.node() + "`";
         }
         if (status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE
                 && !status.waitingFor().isEmpty()) {

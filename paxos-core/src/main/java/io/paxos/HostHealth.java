@@ -20,6 +20,9 @@ final class HostHealth {
     /** The most groups that one reason names, and the most reasons about groups. */
     private static final int NAMED_MAX = 20;
 
+    /** The command that the advice names. Operators change the members of every group through its hosts. */
+    private static final String COMMAND = "host";
+
     private final HostRuntime<?> host;
     private final NodeId self;
     private final Supplier<ClusterLayout> layouts;
@@ -45,7 +48,7 @@ final class HostHealth {
             if (!isReady && host.readiness.hasLoaded()) {
                 reasons.add("no group can serve commands on this host");
             }
-            host.placementNode.health().reasons().forEach(reason -> reasons.add("placement: " + forHosts(reason)));
+            host.placementNode.health(COMMAND).reasons().forEach(reason -> reasons.add("placement: " + reason));
             addHosts(placement, reasons);
         }
         List<String> ofGroups = new ArrayList<>(host.problems().values());
@@ -77,10 +80,6 @@ final class HostHealth {
 
     private DriverStatus placementStatus() {
         return host.placementNode.runtime().status();
-    }
-
-    private static String forHosts(String reasonOfNode) {
-        return reasonOfNode.replace("member replace", "host replace").replace("member add", "host add");
     }
 
     private void addHosts(Placement placement, List<String> reasons) {
@@ -118,15 +117,13 @@ final class HostHealth {
             boolean votes = group.voters().contains(self) && !group.hasLostVote(self);
             HostedGroup<?> local = host.group(group.number()).orElse(null);
             if (local != null && (votes || HostReadiness.hangs(local))) {
-                reasons.addAll(NodeHealth.of(local.node().status()).reasons());
+                reasons.addAll(NodeHealth.of(local.node().status(), COMMAND).reasons());
                 reasons.addAll(local.node().runtime().leaderTasks().problems());
             } else if (votes && !failed.contains(group.number())) {
                 reasons.add("the replica is starting");
             }
             for (String reason : reasons) {
-                groupsByReason
-                        .computeIfAbsent(forHosts(reason), key -> new ArrayList<>())
-                        .add(group.number());
+                groupsByReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(group.number());
             }
         }
         return groupsByReason;

@@ -19,17 +19,17 @@ public final class NodeHealth {
     }
 
     /** The health of a running node, as far as its status shows it. */
-    static NodeHealth of(NodeStatus status) {
-        return new NodeHealth(true, status.isReady(), HealthReasons.of(status, List.of(), false));
+    static NodeHealth of(NodeStatus status, String command) {
+        return new NodeHealth(true, status.isReady(), HealthReasons.of(status, List.of(), false, command));
     }
 
     /** The health of a running node, including its configuration and its connections. */
-    static NodeHealth of(NodeStatus status, NodeConfiguration configuration) {
+    static NodeHealth of(NodeStatus status, NodeConfiguration configuration, String command) {
         MemberChecks checks = MemberChecks.of(configuration);
         Membership membership = status.driverStatus().cluster().membership();
         List<String> unreachable = membership == null ? List.of() : checks.unreachableVoters(membership);
         List<String> reasons = new ArrayList<>(
-                HealthReasons.of(status, unreachable, configuration.settings().joining()));
+                HealthReasons.of(status, unreachable, configuration.settings().joining(), command));
         if (!configuration.settings().joining() || membership == null) {
             reasons.addAll(checks.mistakes(membership));
         }

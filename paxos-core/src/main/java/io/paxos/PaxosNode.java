@@ -553,9 +553,14 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
      * machine has not returned for 10 seconds, or its protocol logic has not run for 2 seconds.
      */
     public NodeHealth health() {
+        return health("member");
+    }
+
+    /** Returns the health, with advice that names the given operator command. */
+    NodeHealth health(String command) {
         var stopOutcome = runtime.stopOutcome();
         return stopOutcome == null
-                ? NodeHealth.of(status(), configuration)
+                ? NodeHealth.of(status(), configuration, command)
                         .withReasons(gateway.endpointProblems())
                         .withReasons(runtime.leaderTasks().problems())
                 : NodeHealth.ended(OutcomeMapper.stopExceptionOf(stopOutcome));

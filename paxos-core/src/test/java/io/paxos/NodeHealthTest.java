@@ -86,13 +86,14 @@ class NodeHealthTest {
         assertEquals(
                 List.of("the local log begins after slot 40, and the state machine is at slot 9: 300 of 900 bytes of a"
                         + " snapshot came from n2"),
-                NodeHealth.of(status).reasons());
+                NodeHealth.of(status, "member").reasons());
     }
 
     @Test
     void healthyNodeReportsNoReason() {
         assertEquals(
-                "live, ready", NodeHealth.of(follower(true, DiskStatus.HEALTHY)).toString());
+                "live, ready",
+                NodeHealth.of(follower(true, DiskStatus.HEALTHY), "member").toString());
     }
 
     @Test
@@ -100,7 +101,7 @@ class NodeHealthTest {
         NodeStatus slow = follower(true, new DiskStatus(false, true, List.of("disk slow: oldest write 812 ms")));
         assertEquals(
                 "live, ready: disk slow: oldest write 812 ms",
-                NodeHealth.of(slow).toString());
+                NodeHealth.of(slow, "member").toString());
         assertFalse(slow.isFitToLead());
         assertTrue(slow.mayVote());
         assertTrue(slow.toString().contains("disk slow: oldest write 812 ms"), slow::toString);
@@ -111,7 +112,7 @@ class NodeHealthTest {
         DiskStatus full = new DiskStatus(false, false, List.of("disk full: data/n1 has 12 of 67108864 bytes"));
         assertEquals(
                 "live, not ready: disk full: data/n1 has 12 of 67108864 bytes",
-                NodeHealth.of(follower(false, full)).toString());
+                NodeHealth.of(follower(false, full), "member").toString());
         assertFalse(follower(false, full).mayVote());
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     known
  * @param members the members' addresses and progress; null in the same case as {@code membership}
  * @param slowPeers the peers whose link has had a backlog for an election timeout
- * @param rivalReason why this node refuses commands after it has met another cluster of its name, or null
+ * @param rivals the known nodes of other clusters with the same name; this node refuses commands while it knows any
  */
 public record ClusterView(
         @Nullable Membership membership,
@@ -23,8 +23,13 @@ public record ClusterView(
         List<NodeId> replacedVoters,
         @Nullable MembersView members,
         List<NodeId> slowPeers,
-        @Nullable String rivalReason) {
+        List<NodeId> rivals) {
 
     /** The view of a node that has received nothing from other members. */
-    public static final ClusterView EMPTY = new ClusterView(null, null, List.of(), null, List.of(), null);
+    public static final ClusterView EMPTY = new ClusterView(null, null, List.of(), null, List.of(), List.of());
+
+    /** Explains why the rivals make this node refuse commands. The advice names the given operator command. */
+    public String rivalReason(String command) {
+        return RivalClusters.describe(rivals, command);
+    }
 }

@@ -237,6 +237,6 @@ final class MemberDuties {
         Membership membership = view == null ? null : view.history().current();
         List<NodeId> replaced =
                 membership == null || leaderMonitor.isKnown() ? List.of() : parts.filter.replacedVoters(membership);
-        return new ClusterView(membership, refusingMembership, replaced, view, slowPeers, rivals.refusal());
+        return new ClusterView(membership, refusingMembership, replaced, view, slowPeers, rivals.known());
     }
 }

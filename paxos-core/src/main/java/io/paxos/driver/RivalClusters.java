@@ -8,11 +8,11 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Timing;
 import io.paxos.session.client.CommandOutcome;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a cluster's only voter from leading while it knows a <em>rival</em>: a node with the same cluster name and
@@ -78,7 +78,7 @@ final class RivalClusters {
         if (frame.founding().isNone() || frame.founding().equals(own.id()) || members.wasListedSinceChanges(sender)) {
             rivals.remove(sender);
         } else if (rivals.put(sender, clock.iterationMillis()) == null && rivals.size() == 1) {
-            ports.peers().onRivalFound(describe());
+            ports.peers().onRivalFound(describe(known(), "member"));
         }
     }
 
@@ -117,16 +117,15 @@ final class RivalClusters {
         return !rivals.isEmpty();
     }
 
-    /** Returns why this node refuses commands, or null if it knows no rival. */
-    @Nullable
-    String refusal() {
-        return rivals.isEmpty() ? null : describe();
+    /** Returns the known rivals, in order. */
+    List<NodeId> known() {
+        return rivals.isEmpty() ? List.of() : List.copyOf(rivals.keySet());
     }
 
-    private String describe() {
-        return "this node is its cluster's only voter, and " + rivals.keySet()
+    static String describe(List<NodeId> rivals, String command) {
+        return "this node is its cluster's only voter, and " + rivals
                 + " belong to another cluster of the same name, so it refuses commands. The nodes were restored"
                 + " separately, or began alone. Restore once: start the others empty with --join or join(true), and run"
-                + " `member add`";
+                + " `" + command + " add`";
     }
 }

@@ -287,7 +287,8 @@ final class NonVotingReplica {
             return;
         }
         if (mine == null && !plan.matches(theirs.membership())) {
-            out.notice(new Notice.MustStop(PlanMismatch.ofNewNode(self.node(), from.node(), theirs.membership())));
+            out.notice(new Notice.MustStop(
+                    PlanMismatch.ofNewNode(self.node(), from.node(), theirs.membership(), "member")));
             return;
         }
         adopt(theirs, out);

@@ -18,18 +18,23 @@ public final class PlanMismatch {
                 + ". These settings count only at the first start. Use a membership change to alter the members";
     }
 
-    /** Returns the text for a node with a new data directory, which cannot join with its configuration. */
-    public static String ofNewNode(NodeId self, NodeId reporter, Membership actual) {
+    /**
+     * Returns the text for a node with a new data directory, which cannot join with its configuration.
+     *
+     * @param command the operator command that the advice names
+     */
+    public static String ofNewNode(NodeId self, NodeId reporter, Membership actual, String command) {
         FoundingPlan actualPlan = FoundingPlan.of(actual);
         String report = reporter + " reports that the cluster was founded with another plan: " + actualPlan.describe();
         if (actualPlan.voters().contains(self)) {
             return "this directory is not the one that " + self + " founded the cluster with, and " + report
-                    + ". Configure these values, start with rejoin, and run `member replace`";
+                    + ". Configure these values, start with rejoin, and run `" + command + " replace`";
         }
         if (actualPlan.isLearner(self)) {
             return report + ". Configure these values";
         }
         return "this node is not a founding member: " + report + ". Start it with an empty directory and join."
-                + " Then run `member add`, or `member replace` if it is a voter that lost its directory";
+                + " Then run `" + command + " add`, or `" + command
+                + " replace` if it is a voter that lost its directory";
     }
 }

@@ -226,7 +226,8 @@ final class EventReporter {
                 LOG.warn(
                         "{}: {}",
                         node,
-                        PlanMismatch.ofNewNode(NodeId.parse(node), refused.by().node(), refused.membership()));
+                        PlanMismatch.ofNewNode(
+                                NodeId.parse(node), refused.by().node(), refused.membership(), "member"));
                 return;
             }
             LOG.warn(

@@ -4,7 +4,6 @@ package io.paxos.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.message.Frame;
@@ -85,7 +84,8 @@ class RivalClustersTest {
         assertEquals(List.of(RivalClusters.REFUSED), node.submit("lost", 1_000));
         cluster.run(30_000);
         assertFalse(node.driver.isLeading() || node.driver.isReady());
-        assertTrue(String.valueOf(node.driver.status().cluster().rivalReason()).contains("[n7] belong to another"));
+        assertTrue(node.driver.status().cluster().rivalReason("member").contains("[n7] belong to another"));
+        assertTrue(node.driver.status().cluster().rivalReason("host").endsWith("run `host add`"));
         assertEquals(0, node.limiter.commands());
 
         meet(node, FoundingId.NONE);
@@ -120,7 +120,7 @@ class RivalClustersTest {
         MemberId reused = new MemberId(removed.node(), new Incarnation(70));
         kept.inbox.add(new Frame(OTHER, 0, reused, 1, new Message.FollowRequest(OTHER)));
         two.run(1_000);
-        assertNull(kept.driver.status().cluster().rivalReason());
+        assertEquals(List.of(), kept.driver.status().cluster().rivals());
         assertTrue(kept.driver.isReady());
     }
 
@@ -131,6 +131,6 @@ class RivalClustersTest {
         meet(leader, OTHER);
         three.run(1_000);
         assertTrue(leader.driver.isLeading());
-        assertNull(leader.driver.status().cluster().rivalReason());
+        assertEquals(List.of(), leader.driver.status().cluster().rivals());
     }
 }
