@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes one host follow the placement, without threads. The runtime and the simulator both run {@link
- * io.paxos.host.HostAgent}. It stores no progress, so every operation resumes after a crash.
+ * One host without threads. The runtime and the simulator both run {@link io.paxos.host.HostCore}. Its agent makes the
+ * host follow the placement. It stores no progress, so every operation resumes after a crash.
  *
- * <p>In: the applied placement, which may be old, and the status of each replica. Out: reports, membership changes,
- * leadership transfers, and the creation and deletion of replicas.
+ * <p>In: the applied placement, which may be old, the status of each replica, frames and ticks. Out: frames, reports,
+ * membership changes, leadership transfers, and the creation and deletion of replicas.
  *
  * <p>What must never happen: an old placement makes a host delete a voter, or a directory votes with the identity of
  * an earlier one.

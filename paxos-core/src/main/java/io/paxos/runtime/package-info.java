@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs {@code io.paxos.node} with real threads, a clock and files. Only the package {@code io.paxos} uses it.
+ * Runs {@code io.paxos.node} and {@code io.paxos.host} with real threads, a clock and files.
+ * Only the package {@code io.paxos} uses it.
  *
  * <pre>
  *   paxos-n1-core       runs the driver on each tick and for local callers; other threads may run it too

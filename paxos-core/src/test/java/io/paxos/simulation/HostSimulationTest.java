@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs hosts with all faults. {@code -Dsimulation.seeds} sets the number of seeds of the long search. */
@@ -18,9 +19,13 @@ class HostSimulationTest {
     private static final Simulation<?, ?, ?> HOSTS =
             Simulation.of(new KeyValueWorkload(4)).withHosts();
 
-    /** In seed 1112, a wiped voter adopts a second founding of group 0, which never takes effect. */
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, 30);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 1112})
+    @MethodSource("seeds")
+    @ValueSource(longs = {133, 1112})
     void hostsKeepAllProperties(long seed) {
         SimulationResult result = HOSTS.run(seed);
         result.assertGood();
