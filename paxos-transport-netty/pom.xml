@@ -15,8 +15,8 @@
   <description>The socket transport between members of a replicated log</description>
 
   <properties>
-    <!-- Netty tracks the last 32 uses of every buffer. LeakGate fails a test class that leaks one. -->
-    <test.jvm.arguments>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=32</test.jvm.arguments>
+    <!-- Netty tracks every buffer and its origin. LeakGate fails a test class that leaks one. -->
+    <test.jvm.arguments>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</test.jvm.arguments>
     <test.shared>**/Ports*,**/HttpAnswer*,**/leaks/LeakGate.*,**/leaks/LeakLog*,**/tls/SampleCa*</test.shared>
   </properties>
 

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * enclosing class. The gate is registered as a service with Jupiter and jqwik, so it covers every test.
  *
  * <p>The check runs once per class, because a shared server or client may hold buffers until the class ends. If the
- * leaking object outlives the class, a later class fails. The access records in the report still show the origin.
+ * leaking object outlives the class, a later class fails. The report still shows the origin. To see the buffer's last
+ * uses too, run Maven with {@code -Dtest.jvm.arguments=-Dio.netty.leakDetection.targetRecords=32}.
  */
 public final class LeakGate implements AfterAllCallback, AfterContainerHook {
     /** Records leaks from the first test on, because the engines create the gate at startup. */

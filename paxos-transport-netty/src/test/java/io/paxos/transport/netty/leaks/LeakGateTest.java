@@ -13,7 +13,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 /** Checks that the gate detects leaks, because a broken gate would fail no other test. */
 class LeakGateTest {
     @Test
-    void leakingClassFailsWithTheAccessRecordsOfTheBuffer() {
+    void leakingClassFailsWithTheOriginOfTheBuffer() {
         EngineExecutionResults results = run("junit-jupiter", LosesABuffer.class);
 
         assertEquals(1, results.testEvents().succeeded().count(), "the test itself sees nothing");

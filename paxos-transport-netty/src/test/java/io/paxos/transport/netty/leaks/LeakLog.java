@@ -6,14 +6,18 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.netty.buffer.AbstractByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -30,6 +34,10 @@ final class LeakLog {
     private static final LeakLog INSTANCE = new LeakLog();
 
     private final List<String> reports = new ArrayList<>();
+
+    /** Netty's records of the buffers that are neither released nor reported. Only these can turn out to be lost. */
+    private final Set<?> openBuffers =
+            (Set<?>) read(ResourceLeakDetector.class, "allLeaks", read(AbstractByteBuf.class, "leakDetector", null));
 
     private LeakLog() {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
@@ -55,6 +63,16 @@ final class LeakLog {
         return INSTANCE;
     }
 
+    private static Object read(Class<?> type, String name, @Nullable Object owner) {
+        try {
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Netty tracks its buffers differently", e);
+        }
+    }
+
     private synchronized void record(String message) {
         if (message.startsWith("LEAK:")) {
             reports.add(message);
@@ -62,7 +80,7 @@ final class LeakLog {
     }
 
     /**
-     * Checks for leaks since the last call. Takes about 100 ms.
+     * Checks for leaks since the last call. Takes about 100 ms if a buffer is still open.
      *
      * @throws AssertionError with Netty's reports, if a buffer has leaked
      */
@@ -76,7 +94,7 @@ final class LeakLog {
 
     /** Triggers leak detection, and returns the reports since the last call. */
     private List<String> drain() {
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < ROUNDS && !openBuffers.isEmpty(); round++) {
             collect();
             provokeReport(PooledByteBufAllocator.DEFAULT);
             provokeReport(UnpooledByteBufAllocator.DEFAULT);
