@@ -22,15 +22,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups of groups, and a release without groups, with real processes. */
-@Tag("thorough")
 class GroupRestoreIT {
     @TempDir
     Path home;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"memory", "disk"})
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void aRestoreOfOneGroupAndOfAllReturnsTheStateOfTheBackups(String store) throws IOException {
+    @Test
+    void threeServersRestoreOneGroupAndSurviveAKill() {
+        restoreOneGroupAndKillAHost("memory");
+    }
+
+    private void restoreOneGroupAndKillAHost(String store) {
         try (KvCluster cluster = KvCluster.start(home, List.of("--groups=4", "--store=" + store))) {
             GroupOperator operator = new GroupOperator(cluster, home);
             operator.write(0, "older");
@@ -44,6 +45,15 @@ class GroupRestoreIT {
             cluster.kill(0);
             operator.assertValues(1, 4, group -> group == 3 ? "saved" : "lost");
         }
+    }
+
+    @ParameterizedTest
+    @Tag("thorough")
+    @ValueSource(strings = {"memory", "disk"})
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void aRestoreOfOneGroupAndOfAllReturnsTheStateOfTheBackups(String store) throws IOException {
+        restoreOneGroupAndKillAHost(store);
+
         Path second = Files.createDirectory(home.resolve("second"));
         List<String> options = List.of("--groups=4", "--store=" + store, "--restoring", "--cluster-name=second");
         try (KvCluster cluster = KvCluster.start(second, options)) {
@@ -66,6 +76,7 @@ class GroupRestoreIT {
     }
 
     @Test
+    @Tag("thorough")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void theSecondReleaseRefusesTheDirectoryAndTheHelloOfAHost() throws IOException {
         List<String> released = ReleasedServer.program(Release.SECOND);
