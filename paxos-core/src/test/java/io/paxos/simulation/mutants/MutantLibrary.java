@@ -125,7 +125,7 @@ final class MutantLibrary {
     // ---- compiling ------------------------------------------------------------------------------------------
 
     /** Returns the class files of the changed sources, by class name. */
-    static Map<String, byte[]> compile(Mutant mutant) {
+    static synchronized Map<String, byte[]> compile(Mutant mutant) {
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
         List<Source> units = new ArrayList<>();
         changedSources(mutant).forEach((file, text) -> units.add(new Source(file, text)));

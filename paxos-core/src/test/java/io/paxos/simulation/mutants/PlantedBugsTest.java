@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -42,18 +44,27 @@ class PlantedBugsTest {
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
     void everyPlantedBugIsFoundAsRecorded() throws Exception {
+        // Two threads share the work, because this test would otherwise outlast all others.
+        FutureTask<List<String>> byTests = new FutureTask<>(() -> replayAll(Mutant::hasWitness));
+        new Thread(byTests, "named-tests").start();
+        List<String> wrong = replayAll(mutant -> !mutant.hasWitness());
+        wrong.addAll(byTests.get());
+        assertTrue(
+                wrong.isEmpty(),
+                () -> "record the seeds again with -Dmutants.search=true, and examine each bug that stays unfound:\n"
+                        + String.join("\n", wrong));
+    }
+
+    private List<String> replayAll(Predicate<Mutant> filter) throws Exception {
         Map<String, Kill> recorded = Kill.readAll();
         List<String> wrong = new ArrayList<>();
-        for (Mutant mutant : Ledger.selected()) {
+        for (Mutant mutant : Ledger.selected().stream().filter(filter).toList()) {
             String problem = replay(mutant, recorded.get(mutant.id()));
             if (problem != null) {
                 wrong.add(mutant.id() + ": " + problem);
             }
         }
-        assertTrue(
-                wrong.isEmpty(),
-                () -> "record the seeds again with -Dmutants.search=true, and examine each bug that stays unfound:\n"
-                        + String.join("\n", wrong));
+        return wrong;
     }
 
     private @Nullable String replay(Mutant mutant, @Nullable Kill kill) throws Exception {
