@@ -122,8 +122,9 @@
     <!-- These tests only compute. They share one JVM and two threads, so that the JIT compiles their code once. -->
     <test.simulations>none</test.simulations>
     <!-- With the default inlining, the JIT takes as much processor time as the simulations. -->
-    <test.simulations.jit>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6
-      -XX:LoopOptsCount=5</test.simulations.jit>
+    <test.simulations.jit>${jit.little.inlining}</test.simulations.jit>
+    <jit.little.inlining>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6
+      -XX:LoopOptsCount=5</jit.little.inlining>
     <!-- These tests measure cost or time. They run after the others, in one JVM with the default JIT. -->
     <test.exclusive>**/*CostTest.java</test.exclusive>
     <it.exclusive>none</it.exclusive>
@@ -140,11 +141,12 @@
     <test.jvm>${test.jvm.heap} ${test.jvm.memory} -Dtest.thorough=${test.thorough} ${test.jvm.arguments}</test.jvm>
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
     <test.jvm.arguments/>
+    <test.timeout>5 m</test.timeout>
     <!-- Autodetection registers LeakGate. A test that hangs fails with a thread dump. -->
     <test.configuration>jqwik.database = target/jqwik-database
       jqwik.reporting.onlyfailures = true
       junit.jupiter.extensions.autodetection.enabled = true
-      junit.jupiter.execution.timeout.default = 5 m
+      junit.jupiter.execution.timeout.default = ${test.timeout}
       junit.jupiter.execution.timeout.threaddump.enabled = true
       jazzer.hooks = ${jazzer.hooks}</test.configuration>
     <!-- Without hooks, fuzz tests only replay their saved inputs. See docs/testing.md. -->
@@ -685,9 +687,9 @@
       <properties>
         <test.thorough>true</test.thorough>
         <test.excludedTags/>
-        <test.forks>2</test.forks>
-        <it.forks>1</it.forks>
-        <test.jvm.jit/>
+        <test.timeout>30 m</test.timeout>
+        <test.forks>3</test.forks>
+        <test.jvm.jit>${jit.little.inlining}</test.jvm.jit>
         <test.simulations.jit/>
         <errorprone.irrelevant/>
       </properties>

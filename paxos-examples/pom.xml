@@ -15,7 +15,7 @@
   <description>A replicated key-value server that speaks the Redis protocol, and smaller examples</description>
 
   <properties>
-    <test.jvm.arguments>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=32</test.jvm.arguments>
+    <test.jvm.arguments>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</test.jvm.arguments>
     <!-- The examples are released as paxos-kv.jar, and not through a Maven repository. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -28,7 +28,7 @@
     <rocksdb.jar>rocksdbjni-${rocksdb.version}</rocksdb.jar>
     <spring-boot.version>4.2.0</spring-boot.version>
     <sqlite.version>3.54.1.0</sqlite.version>
-    <it.exclusive>**/NewLeaderIT.java, **/FullDiskIT.java, **/RealClientsIT.java</it.exclusive>
+    <it.exclusive>**/NewLeaderIT.java, **/FullDiskIT.java, **/RealClientsIT.java, **/LargeBurstsIT.java</it.exclusive>
   </properties>
 
   <!-- The Redis clients of the tests ask for different versions of these libraries. -->
