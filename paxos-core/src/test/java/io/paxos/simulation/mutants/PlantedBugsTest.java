@@ -132,7 +132,7 @@ class PlantedBugsTest {
     @Test
     @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
     void aBugDoesNotStayInTheWarmLibrary() throws Exception {
-        Mutant mutant = Ledger.named("prepare-before-own-promise");
+        Mutant mutant = Ledger.named("half-is-a-quorum");
         Kill kill = Kill.readAll().get(mutant.id());
         assertTrue(warm.shows(MutantLibrary.compile(mutant), mutant.runs(), kill));
         assertFalse(warm.shows(Map.of(), mutant.runs(), kill));
