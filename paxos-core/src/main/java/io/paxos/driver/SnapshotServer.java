@@ -54,7 +54,8 @@ final class SnapshotServer {
         if (request == null) {
             return null;
         }
-        return new Answer(
-                request.requester(), new SnapshotPiece(request.nonce(), id, id.isNone() ? 0 : read.offset(), piece));
+        // A request without a snapshot has a slot as its offset, which can exceed the size of the file.
+        long offset = Math.min(read.offset(), id.bytes());
+        return new Answer(request.requester(), new SnapshotPiece(request.nonce(), id, offset, piece));
     }
 }

@@ -25,6 +25,11 @@ final class LogReaderMutants {
                                 "io.paxos.driver.RetainedLogTest#"
                                         + "theBoundKeepsARestoredHoldUntilItPassesEveryEarlierAdvance",
                                 "the bound must fall between the stored and the acknowledged slot"),
+                Mutant.of("slot-answered-as-offset", "P9", "a request for the oldest snapshot stops its receiver")
+                        .in("driver/SnapshotServer", "Math.min(read.offset(), id.bytes())", "read.offset()")
+                        .caughtBy(
+                                "io.paxos.driver.SnapshotServerTest#aRequestBeyondTheEndOfTheFileGetsAnEmptyPiece",
+                                "only restored groups have more slots than their snapshots have bytes"),
                 Mutant.of("late-timestamp-not-recorded", "C7", "readers see a timestamp instead of the agreed time")
                         .in("apply/LogIndexBuilder", "skippedCount > 0 || hasLateTimestamp", "skippedCount > 0")
                         .inRunsWithLogReaders(),
