@@ -131,7 +131,6 @@ final class TracedApplication implements Application {
         return release.mark(result);
     }
 
-    /** Returns the entry with a new copy of the workload's command. */
     /** Continues with a new machine, in the state that a store holds. Records no event. */
     void reload(byte @Nullable [] snapshot, List<Entry> laterEntries, @Nullable Position last) throws IOException {
         lastReloaded = last;
@@ -153,6 +152,7 @@ final class TracedApplication implements Application {
         return bytes.toByteArray();
     }
 
+    /** Returns the entry with a new copy of the workload's command. */
     private static Entry unwrap(Entry entry) {
         byte[] command = OperationPayload.commandOf(entry.command());
         return new Entry(entry.position(), entry.agreedTimeMillis(), entry.session(), command);
