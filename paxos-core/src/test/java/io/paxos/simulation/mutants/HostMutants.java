@@ -72,7 +72,7 @@ final class HostMutants {
                                 "return !isOwnHeartbeat ? 60_000 : Math.max(0, Math.min("),
                 Mutant.of("deferred-flush-lost", "V14", "the answers to a batch of frames wait for a later flush")
                         .in("host/HostLinks", "if (!wasDeferring) {", "if (wasDeferring) {"),
-                Mutant.of("backlog-excuses-indefinitely", "V14", "the data of other groups hides a dead leader")
+                Mutant.of("shared-backlog-hides-leader", "V14", "the data of other groups hides a dead leader")
                         .in("host/ReplicaTransport", "return excused;", "return peers;"),
                 Mutant.of("copy-leaves-host-running", "S20", "a replica stops as a copy, but its host continues")
                         .in(
@@ -86,7 +86,8 @@ final class HostMutants {
                 Mutant.of("deletion-without-proof", "M10", "a host deletes every replica that its placement lacks")
                         .in(STEP, PROOF, NO_PROOF)
                         .caughtBy(
-                                "io.paxos.simulation.HostMistakesTest#abandonedHostThatStillRunsKeepsItsReplicaOfARestoredGroup",
+                                "io.paxos.simulation.HostMistakesTest#"
+                                        + "abandonedHostThatStillRunsKeepsItsReplicaOfARestoredGroup",
                                 "drawn restores abandon no running host, so a simulated scene does"),
                 Mutant.of("unmounted-replicas-replaced", "S18", "a host takes an empty mount point for its disk")
                         .in("host/StartupGuard", "replica != null && replica.isReported()", "replica == null")
