@@ -2,6 +2,8 @@
 package io.paxos.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.apply.LogIndex;
 import io.paxos.model.DurableState;
@@ -9,6 +11,7 @@ import io.paxos.model.HoldName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.protocol.ProtocolLimits;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,7 +113,9 @@ class RetainedLogTest {
                 new ApplyFeed(14, 14, 1, 1, 1),
                 () -> 0);
         HoldName reader = new HoldName("reader");
-        log.restore(INDEX, new TreeMap<>(Map.of(reader, 5L)));
+        HoldName confirmed = new HoldName("confirmed");
+        log.restore(INDEX, new TreeMap<>(Map.of(reader, 5L, confirmed, 5L)));
+        log.hold(confirmed, 6, answer -> {});
         log.onReady();
 
         log.trim(30, INDEX);
@@ -122,6 +127,18 @@ class RetainedLogTest {
         longer.add(new LogIndex.Sample(40, 400, 0));
         log.trim(40, LogIndex.of(0, List.of(), longer));
         assertEquals(Map.of(), log.status().holds());
+    }
+
+    @Test
+    void theDriverReportsItsReadinessToALogWithRestoredHolds() {
+        var cluster = new TurnedCluster(
+                1, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000));
+        RetainedLog log = cluster.node(1).driver.log();
+        log.restore(log.index(), new TreeMap<>(Map.of(new HoldName("reader"), 1L)));
+        cluster.node(1).turn(0);
+        assertTrue(log.awaitsReadiness());
+        cluster.settle();
+        assertFalse(log.awaitsReadiness());
     }
 
     private static <T> T ignoring(Class<T> type) {

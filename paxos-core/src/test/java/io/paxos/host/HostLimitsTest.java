@@ -40,4 +40,10 @@ class HostLimitsTest {
         assertEquals(List.of(false, false), refusals(modest));
         assertEquals(List.of(false, false), refusalsWith(busy, 0, 200));
     }
+
+    @Test
+    void aReplicaThatHasLeftNoLongerCounts() {
+        host.newReplica(load).limits().leave();
+        assertEquals(List.of(false, false), refusalsWith(host.newReplica(load).limits(), 300, 0));
+    }
 }

@@ -13,6 +13,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -51,5 +52,24 @@ class HostLinksTest {
         assertEquals(List.of(frame(0, OWN, 1), frame(0, OWN, 3)), first);
         assertEquals(List.of(frame(0, OWN, 4)), second);
         assertEquals(4, links.unroutedFrames());
+    }
+
+    @Test
+    void aThreadThatAlwaysFindsAnotherCoreStillFlushes() {
+        List<String> calls = new ArrayList<>();
+        Object transport = Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Transport.class},
+                (proxy, method, arguments) -> calls.add(method.getName()));
+        var pass = new HostLinks.Pass();
+        var busy = new HostLinks((Transport) transport, () -> pass, () -> 0);
+        busy.send(SENDER.node(), frame(1, OWN, 1));
+        for (int core = 0; core < HostLinks.PASS_CORES_MAX; core++) {
+            busy.beforeCore();
+            busy.flushUnlessDeferred();
+            assertEquals(List.of("send"), calls);
+            busy.afterCore(true);
+        }
+        assertEquals(List.of("send", "flush"), calls);
     }
 }

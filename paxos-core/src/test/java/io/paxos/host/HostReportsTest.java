@@ -12,15 +12,19 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.journal.JournalInspection;
+import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Founding;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
 import io.paxos.placement.Report;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -59,6 +63,18 @@ class HostReportsTest {
         placement.groups().keySet().forEach(group -> addReplica(group, HolderStatuses.of(SELF, false)));
         assertEquals(
                 32, ((PlacementCommand.Reports) collected.toCommand()).reports().size());
+    }
+
+    @Test
+    void newOnlyVoterReportsALowerBallotThanTheRemovedLeader() {
+        GroupRecord old = placement.groups().get(1);
+        Founding founding = old.log().founding();
+        Ballot removed = new Ballot(6, new MemberId(n(2), new Incarnation(2)));
+        var log = new GroupRecord.Log(founding, founding.membership(), removed, new TreeMap<>());
+        collected.addLeader(
+                new GroupRecord(1, old.hashSlots(), old.phase(), old.target(), false, log, old.replicas()),
+                LeaderViews.of(founding.membership(), List.of(), List.of()));
+        assertEquals(reports(new Report.Leads(1, founding.id(), new Ballot(1, SELF))), collected.toCommand());
     }
 
     private void addReplica(int group, DriverStatus status) {

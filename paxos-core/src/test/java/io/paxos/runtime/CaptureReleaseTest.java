@@ -3,10 +3,12 @@ package io.paxos.runtime;
 
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.apply.CapturedState;
 import io.paxos.apply.LogIndex;
 import io.paxos.apply.SnapshotContent;
+import io.paxos.host.HostParts;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -17,6 +19,7 @@ import io.paxos.model.QuorumSystem;
 import io.paxos.node.MemorySnapshotTasks;
 import io.paxos.node.SharedLimits;
 import io.paxos.node.SnapshotTask;
+import io.paxos.node.StateWrite;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.DataOutput;
@@ -130,5 +133,25 @@ class CaptureReleaseTest {
         runUntil("release 10");
         capture(30, () -> {});
         assertEquals(List.of("write 10", "release 10", "release 20", "release 30"), calls);
+    }
+
+    @Test
+    void aStopEndsTheWaitForAPermitAndReleasesIt() throws Exception {
+        SharedLimits limits = new HostParts().newReplica(new HostParts.Load()).limits();
+        var otherWrite = limits.requestWrite(StateWrite.SNAPSHOT, () -> {});
+        assertTrue(otherWrite.tryBegin());
+        capture(10, () -> {});
+        var tasks = MemorySnapshotTasks.on(store, report -> {}, worker);
+        var runner = new SnapshotRunner(worker, tasks, install -> {}, limits, stop);
+        Thread thread = new Thread(() -> DedicatedThread.run("snapshot", runner, stop));
+        thread.start();
+        eventually("the write waits", () -> thread.getState() == Thread.State.TIMED_WAITING);
+
+        stop.close();
+        worker.close();
+        eventually("the thread ends", () -> !thread.isAlive());
+        assertEquals(List.of("release 10"), calls);
+        otherWrite.release();
+        assertTrue(limits.requestWrite(StateWrite.SNAPSHOT, () -> {}).tryBegin());
     }
 }

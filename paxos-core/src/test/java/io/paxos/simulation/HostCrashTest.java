@@ -3,6 +3,7 @@ package io.paxos.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.DriverStatus;
@@ -23,6 +24,7 @@ import io.paxos.placement.PlacementSettings;
 import io.paxos.placement.Plan;
 import io.paxos.placement.PlannedHost;
 import io.paxos.placement.Report;
+import io.paxos.protocol.ReplicaStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,6 +184,22 @@ class HostCrashTest {
             assertEquals(Map.of(), host.placement.groups().get(GROUP).replicas());
             assertEquals(List.of(GROUP + "-2.kept"), host.storage.list());
         }
+    }
+
+    /** A wiped voter can adopt a second founding of group 0, which never takes effect. */
+    @Test
+    void aHostRecordsNoFoundingThatIsOnlyAdopted() throws IOException {
+        HostCluster cluster = newRun(new KeyValueWorkload(1)).cluster();
+        cluster.begin();
+        SimulatedNode node = cluster.host(SELF).placementNode();
+        while (!node.isUp() || node.process().status().replica().founding().isNone()) {
+            assertTrue(cluster.scheduler().runNext(3_000_000));
+        }
+        assertEquals(
+                ReplicaStatus.Role.FOUNDING, node.process().status().replica().role());
+        Host host = new Host(1, node.process().status());
+        host.run(0, false);
+        assertNull(HostIdentity.read(host.root));
     }
 
     @ParameterizedTest

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import static io.paxos.placement.Placements.n;
+import static io.paxos.placement.Placements.nodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,24 +13,24 @@ import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.Plan;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** An operator makes a mistake in a simulated cluster without other faults. All properties must hold. */
+/** One mistake or failure hits a simulated cluster without other faults. All properties must hold. */
 class HostMistakesTest {
     private static final int GROUP = 1;
     private static final long SLICE_MICROS = 10_000;
     private static final int SLICES_MAX = 3_000;
+    private static final long HANG_MICROS = 3_600_000_000L;
+    private static final int COMMAND_BYTES = 100;
 
-    private final HostCluster cluster = LongStream.iterate(1, seed -> seed + 1)
-            .mapToObj(seed -> newCluster(seed, new KeyValueWorkload(1)))
-            .filter(drawn -> drawn.settings().replicas() == 3 && drawn.hosts().size() >= 6)
-            .findFirst()
-            .orElseThrow();
+    private HostCluster cluster;
 
     private static <S, I, O> HostCluster newCluster(long seed, Workload<S, I, O> workload) {
         return Simulation.of(workload)
@@ -58,14 +61,25 @@ class HostMistakesTest {
         runUntil(() -> latest().planVersion() > version);
     }
 
-    @Test
-    void abandonedHostThatStillRunsKeepsItsReplicaOfARestoredGroup() {
+    private void start(Predicate<HostCluster> isSuitable) {
+        cluster = LongStream.iterate(1, seed -> seed + 1)
+                .mapToObj(seed -> newCluster(seed, new KeyValueWorkload(1)))
+                .filter(drawn ->
+                        drawn.settings().replicas() == 3 && drawn.hosts().size() >= 6)
+                .filter(isSuitable)
+                .findFirst()
+                .orElseThrow();
         cluster.endFaults();
         cluster.begin();
         runUntil(() -> latest().settings() != null
                 && latest().groups().values().stream()
                         .allMatch(group ->
                                 group.log() != null && !group.log().leader().isNone()));
+    }
+
+    @Test
+    void abandonedHostThatStillRunsKeepsItsReplicaOfARestoredGroup() {
+        start(drawn -> true);
         GroupRecord group = latest().groups().get(GROUP);
         NodeId operator = group.voters().get(0);
         NodeId survivor = group.voters().get(1);
@@ -87,5 +101,78 @@ class HostMistakesTest {
         assertEquals(
                 List.of("1-1.kept"),
                 disk.list().stream().filter(name -> name.startsWith("1-")).toList());
+    }
+
+    @Test
+    void aHangingReplicaAboveTheHostsBacklogRefusesCommandsWhileAnotherGroupServes() {
+        start(drawn -> drawn.settings().groups() == 2
+                && drawn.hostSettings().backlogBytesMax() < drawn.config().submittedBytesMax() / 100
+                && drawn.config().submittedCommandsMax() > 100);
+        move(1, nodes(1, 2, 3));
+        move(2, nodes(1, 2, 3));
+        replica(1, 1).process().stallStateMachine(HANG_MICROS);
+        for (long bytes = 0; bytes <= cluster.hostSettings().backlogBytesMax(); bytes += COMMAND_BYTES) {
+            assertEquals(List.of(), submit(1, 1));
+        }
+        long measuredMicros =
+                cluster.nowMicros() + 1_000 * cluster.hostSettings().heartbeatMillis();
+        runUntil(() -> cluster.nowMicros() >= measuredMicros);
+        assertEquals(List.of(false), submit(1, 1));
+        assertServes(2, 1);
+    }
+
+    @Test
+    void aHangingGroupKeepsNoOtherFromMovingToTheSameHost() {
+        start(drawn -> drawn.settings().groups() == 2);
+        move(1, nodes(1, 2, 3));
+        move(2, nodes(1, 2, 3));
+        List.of(1, 2, 3).forEach(host -> replica(1, host).process().stallStateMachine(HANG_MICROS));
+        List<Boolean> hanging = submit(1, 1);
+        order(n(1), planner -> planner.pinGroup(1, nodes(1, 2, 4)));
+        move(2, nodes(1, 2, 4));
+        assertServes(2, 4);
+        assertFalse(hanging.contains(true));
+    }
+
+    @Test
+    void aRestartedHostServesAlthoughOneGroupHasLostItsMajority() {
+        start(drawn -> drawn.settings().groups() == 2 && drawn.hosts().size() >= 7);
+        move(1, nodes(1, 2, 3));
+        move(2, nodes(1, 4, 5));
+        nodes(1, 4, 5).forEach(host -> cluster.host(host).placementNode().crash(true));
+        cluster.host(n(1)).placementNode().start();
+        assertServes(1, 1);
+        assertNull(group(2).cluster().leaderExcept(null));
+    }
+
+    private void move(int group, List<NodeId> hosts) {
+        order(n(1), planner -> planner.pinGroup(group, hosts));
+        runUntil(() -> latest().groups().get(group).isAtTarget());
+        assertServes(group, 1);
+    }
+
+    private SimulatedGroup<?, ?, ?> group(int number) {
+        return cluster.checks().groups().stream()
+                .filter(each -> each.group() == number)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private SimulatedNode replica(int group, int host) {
+        return group(group).cluster().node(n(host));
+    }
+
+    /** The result receives whether the command was applied. */
+    private List<Boolean> submit(int group, int host) {
+        List<Boolean> outcome = new ArrayList<>();
+        group(group).clients().submitExtra(replica(group, host), COMMAND_BYTES, outcome::add);
+        return outcome;
+    }
+
+    private void assertServes(int group, int host) {
+        SimulatedNode replica = replica(group, host);
+        runUntil(() -> replica.isUp() && replica.process().status().ready());
+        List<Boolean> outcome = submit(group, host);
+        runUntil(() -> outcome.contains(true));
     }
 }

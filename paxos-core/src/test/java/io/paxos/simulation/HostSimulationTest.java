@@ -23,9 +23,13 @@ class HostSimulationTest {
         return LongStream.rangeClosed(1, 30);
     }
 
+    /**
+     * In seed 59, a write waits for a permit, and a group is restored with data. Seed 74 restores one after the loss of
+     * a host. In seed 133, the bound passes the stored slot of a restored hold.
+     */
     @ParameterizedTest
     @MethodSource("seeds")
-    @ValueSource(longs = {133, 1112})
+    @ValueSource(longs = {59, 74, 133, 1112})
     void hostsKeepAllProperties(long seed) {
         SimulationResult result = HOSTS.run(seed);
         result.assertGood();
@@ -33,8 +37,8 @@ class HostSimulationTest {
     }
 
     /**
-     * In the first three seeds, a group's new only voter leads with a lower ballot than the old one. In the others, the
-     * victim is lost before the first plan.
+     * These seeds and 1112 failed with earlier traces, and are now ordinary samples. {@code PlacementTest}, {@code
+     * HostReportsTest} and {@link HostCrashTest} test the corrections of the host directly.
      */
     @ParameterizedTest
     @Tag("thorough")
