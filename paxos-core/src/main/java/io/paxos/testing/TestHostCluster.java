@@ -19,8 +19,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -45,8 +47,8 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>A wait that reaches its {@linkplain TestHostClusterBuilder#timeout limit} throws an {@link AssertionError} with
- * each host's status. Each start creates a new {@link PaxosHost} and new state machines. Methods that take a host also
- * accept one from an earlier start. One thread at a time may change the cluster.
+ * each host's status. Each start creates a new {@link PaxosHost} and new state machines. Methods that take a host use
+ * only its id, so they accept one from an earlier start. One thread at a time may change the cluster.
  *
  * <p>If a test sets its own transport, {@link #isolate} cuts no link, and {@link #kill} is an orderly stop.
  *
@@ -72,11 +74,17 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
     /** The factories that {@link #restart(PaxosHost, IntFunction)} has installed. */
     private final Map<Integer, IntFunction<? extends M>> releases = new TreeMap<>();
 
+    /** The hosts that {@link #startAll} starts. */
+    private final Set<NodeId> members;
+
+    private boolean isClosed;
+
     TestHostCluster(TestHostClusterBuilder<M> builder) {
         this.machines = builder.machines;
         this.settings = List.copyOf(builder.settings);
         this.startActions = List.copyOf(builder.startActions);
         this.firstHosts = TestLinks.ids(1, builder.hosts);
+        this.members = new TreeSet<>(firstHosts);
         this.groups = builder.groups;
         this.timeout = builder.timeout;
         this.directories = new TestDirectories(builder.directory);
@@ -145,11 +153,19 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
 
     // ---- starting and stopping --------------------------------------------------------------------------------------
 
-    /** Starts the first hosts that do not run, and waits until all running hosts are ready. */
+    /**
+     * Starts all hosts that do not run, unless {@link #remove} has stopped them. Waits until the hosts are ready.
+     *
+     * @throws AssertionError if a replica or a host has failed
+     */
     public TestHostCluster<M> startAll() {
         List<PaxosHost<M>> all = new ArrayList<>(hosts());
-        firstHosts.stream().filter(id -> !runs(id)).forEach(id -> all.add(start(id.number())));
-        all.forEach(this::awaitReady);
+        List.copyOf(members).stream().filter(id -> !runs(id)).forEach(id -> all.add(start(id.number())));
+        await("the hosts are ready", () -> {
+            all.forEach(this::requireNoFailure);
+            return all.stream().allMatch(host -> host.health().isReady());
+        });
+        all.forEach(host -> requireNoFailure(awaitReady(host)));
         return this;
     }
 
@@ -166,6 +182,9 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
     /** Like {@link #start(int)}, with state machines and further settings for this start only. */
     public PaxosHost<M> start(int number, IntFunction<? extends M> factory, Consumer<HostBuilder<M>> more) {
         NodeId id = new NodeId(number);
+        if (isClosed) {
+            throw new IllegalStateException("the cluster is closed; create a new one");
+        }
         if (runs(id)) {
             throw new IllegalStateException(id + " is running; stop it first");
         }
@@ -188,6 +207,7 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
         more.accept(builder);
         PaxosHost<M> host = builder.start();
         started.put(id, new StartedHost<>(host, transport));
+        members.add(id);
         startActions.forEach(action -> action.accept(host));
         return host;
     }
@@ -255,6 +275,7 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
     /** Moves all replicas off a host, removes it, and then stops it. */
     public void remove(PaxosHost<?> host) {
         changeLayout("remove " + host.node(), through -> through.drainHost(host.node(), timeout));
+        members.remove(host.node());
         stop(host);
     }
 
@@ -398,12 +419,16 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
     }
 
     private Stream<HostedGroup<M>> connectedReplicas(int group) {
+        if (group < 1) {
+            throw new IllegalArgumentException("group: " + group + ", but groups count from 1");
+        }
         return connectedHosts().flatMap(host -> host.group(group).stream());
     }
 
     /** Stops all hosts, and deletes a temporary directory. */
     @Override
     public void close() {
+        isClosed = true;
         links.cutAll();
         boolean wasInterrupted = Thread.interrupted(); // An interrupted close would not wait for the host's end.
         started.values().forEach(each -> each.host.close());

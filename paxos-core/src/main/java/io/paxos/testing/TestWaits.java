@@ -83,13 +83,22 @@ final class TestWaits {
         Map<NodeId, ReadResult<Object>> states = new TreeMap<>();
         for (StartedNode<M> each : nodes) {
             try {
-                Supplier<Object> reader = () -> view.apply(each.machine());
+                Supplier<Object> reader = () -> {
+                    try {
+                        return view.apply(each.machine());
+                    } catch (AssertionError ofView) {
+                        throw new CompletionException(ofView); // An error would stop the node.
+                    }
+                };
                 states.put(
                         each.id(),
                         each.node()
                                 .read(ReadLevel.LINEARIZABLE, reader, timeout)
                                 .join());
             } catch (CompletionException failed) {
+                if (failed.getCause() instanceof AssertionError ofView) {
+                    throw ofView;
+                }
                 if (failed.getCause() instanceof NodeFailedException) {
                     throw failure(subject + each.id() + " has failed");
                 }

@@ -76,6 +76,50 @@ class TestHostClusterTest {
     }
 
     @Test
+    void startAllStartsAddedHostsAndOmitsRemovedOnes() {
+        try (var cluster = TestHostCluster.of(1, 1, group -> Sums.machine())) {
+            Sums.CODECS.on(cluster.replica(1).node()).submit(1L).join();
+            cluster.add();
+            cluster.remove(cluster.host(1));
+            cluster.kill(cluster.host(2));
+
+            cluster.startAll();
+
+            assertEquals(List.of(cluster.host(2)), cluster.hosts());
+            assertEquals(
+                    3L, Sums.CODECS.on(cluster.replica(1).node()).submit(2L).join());
+        }
+    }
+
+    @Test
+    void theStartFailsIfTheFactoryFailsForOneGroup() {
+        var fromZero = List.of(Sums.machine(), Sums.machine());
+        assertFails("n1 or one of its replicas has failed", () -> TestHostCluster.of(1, 2, fromZero::get)
+                .close());
+    }
+
+    @Test
+    void aClosedClusterStartsNoHost() {
+        var cluster = TestHostCluster.builder(group -> Sums.machine()).build();
+        cluster.close();
+        cluster.close();
+        assertThrows(IllegalStateException.class, () -> cluster.start(1).close());
+        assertTrue(Files.notExists(cluster.directory(1).getParent()));
+    }
+
+    @Test
+    void anAssertionInAViewReachesTheTestAndStopsNoReplica() {
+        try (var cluster = TestHostCluster.of(1, 1, group -> Sums.machine())) {
+            assertFails(
+                    "planted",
+                    () -> cluster.awaitEqualState(machine -> {
+                        throw new AssertionError("planted");
+                    }));
+            cluster.awaitEqualState();
+        }
+    }
+
+    @Test
     void mistakesAreNamed() {
         List<PaxosHost<?>> starts = new ArrayList<>();
         try (var cluster = TestHostCluster.builder(group -> Sums.machine())
@@ -85,6 +129,8 @@ class TestHostClusterTest {
             assertEquals(List.of(cluster.start(1)), starts);
             assertThrows(IllegalStateException.class, () -> cluster.start(1));
             assertThrows(IllegalArgumentException.class, () -> cluster.host(2));
+            assertThrows(IllegalArgumentException.class, () -> cluster.replica(0));
+            assertThrows(IllegalArgumentException.class, () -> cluster.leader(0));
             assertFails("not within 50 ms: group 1 has a leader\nn1: ", () -> cluster.leader(1));
         }
         try (var cluster = TestHostCluster.of(1, 1, group -> Sums.machine())) {
