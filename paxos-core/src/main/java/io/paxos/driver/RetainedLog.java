@@ -204,15 +204,16 @@ public final class RetainedLog {
         boolean rises = newFloor > floor;
         if (newFloor >= firstSlot()) {
             holds.all().forEach((name, slot) -> {
-                boolean mayBeAhead = unconfirmed.contains(name) && newFloor < advancedSlotMax;
-                if (slot <= newFloor && !mayBeAhead) {
+                if (slot <= newFloor && unconfirmed.contains(name) && newFloor < advancedSlotMax) {
+                    holds.put(name, newFloor + 1, failure -> {}); // The reader may be ahead of its stored slot.
+                } else if (slot <= newFloor) {
                     holds.remove(name, failure -> {});
                     droppedHolds++;
                     ports.onHoldDropped(name, slot, newFloor + 1);
                 }
             });
         }
-        trimAll(newFloor);
+        floor = Math.max(floor, newFloor);
         return rises;
     }
 

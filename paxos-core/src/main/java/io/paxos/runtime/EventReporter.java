@@ -285,9 +285,8 @@ final class EventReporter {
 
     void onHoldPassed(HoldName name, long heldSlot, long firstSlot) {
         LOG.warn(
-                "{}: the log now begins at slot {}, after the hold {} at slot {}. A snapshot has replaced the log,"
-                        + " the log has too many duplicates, or it reached its limit after a restart. Read any missing"
-                        + " entries from another node",
+                "{}: the log now begins at slot {}, after the hold {} at slot {}. A snapshot has replaced the log, or"
+                        + " the log has too many duplicates. Read the missing entries from another node",
                 node,
                 firstSlot,
                 name,

@@ -16,7 +16,6 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -121,7 +120,8 @@ class RetainedLogTest {
         log.trim(30, INDEX);
         log.trim(30, INDEX);
         assertEquals(11, log.firstSlot());
-        assertEquals(Set.of(reader), log.status().holds().keySet());
+        assertEquals(Map.of(reader, 11L), log.status().holds());
+        assertEquals(1, log.status().droppedHolds());
 
         List<LogIndex.Sample> longer = new ArrayList<>(INDEX.samples());
         longer.add(new LogIndex.Sample(40, 400, 0));

@@ -20,7 +20,7 @@ final class LogReaderMutants {
                                         + " && command.kind()")
                         .inRunsWithLogReaders(),
                 Mutant.of("restored-hold-dropped", "R9", "the bound drops a hold whose advance a crash has undone")
-                        .in("driver/RetainedLog", "slot <= newFloor && !mayBeAhead", "slot <= newFloor")
+                        .in("driver/RetainedLog", "newFloor < advancedSlotMax", "newFloor < 0")
                         .caughtBy(
                                 "io.paxos.driver.RetainedLogTest#"
                                         + "theBoundKeepsARestoredHoldUntilItPassesEveryEarlierAdvance",
