@@ -27,13 +27,12 @@ public final class HostLinks implements Transport.Receiver {
 
     private static final int INLINE_CORES_MAX = 16;
 
-    /** The most cores that one thread runs between two flushes. */
+    /** The most cores that run between two flushes. */
     static final int PASS_CORES_MAX = 64;
 
-    /** The cores that one thread has run since its last flush. Each thread has its own. */
+    /** States whether a thread flushes later, after it has run further cores. Each thread has its own. */
     public static final class Pass {
         private boolean defersFlush;
-        private int cores;
     }
 
     private final Transport transport;
@@ -45,6 +44,9 @@ public final class HostLinks implements Transport.Receiver {
     private final Object sendLock = new Object();
 
     private long unroutedFrames;
+
+    /** Needs no lock, because a lost update only makes one pass longer. */
+    private int coresSinceFlush;
 
     private volatile boolean hasUnflushedFrames;
     private volatile Transport.Receiver placementReceiver = frame -> {};
@@ -106,10 +108,9 @@ public final class HostLinks implements Transport.Receiver {
      * @param isAnotherWaiting whether this or another thread will run a further core, and call this method again
      */
     public void afterCore(boolean isAnotherWaiting) {
-        Pass pass = passOfThread.get();
-        pass.defersFlush = false;
-        if (!isAnotherWaiting || ++pass.cores >= PASS_CORES_MAX) {
-            pass.cores = 0;
+        passOfThread.get().defersFlush = false;
+        if (!isAnotherWaiting || ++coresSinceFlush >= PASS_CORES_MAX) {
+            coresSinceFlush = 0;
             flush();
         }
     }
