@@ -214,6 +214,16 @@ final class HostOperator {
         }
     }
 
+    /** Sometimes stops group 1, so that {@link #repair} restores it. Returns whether it has given that order. */
+    boolean maybeBeginRestore() {
+        boolean begins = random.nextBoolean();
+        if (begins) {
+            var unused =
+                    cluster.submit(cluster.host(servingHosts().get(0)), new PlacementPlanner(latest()).stopGroup(1));
+        }
+        return begins;
+    }
+
     /** Takes one step towards a healthy cluster. */
     void repair() {
         continueRestores();

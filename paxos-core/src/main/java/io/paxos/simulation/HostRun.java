@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Faults hit hosts and single directories, while operators give contradicting commands.
  *   <li>The faults end. Every group must reach its target, and no surplus directory may remain. Some runs then
- *       add a {@link HeldMove}, or {@link ReplicaFailures}.
+ *       add a {@link HeldMove}, a restore, or {@link ReplicaFailures}.
  *   <li>Group 0 loses its quorum, and in some runs all hosts restart. Every other group must answer its clients.
  * </ol>
  */
@@ -139,6 +139,8 @@ final class HostRun<S, I, O> {
             reachTargets();
         } else if (isSceneDue(1) && config.permits(FaultClass.POWER_LOSS)) {
             new ReplicaFailures(cluster, activeGroups(), this::await).loseIdleLeader();
+            reachTargets();
+        } else if (isSceneDue(2) && config.permits(FaultClass.RESTORES) && operator.maybeBeginRestore()) {
             reachTargets();
         }
     }

@@ -2,6 +2,7 @@
 package io.paxos.simulation;
 
 import io.paxos.model.NodeId;
+import io.paxos.protocol.LeaseTerms;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.function.BooleanSupplier;
  * Lets one replica or host of a healthy cluster fail, and checks the reaction of the others.
  *
  * <ul>
+ *   <li>{@code IdleGroupsSleep}: without requests and leases, all replicas of a group skip ticks.
  *   <li>{@code IdleGroupsKeepALeader}: sleep causes no election, and a lost leader is replaced without a request.
  *   <li>{@code BacklogExcusesEnd}: other groups' data on a link hides a dead leader only for a limited time.
  *   <li>{@code CopiesStopTheirHost}: if a replica proves to be a copy, its host stops and does not start again.
@@ -20,6 +22,7 @@ import java.util.function.BooleanSupplier;
  */
 final class ReplicaFailures {
     private static final int IDLE_ELECTION_TIMEOUTS = 3;
+    private static final int SETTLE_ELECTION_TIMEOUTS = 40;
     private static final int ELECTION_TIMEOUTS_MAX = 10;
     private static final int BACKLOG_ONE_IN = 6;
     private static final long EXCUSE_MILLIS_MAX = 10_000;
@@ -40,12 +43,17 @@ final class ReplicaFailures {
 
     /** Leaves the leader's host down. */
     void loseIdleLeader() {
+        if (cluster.settings().replicas() == 1) {
+            return; // An only voter sends no heartbeats, so it never sleeps.
+        }
         groups.forEach(each -> each.setIdle(true));
-        boolean isAsleep = clock.await(IDLE_ELECTION_TIMEOUTS, () -> group.liveMembers().stream()
-                .map(SimulatedNode::process)
-                .allMatch(process -> process != null && process.ticks().isAsleep()));
+        groups.forEach(each -> each.clients().silenceIdleSessions());
+        boolean isAsleep = group.driverOptions().leases().equals(LeaseTerms.OFF);
+        if (isAsleep) {
+            require("IdleGroupsSleep", SETTLE_ELECTION_TIMEOUTS, this::areAllAsleep, group.name() + " stays awake");
+        }
         SimulatedNode leader = group.leaderExcept(null);
-        if (leader == null || cluster.settings().replicas() == 1) {
+        if (leader == null) {
             return;
         }
         if (isAsleep && clock.await(IDLE_ELECTION_TIMEOUTS, () -> !leader.equals(group.leaderExcept(null)))) {
@@ -61,6 +69,12 @@ final class ReplicaFailures {
                 ELECTION_TIMEOUTS_MAX,
                 () -> groups.stream().allMatch(each -> each.cluster().leaderExcept(null) != null),
                 "a group has no leader after the loss of " + host.id());
+    }
+
+    private boolean areAllAsleep() {
+        return group.liveMembers().stream()
+                .map(SimulatedNode::process)
+                .allMatch(process -> process != null && process.ticks().isAsleep());
     }
 
     private void stopBehindBacklog(SimulatedNode leader, SimulatedHost host) {

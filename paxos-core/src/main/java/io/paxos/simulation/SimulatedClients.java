@@ -82,9 +82,14 @@ final class SimulatedClients<I, O> {
     /** Begins the phase without faults. Clients submit the remaining operations with only short pauses. */
     void endFaults() {
         faultsEnded = true;
-        remoteSessions.values().forEach(SimulatedSession::endFaults);
+        silenceIdleSessions();
         pauseMicrosMax = Math.min(pauseMicrosMax, PAUSE_AFTER_FAULTS_MICROS_MAX);
         operationsLeft = Math.max(operationsLeft, config.clients());
+    }
+
+    /** Ends the keep-alives and the faults of the remote sessions, which would keep extending the log. */
+    void silenceIdleSessions() {
+        remoteSessions.values().forEach(SimulatedSession::endFaults);
     }
 
     void limitOperations(int operationsMax) {
