@@ -78,7 +78,10 @@ class LogRetentionTest {
             assertEquals(44_500, metric(node, "paxos.log.hold.bytes"), 2_000);
 
             writeWithSnapshots(cluster, 51, 70);
-            assertEquals(numbers(61, 70), readable(node));
+            // The reader may have advanced to 21 before the restart, so the hold ends only when the bound passes that.
+            assertEquals(numbers(31, 70), readable(node));
+            writeWithSnapshots(cluster, 71, 80);
+            assertEquals(numbers(71, 80), readable(node));
             assertEquals(1, metric(node, "paxos.log.holds.dropped"));
         }
     }
