@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.GroupCounters.Counter;
+import io.paxos.model.NodeId;
 import io.paxos.testing.TestHostCluster;
 import java.io.File;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +134,22 @@ class HostDirectoriesTest {
             hosts.awaitSettled();
             assertEquals(
                     List.of(), hosts.host(1).layout().group(1).orElseThrow().lostVotes());
+        }
+    }
+
+    @Test
+    void wipedHostWithAnotherListOfHostsKeepsRunningAndAdvisesAReplacement() throws IOException {
+        try (var hosts = counters.on(root, 3, 1).start()) {
+            hosts.stop(hosts.host(3));
+            Files.move(hosts.directory(3), root.resolve("lost"));
+            List<NodeId> four =
+                    IntStream.rangeClosed(1, 4).mapToObj(NodeId::new).toList();
+
+            PaxosHost<?> wiped = hosts.start(3, builder -> builder.hosts(four).formatIfEmpty(true));
+
+            hosts.await("the advice", () -> wiped.health().reasons().stream()
+                    .anyMatch(reason -> reason.endsWith("start with rejoin, and run `host replace`")));
+            assertTrue(wiped.health().isLive());
         }
     }
 }

@@ -227,7 +227,10 @@ final class EventReporter {
                         "{}: {}",
                         node,
                         PlanMismatch.ofNewNode(
-                                NodeId.parse(node), refused.by().node(), refused.membership(), "member"));
+                                membershipReporter.self(),
+                                refused.by().node(),
+                                refused.membership(),
+                                membershipReporter.command()));
                 return;
             }
             LOG.warn(

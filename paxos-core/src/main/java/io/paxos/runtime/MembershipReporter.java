@@ -144,4 +144,8 @@ final class MembershipReporter {
         return !membership.isVoter(self)
                 && membership.voters().stream().anyMatch(voter -> voter.node().equals(self.node()));
     }
+
+    NodeId self() {
+        return self;
+    }
 }

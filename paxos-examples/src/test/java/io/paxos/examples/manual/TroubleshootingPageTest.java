@@ -15,8 +15,8 @@ class TroubleshootingPageTest {
     private static final String LITERAL = "\"((?:[^\"\\\\\\n]++|\\\\.)*+)\"";
 
     /** Captures the arguments of a warning or error: direct, with a variable level, or rate-limited. */
-    private static final String WARNING =
-            "(?s)(?:LOG\\.(?:warn|error|atLevel)\\(|warn\\(\\s*(?:RateLimitedLog\\.)?Kind\\.)(.*?\\);)\\s";
+    private static final String WARNING = "(?s)(?:(?:LOG|logger\\(\\))\\.(?:warn|error|atLevel)\\("
+            + "|warn\\(\\s*(?:RateLimitedLog\\.)?Kind\\.)(.*?\\);)\\s";
 
     @Test
     void everyListedMessageExists() throws IOException {
