@@ -57,8 +57,8 @@ final class EventRecorder {
     }
 
     /**
-     * Stops deriving chosen values and membership changes from votes. The {@link QuorumObserver} cannot index the high
-     * slots of a restored cluster.
+     * Stops deriving chosen values and membership changes from votes. A run needs this if the {@link QuorumObserver}
+     * does not know its voters.
      */
     void ignoreVotes() {
         countsVotes = false;

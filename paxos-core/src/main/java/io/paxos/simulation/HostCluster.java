@@ -53,6 +53,7 @@ final class HostCluster {
     private final boolean hasSlowStateMachines;
     private final NodeId victim;
     private long lastOperation;
+    private long stallsEndMicros;
     private boolean hasFaults = true;
 
     /** Creates one group. It receives this cluster, because the constructor has not returned yet. */
@@ -191,7 +192,14 @@ final class HostCluster {
     }
 
     long drawStallMicros(SplittableRandom random) {
-        return random.nextLong(1_000 * STALL_TIMEOUTS_MAX * config.electionTimeoutMaxMillis());
+        long micros = random.nextLong(1_000 * STALL_TIMEOUTS_MAX * config.electionTimeoutMaxMillis());
+        stallsEndMicros = Math.max(stallsEndMicros, nowMicros() + micros);
+        return micros;
+    }
+
+    /** Returns when the last hanging state machine continues, which can be long after the other faults. */
+    long stallsEndMicros() {
+        return stallsEndMicros;
     }
 
     /** Returns the victim, or {@link NodeId#NONE}. */

@@ -187,6 +187,7 @@ final class HostRun<S, I, O> {
     }
 
     private void answerWithoutPlacement() {
+        runUntil(cluster.stallsEndMicros());
         if (hasViolation()) {
             return;
         }
