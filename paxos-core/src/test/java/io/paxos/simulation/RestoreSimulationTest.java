@@ -220,8 +220,8 @@ final class RestoreSimulationTest {
                 new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), RunOverrides.NONE);
         EventRecorder recorder = new EventRecorder(scheduler, new Trace(0), new Judges(List.of(after)));
         SimulatedNode node = new SimulatedCluster(scheduler, recorder, config, WORKLOAD::newStateMachine).node(VOTER);
-        // The quorum observer needs a membership, but cannot index the high slots. With another incarnation as
-        // the voter it counts no votes, and still checks that the applied members never change.
+        // The quorum observer needs a membership. With another incarnation as the voter it counts no votes,
+        // and still checks that the applied members never change.
         Membership unused = new Membership(
                 1, List.of(new MemberId(VOTER, new Incarnation(1))), List.of(), config.quorums(), config.alpha());
         recorder.record(new TraceEvent.RunBegan(0, unused, config.electionTimeoutMaxMillis(), config.bounds()));
@@ -231,7 +231,9 @@ final class RestoreSimulationTest {
                 .firstNewSlot();
         for (int start = 0; start < 2; start++) {
             node.start();
-            runMillis(scheduler, 5 * config.electionTimeoutMaxMillis());
+            // An only voter with configured peers first waits for the sign of a rival cluster.
+            runMillis(scheduler, 1_000 + 5 * config.electionTimeoutMaxMillis());
+            assertTrue(node.process().isLeading(), "seed " + seed);
             for (Value value : before.chosen.values()) {
                 assertNotNull(node.process(), "seed " + seed);
                 for (Command command : Batch.decode(value).commands()) {
