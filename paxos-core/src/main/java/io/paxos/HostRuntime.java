@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
 
     private final SharedThreads threads;
     private final HostedNode placementHandle;
+    private final ReentrantLock sendLock = new ReentrantLock();
 
     @SuppressWarnings("ThreadLocalUsage") // A thread can deliver frames to several hosts of one process.
     private final ThreadLocal<HostLinks.Pass> passes = ThreadLocal.withInitial(HostLinks.Pass::new);
@@ -189,6 +191,16 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     @Override
     public HostLinks.Pass passOfCurrentThread() {
         return passes.get();
+    }
+
+    @Override
+    public void lockTransport() {
+        sendLock.lock();
+    }
+
+    @Override
+    public void unlockTransport() {
+        sendLock.unlock();
     }
 
     @Override

@@ -85,7 +85,7 @@ public final class HostCore<N extends HostedNode> {
         this.storage = storage;
         this.transport = transport;
         this.platform = platform;
-        this.links = new HostLinks(transport, platform::passOfCurrentThread, platform::nowNanos);
+        this.links = new HostLinks(transport, platform, platform::nowNanos);
         LongSupplier clockMillis = () -> TimeUnit.NANOSECONDS.toMillis(platform.nowNanos());
         this.limits =
                 new HostLimits(settings.backlogBytesMax(), new WritePermits(settings.stateWritersMax(), clockMillis));

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,13 +34,19 @@ public final class HostLinks implements Transport.Receiver {
         private boolean defersFlush;
     }
 
+    /** The threads that send. The transport allows one at a time, so a platform with several needs a lock. */
+    public interface Senders {
+        Pass passOfCurrentThread();
+
+        default void lockTransport() {}
+
+        default void unlockTransport() {}
+    }
+
     private final Transport transport;
     private final FrameRouter<ReplicaTransport> router = new FrameRouter<>();
-    private final Supplier<Pass> passOfThread;
+    private final Senders senders;
     private final LongSupplier clockNanos;
-
-    /** The transport allows one sending thread at a time. */
-    private final Object sendLock = new Object();
 
     private long unroutedFrames;
 
@@ -51,9 +56,9 @@ public final class HostLinks implements Transport.Receiver {
     private volatile boolean hasUnflushedFrames;
     private volatile Transport.Receiver placementReceiver = frame -> {};
 
-    HostLinks(Transport transport, Supplier<Pass> passOfThread, LongSupplier clockNanos) {
+    HostLinks(Transport transport, Senders senders, LongSupplier clockNanos) {
         this.transport = transport;
-        this.passOfThread = passOfThread;
+        this.senders = senders;
         this.clockNanos = clockNanos;
     }
 
@@ -91,15 +96,18 @@ public final class HostLinks implements Transport.Receiver {
     // ---- sending ----
 
     void send(NodeId to, Frame frame) {
-        synchronized (sendLock) {
+        senders.lockTransport();
+        try {
             transport.send(to, frame);
             hasUnflushedFrames = true;
+        } finally {
+            senders.unlockTransport();
         }
     }
 
     /** Defers the flushes of the calling thread until its call of {@link #afterCore}. */
     public void beforeCore() {
-        passOfThread.get().defersFlush = true;
+        senders.passOfCurrentThread().defersFlush = true;
     }
 
     /**
@@ -108,7 +116,7 @@ public final class HostLinks implements Transport.Receiver {
      * @param isAnotherWaiting whether this or another thread will run a further core, and call this method again
      */
     public void afterCore(boolean isAnotherWaiting) {
-        passOfThread.get().defersFlush = false;
+        senders.passOfCurrentThread().defersFlush = false;
         if (!isAnotherWaiting || ++coresSinceFlush >= PASS_CORES_MAX) {
             coresSinceFlush = 0;
             flush();
@@ -122,7 +130,7 @@ public final class HostLinks implements Transport.Receiver {
     }
 
     void flushUnlessDeferred() {
-        if (!passOfThread.get().defersFlush) {
+        if (!senders.passOfCurrentThread().defersFlush) {
             flush();
         }
     }
@@ -131,9 +139,12 @@ public final class HostLinks implements Transport.Receiver {
         if (!hasUnflushedFrames) {
             return;
         }
-        synchronized (sendLock) {
+        senders.lockTransport();
+        try {
             hasUnflushedFrames = false;
             transport.flush();
+        } finally {
+            senders.unlockTransport();
         }
     }
 
@@ -154,7 +165,7 @@ public final class HostLinks implements Transport.Receiver {
      */
     @Override
     public void receive(List<Frame> frames) {
-        Pass pass = passOfThread.get();
+        Pass pass = senders.passOfCurrentThread();
         boolean wasDeferring = pass.defersFlush;
         pass.defersFlush = true;
         try {

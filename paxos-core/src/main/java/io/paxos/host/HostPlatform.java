@@ -17,7 +17,7 @@ import org.slf4j.Logger;
  *
  * @param <N> the platform's form of a started replica
  */
-public interface HostPlatform<N extends HostedNode> {
+public interface HostPlatform<N extends HostedNode> extends HostLinks.Senders {
 
     /** Opens the log of one replica. */
     interface JournalOpener {
@@ -29,8 +29,6 @@ public interface HostPlatform<N extends HostedNode> {
 
     /** Reads the monotonic clock of the host's timer. */
     long nowNanos();
-
-    HostLinks.Pass passOfCurrentThread();
 
     Logger logger();
 
