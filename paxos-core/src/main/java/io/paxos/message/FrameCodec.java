@@ -48,7 +48,10 @@ public final class FrameCodec {
     public static final int VERSION = 1;
 
     /** The highest frame version that this class reads and writes. */
-    public static final int VERSION_MAX = 4;
+    public static final int VERSION_MAX = 5;
+
+    /** The frame version of the messages that only hosts exchange. */
+    public static final int HOST_VERSION = 5;
 
     /** The lowest frame version of a node that supports membership changes. */
     public static final int MEMBERSHIP_VERSION = 3;

@@ -151,8 +151,8 @@ class FrameCodecTest {
     @Test
     void anotherVersionIsRefusedByName() {
         assertEquals(
-                "frame version: 5 is unknown to this version, which knows 1..4",
-                refused(damaged(bytes -> bytes.putShort(4, (short) 5), true)));
+                "frame version: 6 is unknown to this version, which knows 1..5",
+                refused(damaged(bytes -> bytes.putShort(4, (short) 6), true)));
     }
 
     @Test

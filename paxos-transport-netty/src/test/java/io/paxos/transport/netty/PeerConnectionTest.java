@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
 class PeerConnectionTest {
 
     @ParameterizedTest
-    @CsvSource({"1, 1", "2, 2", "3, 3", "4, 4", "9, 4"})
+    @CsvSource({"1, 1", "2, 2", "3, 3", "4, 4", "5, 5", "9, 5"})
     void peerReceivesExactlyTheMessagesOfTheCommonVersion(int peerVersionMax, int common) throws IOException {
         try (FakePeer peer = peer(() -> peerVersionMax);
                 NettyTransport node = builder(peer).build()) {
@@ -66,7 +66,9 @@ class PeerConnectionTest {
                     dropped++;
                 }
             }
-            assertEquals(common < FrameCodec.VERSION_MAX, dropped > 0);
+            assertEquals(
+                    SampleMessages.all().stream().anyMatch(message -> FrameCodec.versionOf(message) > common),
+                    dropped > 0);
             assertEquals(dropped, node.counters().framesDropped());
         }
     }
