@@ -33,6 +33,8 @@ module io.paxos {
     exports io.paxos.typed;
     exports io.paxos.callback to
             io.paxos.transport.netty;
+    exports io.paxos.pass to
+            io.paxos.transport.netty;
     exports io.paxos.placement to
             io.paxos.transport.netty;
     exports io.paxos.session.client to

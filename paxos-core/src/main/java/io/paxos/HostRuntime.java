@@ -3,13 +3,13 @@ package io.paxos;
 
 import io.paxos.host.CapacitySource;
 import io.paxos.host.HostCore;
-import io.paxos.host.HostLinks;
 import io.paxos.host.HostPlatform;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
 import io.paxos.instance.UsedMachines;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.pass.Pass;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCodec;
 import io.paxos.placement.PlacementCommand;
@@ -51,9 +51,6 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     private final HostedNode placementHandle;
     private final ReentrantLock sendLock = new ReentrantLock();
 
-    @SuppressWarnings("ThreadLocalUsage") // A thread can deliver frames to several hosts of one process.
-    private final ThreadLocal<HostLinks.Pass> passes = ThreadLocal.withInitial(HostLinks.Pass::new);
-
     /** Leaves space for the shutdown while a state machine fills the heap. */
     @SuppressWarnings("UnusedVariable")
     private volatile byte @Nullable [] reserve = new byte[RESERVE_BYTES];
@@ -79,7 +76,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
                 configuration.transport,
                 this,
                 new SecureRandom());
-        this.threads = new SharedThreads(name, core.ticks(), core.links(), core::onFailure);
+        this.threads = new SharedThreads(name, core.ticks(), core::onFailure);
         NodeConfiguration ofPlacement = configuration.placementNode(
                 machine,
                 core.links().placementTransport(),
@@ -189,8 +186,8 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     }
 
     @Override
-    public HostLinks.Pass passOfCurrentThread() {
-        return passes.get();
+    public Pass passOfCurrentThread() {
+        return Pass.ofCurrentThread();
     }
 
     @Override

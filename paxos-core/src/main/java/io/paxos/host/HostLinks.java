@@ -2,14 +2,13 @@
 package io.paxos.host;
 
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
+import io.paxos.pass.Pass;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -21,18 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A thread that runs several cores in a row defers their flushes until the end of its {@link Pass}. Thread-safe.
  */
 public final class HostLinks implements Transport.Receiver {
-    /** Fewer bytes of values cost less than a thread switch. */
-    private static final int HANDOVER_BYTES_MIN = 64 << 10;
 
-    private static final int INLINE_CORES_MAX = 16;
-
-    /** The most cores that run between two flushes. */
+    /** The most cores that get their tick in one task. */
     static final int PASS_CORES_MAX = 64;
-
-    /** States whether a thread flushes later, after it has run further cores. Each thread has its own. */
-    public static final class Pass {
-        private boolean defersFlush;
-    }
 
     /** The threads that send. The transport allows one at a time, so a platform with several needs a lock. */
     public interface Senders {
@@ -48,10 +38,8 @@ public final class HostLinks implements Transport.Receiver {
     private final Senders senders;
     private final LongSupplier clockNanos;
 
+    private final Runnable flush = this::flush;
     private long unroutedFrames;
-
-    /** Needs no lock, because a lost update only makes one pass longer. */
-    private int coresSinceFlush;
 
     private volatile boolean hasUnflushedFrames;
     private volatile Transport.Receiver placementReceiver = frame -> {};
@@ -89,8 +77,8 @@ public final class HostLinks implements Transport.Receiver {
         return unroutedFrames;
     }
 
-    private synchronized void countUnrouted(int frames) {
-        unroutedFrames += frames;
+    private synchronized void countUnrouted() {
+        unroutedFrames++;
     }
 
     // ---- sending ----
@@ -105,34 +93,18 @@ public final class HostLinks implements Transport.Receiver {
         }
     }
 
-    /** Defers the flushes of the calling thread until its call of {@link #afterCore}. */
-    public void beforeCore() {
-        senders.passOfCurrentThread().defersFlush = true;
-    }
-
-    /**
-     * Flushes, unless the pass continues.
-     *
-     * @param isAnotherWaiting whether this or another thread will run a further core, and call this method again
-     */
-    public void afterCore(boolean isAnotherWaiting) {
-        senders.passOfCurrentThread().defersFlush = false;
-        if (!isAnotherWaiting || ++coresSinceFlush >= PASS_CORES_MAX) {
-            coresSinceFlush = 0;
-            flush();
-        }
-    }
-
     void runPass(List<Runnable> cores) {
-        beforeCore();
-        cores.forEach(Runnable::run);
-        afterCore(false);
+        Pass pass = senders.passOfCurrentThread();
+        pass.begin();
+        try {
+            cores.forEach(Runnable::run);
+        } finally {
+            pass.end();
+        }
     }
 
     void flushUnlessDeferred() {
-        if (!senders.passOfCurrentThread().defersFlush) {
-            flush();
-        }
+        senders.passOfCurrentThread().runAtEnd(flush);
     }
 
     private void flush() {
@@ -158,56 +130,17 @@ public final class HostLinks implements Transport.Receiver {
         }
     }
 
-    /**
-     * Runs the first few idle cores on the calling thread, and flushes their answers together. The core threads run the
-     * others, and those with many values. So several processors share the work, and the transport's thread stays free
-     * for its connections.
-     */
+    /** Queues all frames first. Each core then runs once, and their answers leave together. */
     @Override
     public void receive(List<Frame> frames) {
         Pass pass = senders.passOfCurrentThread();
-        boolean wasDeferring = pass.defersFlush;
-        pass.defersFlush = true;
+        pass.beginLending();
         try {
-            int runs = 0;
-            for (int from = 0, to = 1; from < frames.size(); from = to++) {
-                while (to < frames.size() && isSameRoute(frames.get(from), frames.get(to))) {
-                    to++;
-                }
-                deliver(frames.subList(from, to), to == frames.size(), ++runs <= INLINE_CORES_MAX);
+            for (int i = 0; i < frames.size(); i++) {
+                receive(frames.get(i));
             }
         } finally {
-            pass.defersFlush = wasDeferring;
-        }
-        if (!wasDeferring) {
-            flush();
-        }
-    }
-
-    private static boolean isSameRoute(Frame first, Frame other) {
-        return other.group() == first.group()
-                && other.founding().equals(first.founding())
-                && !first.founding().isNone();
-    }
-
-    private void deliver(List<Frame> frames, boolean isLast, boolean mayRunHere) {
-        Transport.Receiver receiver = receiverOf(frames.get(0));
-        if (receiver == null) {
-            countUnrouted(frames.size() - 1);
-            return;
-        }
-        List<Frame> local = new ArrayList<>(frames.size());
-        long valueBytes = 0;
-        for (Frame frame : frames) {
-            local.add(FrameRouter.inGroup(0, frame));
-            valueBytes += frame.message() instanceof Message.Accept accept
-                    ? accept.proposal().value().length()
-                    : 0;
-        }
-        if (mayRunHere && (isLast || valueBytes < HANDOVER_BYTES_MIN)) {
-            receiver.receive(local);
-        } else {
-            local.forEach(receiver::receive);
+            pass.end();
         }
     }
 
@@ -217,7 +150,7 @@ public final class HostLinks implements Transport.Receiver {
         }
         ReplicaTransport replica = router.receiverOf(frame);
         if (replica == null) {
-            countUnrouted(1);
+            countUnrouted();
             return null;
         }
         return replica.receiverFor(frame.sender().node());

@@ -9,6 +9,7 @@ import io.paxos.node.NodeEnvironment;
 import io.paxos.node.NodeTicks;
 import io.paxos.node.ReportInbox;
 import io.paxos.node.SharedLimits;
+import io.paxos.pass.Pass;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Transport;
 import java.util.List;
@@ -158,7 +159,8 @@ final class CoreInbox implements Transport.Receiver, ReportInbox {
 
     private void runCore(boolean mayWait) {
         CoreLock lock = coreLock;
-        if (lock == null) {
+        // Within a pass, the cores of a host run together at its end.
+        if (lock == null || Pass.ofCurrentThread().isOpen()) {
             queue.wakeConsumer();
         } else {
             lock.tryRun(mayWait);

@@ -2,34 +2,37 @@
 package io.paxos.runtime;
 
 import io.paxos.callback.CallbackDispatcher;
-import io.paxos.host.HostLinks;
 import io.paxos.host.HostTicks;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that all replicas of a host share: one per processor for the cores, a {@link WorkerPool} for the
- * journals, another for everything that calls the application, and one timer. An application may interrupt a thread
- * after its call has returned. In a common pool, that would close the journal of another group.
+ * The threads that all replicas of a host share: {@link Lane}s for the cores and for fast state machines, a
+ * {@link WorkerPool} for the journals, another for all other calls of the application, and one timer.
+ * An application may interrupt a thread after its call has returned. In a common pool, that would close the journal of
+ * another group.
  *
- * <p>{@link HostTicks} decides which tasks the timer runs, and {@link HostLinks} when their frames leave.
+ * <p>{@link HostTicks} decides which tasks the timer runs.
  */
 public final class SharedThreads extends ThreadSource {
 
     /** The size of each worker pool while no task blocks. It is also the depth of the disk's queue. */
     private static final int WORKERS = 16;
 
+    /** With many processors, a transport's thread runs at most this many cores, and stays free for its sockets. */
+    private static final int BORROWED_CORES_MAX = 16;
+
+    /** A core does not block, so it usually just lacks a processor. Only an inline callback or a logger can hang. */
+    private static final long CORE_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final HostTicks ticks;
-    private final HostLinks links;
+
     private final Consumer<Throwable> onFailure;
-    private final ThreadPoolExecutor cores;
+    private final Lanes cores;
+    private final Lanes appliers;
     private final WorkerPool journals;
     private final WorkerPool workers;
     private final Thread timer;
@@ -37,34 +40,18 @@ public final class SharedThreads extends ThreadSource {
     private volatile boolean isClosed;
 
     /** Starts no thread yet. If a shared thread fails later, {@code onFailure} must stop the host. */
-    public SharedThreads(String host, HostTicks ticks, HostLinks links, Consumer<Throwable> onFailure) {
+    public SharedThreads(String host, HostTicks ticks, Consumer<Throwable> onFailure) {
         this.ticks = ticks;
-        this.links = links;
+
         this.onFailure = onFailure;
-        this.cores = newCorePool("paxos-" + host + "-cores-");
+        int lanes = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        int borrowedMax = lanes == 1 ? Integer.MAX_VALUE : BORROWED_CORES_MAX;
+        this.cores = new Lanes("paxos-" + host + "-cores-", lanes, borrowedMax, onFailure);
+        this.appliers = new Lanes("paxos-" + host + "-apply-", lanes, 0, onFailure);
         this.journals = new WorkerPool("paxos-" + host + "-journals", WORKERS);
         this.workers = new WorkerPool("paxos-" + host + "-workers", WORKERS);
         this.timer = new LibraryThread(this::runTimer, "paxos-" + host + "-timer");
         this.callbacks = new CallbackDispatcher("paxos-" + host + "-groups", null, onFailure);
-    }
-
-    private ThreadPoolExecutor newCorePool(String name) {
-        int size = Runtime.getRuntime().availableProcessors();
-        AtomicInteger count = new AtomicInteger();
-        ThreadFactory factory = body -> new LibraryThread(body, name + count.incrementAndGet());
-        var pool = new ThreadPoolExecutor(size, size, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory) {
-            @Override
-            protected void beforeExecute(Thread thread, Runnable task) {
-                links.beforeCore();
-            }
-
-            @Override
-            protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
-                links.afterCore(!getQueue().isEmpty());
-            }
-        };
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 
     /** Reads the clock of the timer. */
@@ -80,9 +67,10 @@ public final class SharedThreads extends ThreadSource {
     TaskRunner runnerFor(String node, NodeThreads.ThreadRole role, SerialTask task, StopSignal stop) {
         Executor pool =
                 switch (role) {
-                    case CORE -> cores;
+                    case CORE -> cores.next();
+                    case APPLY -> new ApplyExecutor(appliers.next(), workers, System::nanoTime);
                     case JOURNAL, READ, VERIFY -> journals;
-                    case APPLY, SNAPSHOT, STOP -> workers;
+                    case SNAPSHOT, STOP -> workers;
                 };
         return new PooledTask(
                 role.label() + " of " + node, task, stop, ticks, pool, role == NodeThreads.ThreadRole.CORE);
@@ -114,6 +102,8 @@ public final class SharedThreads extends ThreadSource {
                     LockSupport.parkNanos(left);
                 }
                 ticks.tick(nowNanos(), cores::execute);
+                cores.takeOverStalled(nowNanos(), CORE_STALL_NANOS, cores);
+                appliers.takeOverStalled(nowNanos(), ApplyExecutor.STALL_NANOS, workers);
                 journals.onTick();
                 workers.onTick();
             }
@@ -126,7 +116,8 @@ public final class SharedThreads extends ThreadSource {
     public void close() {
         isClosed = true;
         callbacks.close();
-        cores.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        cores.close();
+        appliers.close();
         journals.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
         workers.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     }

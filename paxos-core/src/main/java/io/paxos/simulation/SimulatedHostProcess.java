@@ -4,12 +4,12 @@ package io.paxos.simulation;
 import io.paxos.host.CapacitySource;
 import io.paxos.host.HostCore;
 import io.paxos.host.HostIdentity;
-import io.paxos.host.HostLinks;
 import io.paxos.host.HostPlatform;
 import io.paxos.host.HostPorts;
 import io.paxos.host.PlacementMachine;
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.SurvivingLog;
+import io.paxos.pass.Pass;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
 import java.io.IOException;
@@ -38,7 +38,7 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
     private final SplittableRandom random;
     private final SimulatedHostTransport transport;
     private final SimulatedHostThreads threads;
-    private final HostLinks.Pass pass = new HostLinks.Pass();
+    private final Pass pass = new Pass();
     private final HostCore<SimulatedHostedNode> core;
 
     private @Nullable SimulatedHostedNode placementNode;
@@ -172,7 +172,7 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
     }
 
     @Override
-    public HostLinks.Pass passOfCurrentThread() {
+    public Pass passOfCurrentThread() {
         return pass;
     }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.host.HostLinks;
 import io.paxos.host.HostTicks;
+import io.paxos.pass.Pass;
 import java.util.ArrayDeque;
 
 /** The timer and the core threads that the replicas of one simulated host share. */
@@ -32,20 +32,23 @@ final class SimulatedHostThreads {
         }
     }
 
-    /** Runs the core after a short delay, together with the others that are ready by then. */
+    /** Runs the core with the others that are ready: at the end of a lending pass, or after a short delay. */
     void wake(Runnable core) {
-        if (readyCores.isEmpty()) {
+        if (!process.passOfCurrentThread().tryBorrow(this::runReadyCores) && readyCores.isEmpty()) {
             cluster.scheduler().after(cluster.config().iterationMicros(), this::runReadyCores);
         }
         readyCores.add(core);
     }
 
     private void runReadyCores() {
-        HostLinks links = process.core().links();
-        while (!readyCores.isEmpty() && process.isRunning()) {
-            links.beforeCore();
-            readyCores.removeFirst().run();
-            links.afterCore(!readyCores.isEmpty());
+        Pass pass = process.passOfCurrentThread();
+        pass.begin();
+        try {
+            while (!readyCores.isEmpty() && process.isRunning()) {
+                readyCores.removeFirst().run();
+            }
+        } finally {
+            pass.end();
         }
     }
 }

@@ -113,13 +113,6 @@ final class SimulatedInbox implements Transport.Receiver, HostTicks.TimedTask {
         admit(frame, FrameCodec.encodedLength(frame));
     }
 
-    @Override
-    public void receive(List<Frame> frames) {
-        frames.forEach(this::receive);
-        nextIterationMicros = NEVER;
-        run();
-    }
-
     long frameBytes() {
         return frameBytes;
     }

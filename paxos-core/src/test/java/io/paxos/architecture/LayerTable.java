@@ -28,6 +28,7 @@ final class LayerTable {
 
     static {
         MAY_USE.put("model", Set.of());
+        MAY_USE.put("pass", Set.of());
         MAY_USE.put("message", Set.of("model"));
         MAY_USE.put("protocol", Set.of("model", "message"));
         MAY_USE.put("synod", Set.of("model"));
@@ -57,6 +58,7 @@ final class LayerTable {
                         "apply",
                         "driver",
                         "node",
+                        "pass",
                         "placement"));
         MAY_USE.put("instance", Set.of());
         Set<String> simulated = new HashSet<>(MAY_USE.keySet());

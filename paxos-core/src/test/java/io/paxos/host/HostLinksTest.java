@@ -10,6 +10,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.pass.Pass;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.io.IOException;
@@ -55,21 +56,19 @@ class HostLinksTest {
     }
 
     @Test
-    void aThreadThatAlwaysFindsAnotherCoreStillFlushes() {
+    void theCoresOfAPassShareOneFlush() {
         List<String> calls = new ArrayList<>();
         Object transport = Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Transport.class},
                 (proxy, method, arguments) -> calls.add(method.getName()));
-        var pass = new HostLinks.Pass();
+        var pass = new Pass();
         var busy = new HostLinks((Transport) transport, () -> pass, () -> 0);
         busy.send(SENDER.node(), frame(1, OWN, 1));
-        for (int core = 0; core < HostLinks.PASS_CORES_MAX; core++) {
-            busy.beforeCore();
-            busy.flushUnlessDeferred();
-            assertEquals(List.of("send"), calls);
-            busy.afterCore(true);
-        }
+        pass.begin();
+        busy.runPass(List.of(busy::flushUnlessDeferred, busy::flushUnlessDeferred));
+        assertEquals(List.of("send"), calls);
+        pass.end();
         assertEquals(List.of("send", "flush"), calls);
     }
 }

@@ -7,6 +7,7 @@ import io.paxos.node.NodeEnvironment;
 import io.paxos.node.NodeLoad;
 import io.paxos.node.NodeTicks;
 import io.paxos.node.SharedLimits;
+import io.paxos.pass.Pass;
 import io.paxos.storage.Storage;
 import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;
@@ -15,10 +16,8 @@ import java.util.random.RandomGenerator;
 
 /** The parts of a {@link HostCore}, for tests of the threads and queues around them. */
 public final class HostParts {
-    public final HostLinks links = new HostLinks(
-            new InProcessNetwork().transport(new NodeId(1)),
-            ThreadLocal.withInitial(HostLinks.Pass::new)::get,
-            System::nanoTime);
+    public final HostLinks links =
+            new HostLinks(new InProcessNetwork().transport(new NodeId(1)), Pass::ofCurrentThread, System::nanoTime);
     final HostLimits limits = new HostLimits(300, new WritePermits(1, () -> 0));
     public final HostTicks ticks = new HostTicks(10, links, limits);
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class SharedThreadsTest {
     private final HostParts host = new HostParts();
-    private final SharedThreads threads = new SharedThreads("n1", host.ticks, host.links, failure -> {});
+    private final SharedThreads threads = new SharedThreads("n1", host.ticks, failure -> {});
     private final StopSignal stop = new StopSignal();
 
     /** Runs its queued actions, and counts its runs. */

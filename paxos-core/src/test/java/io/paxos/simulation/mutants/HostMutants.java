@@ -71,7 +71,7 @@ final class HostMutants {
                                 "return Math.max(0, Math.min(",
                                 "return !isOwnHeartbeat ? 60_000 : Math.max(0, Math.min("),
                 Mutant.of("deferred-flush-lost", "V14", "the answers to a batch of frames wait for a later flush")
-                        .in("host/HostLinks", "if (!wasDeferring) {", "if (wasDeferring) {"),
+                        .in("pass/Pass", "actions.add(action);", "if (depth == 1) actions.add(action);"),
                 Mutant.of("shared-backlog-hides-leader", "V14", "the data of other groups hides a dead leader")
                         .in("host/ReplicaTransport", "return excused;", "return peers;"),
                 Mutant.of("copy-leaves-host-running", "S20", "a replica stops as a copy, but its host continues")

@@ -7,10 +7,12 @@ import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Routes;
 import io.paxos.transport.netty.client.wire.GroupRoute;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallRouter {
     private static final String HAS_GROUPS = "this cluster has groups; call forKey or group";
+
+    /** Limits the ticks of idle groups. With 10,000 groups, each still gets two a second. */
+    private static final int IDLE_TICKS_PER_MILLI = 20;
 
     private enum Mode {
         UNKNOWN,
@@ -49,6 +54,11 @@ final class CallRouter {
     private volatile Mode mode = Mode.UNKNOWN;
     private boolean haveConnectionsChanged;
     private boolean isClosing;
+
+    /** Contains every group with a command or a read. */
+    private final Set<GroupClient> busyGroups = new LinkedHashSet<>();
+
+    private long nextIdleTickMillis = Long.MIN_VALUE;
 
     CallRouter(ClientSettings settings, List<NodeConnection> links, HostConnections hosts, FutureCompleter completer) {
         this.settings = settings;
@@ -201,7 +211,12 @@ final class CallRouter {
         if (!parked.isEmpty()) {
             sweepParked(next -> refuseIfOver(next.call, nowMillis));
         }
-        for (GroupClient group : groups.values()) {
+        busyGroups.removeIf(group -> !group.log().isBusy());
+        boolean ticksAll = nowMillis >= nextIdleTickMillis;
+        if (ticksAll) {
+            nextIdleTickMillis = nowMillis + groups.size() / IDLE_TICKS_PER_MILLI;
+        }
+        for (GroupClient group : ticksAll ? groups.values() : busyGroups) {
             group.log().tick(nowMillis);
             markChanged(group);
         }
@@ -240,6 +255,9 @@ final class CallRouter {
         }
         for (GroupClient group = changedGroups.poll(); group != null; group = changedGroups.poll()) {
             group.flush(denials, nowMillis);
+            if (group.log().isBusy()) {
+                busyGroups.add(group);
+            }
         }
         if (hasGroups()) {
             routes.flush(!parked.isEmpty(), nowMillis);
@@ -257,7 +275,7 @@ final class CallRouter {
     }
 
     boolean isBusy() {
-        return root.isBusy() || !parked.isEmpty() || anyGroup(LogClient::isBusy);
+        return root.isBusy() || !parked.isEmpty() || !busyGroups.isEmpty();
     }
 
     boolean isAnyLeaderKnown() {
@@ -356,6 +374,7 @@ final class CallRouter {
     private void delete(int number) {
         GroupClient group = Objects.requireNonNull(groups.remove(number));
         changedGroups.remove(group);
+        busyGroups.remove(group);
         group.onDeleted("group " + number + " was deleted");
     }
 

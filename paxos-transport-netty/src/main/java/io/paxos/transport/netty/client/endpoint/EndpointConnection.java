@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
+import io.paxos.pass.Pass;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
@@ -53,6 +54,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private final UpdateQueue updates;
     private final OutgoingFrames frames = new OutgoingFrames();
     private final StallDetector stalls = new StallDetector();
+    private final Runnable scheduleUpdates = () -> runOnLoop(this::sendUpdates);
 
     @SuppressWarnings("NullAway.Init") // handlerAdded sets it
     private MemoryAccount memory;
@@ -400,7 +402,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     /** Queues an update for the client. Any thread may call this. One task sends all updates that have accumulated. */
     void enqueue(Object update) {
         if (updates.add(update)) {
-            runOnLoop(this::sendUpdates);
+            Pass.ofCurrentThread().runAtEnd(scheduleUpdates);
         }
     }
 

@@ -121,6 +121,10 @@ final class EndpointLog {
         return fetches != null && fetches.isBusy();
     }
 
+    boolean hasFetched() {
+        return fetches != null;
+    }
+
     void clear() {
         if (fetches != null) {
             fetches.clear();

@@ -242,4 +242,9 @@ final class EndpointRequests implements ConnectionRequests {
     public long keptBytes() {
         return watches == null ? 0 : watches.heldBytes();
     }
+
+    /** Returns whether there is a read, a watch or a fetch. Only {@link #serve} can add one. */
+    boolean isReading() {
+        return reads.unansweredCount() > 0 || log.hasFetched() || (watches != null && !watches.isEmpty());
+    }
 }

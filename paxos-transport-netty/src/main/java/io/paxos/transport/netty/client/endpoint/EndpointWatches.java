@@ -108,6 +108,10 @@ final class EndpointWatches {
         return reads.isBusy();
     }
 
+    boolean isEmpty() {
+        return watches.isEmpty() && reads.unansweredCount() == 0;
+    }
+
     private Runnable startPolling() {
         Future<?> timer = channel.eventLoop()
                 .scheduleWithFixedDelay(this::onApplied, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);

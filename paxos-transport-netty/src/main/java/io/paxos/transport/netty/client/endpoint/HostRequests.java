@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.paxos.ClientGateway;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
+import io.paxos.pass.Pass;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Group;
 import io.paxos.transport.netty.client.wire.ClientMessage.Join;
@@ -16,9 +17,11 @@ import io.paxos.transport.netty.client.wire.ClientMessageKind;
 import io.paxos.transport.netty.guard.MemoryAccount;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +67,10 @@ final class HostRequests implements ConnectionRequests {
     private final RouteRequests routes;
     private final Map<Integer, JoinedGroup> groups = new LinkedHashMap<>();
     private final ArrayDeque<JoinedGroup> withNewRequests = new ArrayDeque<>();
+
+    /** The groups that may have reads, watches or fetches. The others hold nothing after {@link #onDecoded}. */
+    private final Set<JoinedGroup> readers = new LinkedHashSet<>();
+
     private int currentNumber;
     private @Nullable JoinedGroup current;
 
@@ -104,6 +111,9 @@ final class HostRequests implements ConnectionRequests {
                 withNewRequests.add(group);
             }
             group.requests.serve(message);
+            if (group.requests.isReading()) {
+                readers.add(group);
+            }
         }
     }
 
@@ -151,6 +161,7 @@ final class HostRequests implements ConnectionRequests {
 
     private void drop(JoinedGroup group) {
         groups.remove(group.node.group());
+        readers.remove(group);
         current = groups.get(currentNumber);
         group.node.close();
         group.stopWatching.forEach(Runnable::run);
@@ -159,9 +170,15 @@ final class HostRequests implements ConnectionRequests {
 
     @Override
     public void onDecoded() {
-        for (JoinedGroup group = withNewRequests.poll(); group != null; group = withNewRequests.poll()) {
-            group.hasNewRequests = false;
-            group.requests.onDecoded();
+        Pass pass = Pass.ofCurrentThread();
+        pass.beginLending();
+        try {
+            for (JoinedGroup group = withNewRequests.poll(); group != null; group = withNewRequests.poll()) {
+                group.hasNewRequests = false;
+                group.requests.onDecoded();
+            }
+        } finally {
+            pass.end();
         }
         if (connection.isServing()) {
             routes.answer();
@@ -192,7 +209,11 @@ final class HostRequests implements ConnectionRequests {
 
     @Override
     public void resume() {
-        groups.values().forEach(group -> group.requests.resume());
+        if (!readers.isEmpty()) {
+            readers.removeIf(group -> !group.requests.isReading());
+            // A write can call this method again.
+            List.copyOf(readers).forEach(group -> group.requests.resume());
+        }
     }
 
     @Override
@@ -219,14 +240,17 @@ final class HostRequests implements ConnectionRequests {
 
     @Override
     public boolean isBusy() {
-        return groups.values().stream().anyMatch(group -> group.requests.isBusy());
+        return readers.stream().anyMatch(group -> group.requests.isBusy());
     }
 
     @Override
     public long heldBytes() {
         long bytes = 0;
-        for (JoinedGroup group : groups.values()) {
+        for (JoinedGroup group : withNewRequests) {
             bytes += group.requests.heldBytes();
+        }
+        for (JoinedGroup group : readers) {
+            bytes += group.hasNewRequests ? 0 : group.requests.heldBytes();
         }
         return bytes;
     }
@@ -234,7 +258,7 @@ final class HostRequests implements ConnectionRequests {
     @Override
     public long keptBytes() {
         long bytes = 0;
-        for (JoinedGroup group : groups.values()) {
+        for (JoinedGroup group : readers) {
             bytes += group.requests.keptBytes();
         }
         return bytes;
