@@ -175,6 +175,10 @@ final class FieldSource {
         return items;
     }
 
+    boolean hasRemaining() {
+        return fields.hasRemaining();
+    }
+
     /** Checks that nothing was left over. */
     void requireExhausted() {
         if (fields.hasRemaining() || nextValueOffset < valuesEnd) {

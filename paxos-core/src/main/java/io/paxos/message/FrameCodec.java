@@ -10,6 +10,7 @@ import java.nio.BufferOverflowException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -143,19 +144,71 @@ public final class FrameCodec {
                 throw new IllegalArgumentException("frame length: " + length + " bytes, but only "
                         + (out.position() - start) + " bytes were written");
             }
-            writeHeader(frame, kind, out, start, fieldsEnd);
+            writeHeader(frame, kind.version(), kind.code(), out, start, fieldsEnd);
             end = start + length;
         } finally {
             out.order(order).limit(limit).position(end);
         }
     }
 
+    /**
+     * Writes frames of one host as a <em>bundle</em>, with one header, and advances the buffer's position. A bundle is
+     * shorter than its frames. Send it only to peers that read {@link #HOST_VERSION}.
+     *
+     * @throws BufferOverflowException if the bundle does not fit; the position is unchanged
+     * @throws IllegalArgumentException if there are fewer than two frames, or their senders have different node ids
+     */
+    public static void encodeBundle(List<Frame> frames, ByteBuffer out) {
+        if (frames.size() < 2) {
+            throw new IllegalArgumentException("bundle: " + frames.size() + " frames are fewer than 2");
+        }
+        if (out.remaining() < HEADER_BYTES) {
+            throw new BufferOverflowException();
+        }
+        ByteBuffer bundle = out.slice();
+        FieldWriter body = new FieldWriter(bundle.position(HEADER_BYTES));
+        BundleFields.write(frames, body);
+        int fieldsEnd = bundle.position();
+        body.endWithValues();
+        writeHeader(frames.get(0), HOST_VERSION, BundleFields.KIND, bundle.flip(), 0, fieldsEnd);
+        out.position(out.position() + bundle.limit());
+    }
+
+    /** Returns whether the header at the buffer's position begins a bundle. The position does not move. */
+    public static boolean isBundle(ByteBuffer header) {
+        return unsignedShortAt(header, header.position() + KIND_OFFSET) == BundleFields.KIND
+                && unsignedShortAt(header, header.position() + VERSION_OFFSET) == HOST_VERSION;
+    }
+
+    /**
+     * Decodes a bundle, as {@link #decode} does a frame.
+     *
+     * @throws MalformedFrameException if the bytes are not exactly one bundle
+     */
+    public static List<Frame> decodeBundle(ByteBuffer in) {
+        ByteBuffer bundle = in.slice();
+        try {
+            requireLength(bundle);
+            if (!isBundle(bundle)) {
+                throw new MalformedFrameException(
+                        "frame kind: " + unsignedShortAt(bundle, KIND_OFFSET) + " is no bundle");
+            }
+            FieldSource body = checkedFields(bundle, 0, bundle.limit());
+            List<Frame> frames = BundleFields.read(body, first -> withSender(first, in.slice(), 0));
+            body.requireExhausted();
+            in.position(in.limit());
+            return frames;
+        } catch (CorruptValueException | BufferUnderflowException | IllegalArgumentException malformed) {
+            throw new MalformedFrameException("bundle: " + malformed);
+        }
+    }
+
     /** @param out holds the frame from {@code start} to its limit, complete except for the header */
-    private static void writeHeader(Frame frame, MessageKind kind, ByteBuffer out, int start, int fieldsEnd) {
+    private static void writeHeader(Frame frame, int version, int code, ByteBuffer out, int start, int fieldsEnd) {
         int end = out.limit();
         int fieldsChecksum = checksumOf(out, start + HEADER_BYTES, fieldsEnd);
         out.limit(end).position(start);
-        out.putInt(MAGIC).putShort((short) kind.version()).putShort((short) kind.code());
+        out.putInt(MAGIC).putShort((short) version).putShort((short) code);
         out.putInt(end - start).putInt(end - fieldsEnd);
         out.putLong(frame.founding().high()).putLong(frame.founding().low()).putInt(frame.group());
         out.putInt(frame.sender().node().number());
@@ -237,17 +290,25 @@ public final class FrameCodec {
     }
 
     private static Frame decodeWhole(ByteBuffer in, int start, int end) {
+        requireLength(in);
+        MessageKind kind = MessageKind.require(
+                unsignedShortAt(in, start + KIND_OFFSET), unsignedShortAt(in, start + VERSION_OFFSET));
+        FieldSource body = checkedFields(in, start, end);
+        Message message = kind.read(body);
+        body.requireExhausted();
+        return withSender(message, in, start);
+    }
+
+    private static void requireLength(ByteBuffer in) {
         int length = lengthOf(in, Integer.MAX_VALUE);
-        if (length != end - start) {
+        if (length != in.remaining()) {
             throw new MalformedFrameException(
-                    "frame length: " + length + " bytes, but " + (end - start) + " bytes are there");
+                    "frame length: " + length + " bytes, but " + in.remaining() + " bytes are there");
         }
-        int code = unsignedShortAt(in, start + KIND_OFFSET);
-        int version = unsignedShortAt(in, start + VERSION_OFFSET);
-        MessageKind kind = MessageKind.find(code, version);
-        if (kind == null) {
-            throw new MalformedFrameException("frame kind: " + code + " is unknown in frame version " + version);
-        }
+    }
+
+    private static FieldSource checkedFields(ByteBuffer in, int start, int end) {
+        int length = end - start;
         int valueBytes = in.getInt(start + VALUE_BYTES_OFFSET);
         if (valueBytes < 0 || valueBytes > length - HEADER_BYTES) {
             throw new MalformedFrameException(
@@ -258,11 +319,11 @@ public final class FrameCodec {
         int fieldsChecksum = in.getInt(start + FIELDS_CHECKSUM_OFFSET);
         requireChecksum("fields", fieldsChecksum, checksumOf(in, fieldsStart, fieldsEnd));
 
-        FieldSource body = new FieldSource(in.limit(fieldsEnd).position(fieldsStart), fieldsEnd, end);
-        Message message = kind.read(body);
-        body.requireExhausted();
+        return new FieldSource(in.limit(fieldsEnd).position(fieldsStart), fieldsEnd, end);
+    }
 
-        in.limit(end).position(start + FOUNDING_OFFSET);
+    private static Frame withSender(Message message, ByteBuffer in, int start) {
+        in.position(start + FOUNDING_OFFSET);
         FoundingId founding = new FoundingId(in.getLong(), in.getLong());
         int group = in.getInt();
         MemberId sender = new MemberId(new NodeId(in.getInt()), new Incarnation(in.getLong()));

@@ -412,6 +412,15 @@ enum MessageKind {
         return null;
     }
 
+    /** Like {@link #find}, but refuses an unknown kind. */
+    static MessageKind require(int code, int version) {
+        MessageKind kind = find(code, version);
+        if (kind == null) {
+            throw new MalformedFrameException("frame kind: " + code + " is unknown in frame version " + version);
+        }
+        return kind;
+    }
+
     /** The code of a reason; like the codes of messages it never changes. */
     static int codeOf(RefusalReason reason) {
         return switch (reason) {

@@ -2,9 +2,11 @@
 package io.paxos.simulation;
 
 import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -71,7 +73,7 @@ final class SimulatedHostTransport implements Transport {
 
     private void read(List<Frame> batch) {
         if (process.isRunning()) {
-            receiver.receive(batch);
+            receiver.receive(batch.size() > 1 ? throughBundle(batch) : batch);
         } else if (!process.hasEnded()) {
             batch.forEach(receiver::receive); // This only queues the frames.
         }
@@ -90,4 +92,11 @@ final class SimulatedHostTransport implements Transport {
 
     @Override
     public void close() {}
+
+    private static List<Frame> throughBundle(List<Frame> frames) {
+        ByteBuffer bytes = ByteBuffer.allocate(
+                frames.stream().mapToInt(FrameCodec::encodedLength).sum());
+        FrameCodec.encodeBundle(frames, bytes);
+        return FrameCodec.decodeBundle(bytes.flip());
+    }
 }

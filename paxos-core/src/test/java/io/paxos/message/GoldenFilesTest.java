@@ -51,7 +51,7 @@ class GoldenFilesTest {
     @Test
     void everyKindHasAFileAndNoFileIsUnused() throws IOException, URISyntaxException {
         TreeSet<String> expected =
-                new TreeSet<>(List.of("batch.hex", "membership-flexible.hex", "membership-majority.hex"));
+                new TreeSet<>(List.of("batch.hex", "bundle.hex", "membership-flexible.hex", "membership-majority.hex"));
         for (MessageKind kind : MessageKind.values()) {
             expected.add(fileOf(kind));
         }

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.paxos.FuzzSeeds;
+import io.paxos.build.GoldenFile;
 import io.paxos.model.Batch;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.Value;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,6 +56,22 @@ final class WireFuzzTest {
         ByteBuffer again = ByteBuffer.allocate(FrameCodec.encodedLength(frame));
         FrameCodec.encode(frame, again);
         assertArrayEquals(bytes, again.array());
+    }
+
+    static Stream<byte[]> bundles() throws IOException {
+        return Stream.of(GoldenFile.read("wire", "bundle.hex"));
+    }
+
+    @MethodSource("bundles")
+    @FuzzTest(maxDuration = "3m")
+    void aBundleIsReadAsItWasWrittenOrRefused(byte[] bytes) {
+        ByteBuffer sealed = ByteBuffer.wrap(Arrays.copyOf(bytes, Math.max(bytes.length, FrameCodec.HEADER_BYTES)));
+        FrameCodecTest.seal(sealed.putInt(0, FrameCodec.MAGIC).putInt(8, sealed.capacity()));
+        try {
+            assertArrayEquals(sealed.array(), BundleTest.encoded(FrameCodec.decodeBundle(sealed.clear())));
+        } catch (MalformedFrameException refused) {
+            // Expected for malformed input.
+        }
     }
 
     static Stream<byte[]> batches() throws IOException {

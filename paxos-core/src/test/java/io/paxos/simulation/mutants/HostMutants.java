@@ -72,6 +72,11 @@ final class HostMutants {
                                 "return !isOwnHeartbeat ? 60_000 : Math.max(0, Math.min("),
                 Mutant.of("deferred-flush-lost", "V14", "the answers to a batch of frames wait for a later flush")
                         .in("pass/Pass", "actions.add(action);", "if (depth == 1) actions.add(action);"),
+                Mutant.of("bundle-mixes-groups", "S20", "a bundle delivers a message to the group of its neighbour")
+                        .in(
+                                "message/BundleFields",
+                                "return one.group() == other.group()",
+                                "return one.group() != other.group() || true"),
                 Mutant.of("shared-backlog-hides-leader", "V14", "the data of other groups hides a dead leader")
                         .in("host/ReplicaTransport", "return excused;", "return peers;"),
                 Mutant.of("copy-leaves-host-running", "S20", "a replica stops as a copy, but its host continues")

@@ -276,23 +276,34 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             return;
         }
         ByteBuffer bytes = in.internalNioBuffer(in.readerIndex(), length);
-        Frame frame = FrameCodec.hasKnownKind(bytes) ? FrameCodec.decode(bytes) : null;
+        List<Frame> frames = decodeKnown(bytes);
         in.skipBytes(length);
         frameLength = 0;
-        if (frame == null) {
+        if (frames.isEmpty()) {
             // Skip unknown message kinds, because the protocol tolerates loss. Closing the connection would cut this
             // node off from peers that run a newer release.
             local.metrics().framesSkipped.increment();
             return;
         }
         HandshakeInfo identity = peer;
-        if (identity == null || !identity.isSenderOf(frame)) {
-            closeMisbehaving(ctx, "a frame of " + frame.sender() + " boot " + frame.boot() + " group " + frame.group());
-            return;
+        for (int i = 0; i < frames.size(); i++) {
+            Frame frame = frames.get(i);
+            if (identity == null || !identity.isSenderOf(frame)) {
+                closeMisbehaving(
+                        ctx, "a frame of " + frame.sender() + " boot " + frame.boot() + " group " + frame.group());
+                return;
+            }
+            decodedFrames.add(frame);
         }
         local.metrics().framesReceived.increment();
         local.metrics().bytesReceived.add(length);
-        decodedFrames.add(frame);
+    }
+
+    private static List<Frame> decodeKnown(ByteBuffer bytes) {
+        if (FrameCodec.isBundle(bytes)) {
+            return FrameCodec.decodeBundle(bytes);
+        }
+        return FrameCodec.hasKnownKind(bytes) ? List.of(FrameCodec.decode(bytes)) : List.of();
     }
 
     private void deliver(ChannelHandlerContext ctx) {

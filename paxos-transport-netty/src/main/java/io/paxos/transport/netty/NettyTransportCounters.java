@@ -4,7 +4,7 @@ package io.paxos.transport.netty;
 /**
  * The counters of a {@link NettyTransport} since it was built. They never decrease.
  *
- * @param framesSent frames passed to the operating system
+ * @param framesSent frames passed to the operating system; between hosts, a bundle of messages counts as one
  * @param bytesSent bytes of these frames, without TLS overhead
  * @param framesReceived frames passed to the local node
  * @param bytesReceived bytes of these frames, without TLS overhead

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
@@ -82,6 +83,9 @@ final class OutboundLink implements PeerConnector.Listener {
 
     /** The sizer of the open connection. Belongs to the event loop. */
     private @Nullable SendBufferSizer sizer;
+
+    /** 0 unless the open connection joins two hosts that read bundles. Belongs to the event loop. */
+    private int bundleBytesMax;
 
     OutboundLink(TransportContext local, NodeId peer, EventLoop loop, Executor resolver) {
         this.local = local;
@@ -289,10 +293,15 @@ final class OutboundLink implements PeerConnector.Listener {
 
     /** @param queueBytes the part of {@code bytes} that counts against the queue's limit */
     private void write(Channel channel, List<Outgoing> frames, int bytes, SendQueue sendQueue, int queueBytes) {
-        ByteBuf buffer;
+        ByteBuf buffer = Unpooled.EMPTY_BUFFER;
+        int encodedFrames;
         try {
-            buffer = encode(frames, bytes);
+            buffer = local.allocator().directBuffer(bytes, bytes);
+            ByteBuffer out = buffer.internalNioBuffer(0, bytes);
+            encodedFrames = FrameBundles.encode(frames, bundleBytesMax, out);
+            buffer.writerIndex(bytes - out.remaining());
         } catch (RuntimeException | OutOfMemoryError failed) {
+            buffer.release();
             // Netty reports exhausted direct memory as OutOfMemoryError. Treat it like a full budget.
             LOG.error(
                     "{}: dropped {} frames for {} that could not be encoded",
@@ -305,35 +314,20 @@ final class OutboundLink implements PeerConnector.Listener {
             return;
         }
         int count = frames.size();
+        int encodedBytes = buffer.readableBytes();
         channel.write(buffer).addListener(written -> {
             if (written.isSuccess()) {
                 bytesInFlight.addAndGet(-bytes);
-                local.metrics().framesSent.add(count);
-                local.metrics().bytesSent.add(bytes);
+                local.metrics().framesSent.add(encodedFrames);
+                local.metrics().bytesSent.add(encodedBytes);
                 if (sizer != null) {
-                    sizer.onWritten(bytes, System.nanoTime());
+                    sizer.onWritten(encodedBytes, System.nanoTime());
                 }
             } else {
                 drop(count, bytes);
             }
             onWriteDone(channel, sendQueue, queueBytes);
         });
-    }
-
-    private ByteBuf encode(List<Outgoing> frames, int bytes) {
-        ByteBuf buffer = local.allocator().directBuffer(bytes, bytes);
-        try {
-            ByteBuffer out = buffer.internalNioBuffer(0, bytes);
-            for (int i = 0; i < frames.size(); i++) {
-                Outgoing outgoing = frames.get(i);
-                FrameCodec.encode(outgoing.frame(), outgoing.bytes(), out);
-            }
-            buffer.writerIndex(bytes - out.remaining());
-            return buffer;
-        } catch (RuntimeException failed) {
-            buffer.release();
-            throw failed;
-        }
     }
 
     private void drop(List<Outgoing> frames) {
@@ -362,6 +356,8 @@ final class OutboundLink implements PeerConnector.Listener {
                 System.nanoTime(),
                 bytes -> resizeSendBuffer(channel, bytes));
         frameVersion = version;
+        boolean hasBundles = version >= FrameCodec.HOST_VERSION && answer.group() == HandshakeInfo.ALL_GROUPS;
+        bundleBytesMax = hasBundles ? Math.min(FrameBundles.BYTES_MAX, frameBytesMax) : 0;
         open = new OpenConnection(channel, frameBytesMax, version, ConnectionSecurity.of(channel), watchdog);
     }
 

@@ -54,7 +54,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private final UpdateQueue updates;
     private final OutgoingFrames frames = new OutgoingFrames();
     private final StallDetector stalls = new StallDetector();
-    private final Runnable scheduleUpdates = () -> runOnLoop(this::sendUpdates);
+    private final Runnable scheduleUpdates = this::scheduleUpdates;
 
     @SuppressWarnings("NullAway.Init") // handlerAdded sets it
     private MemoryAccount memory;
@@ -404,6 +404,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         if (updates.add(update)) {
             Pass.ofCurrentThread().runAtEnd(scheduleUpdates);
         }
+    }
+
+    private void scheduleUpdates() {
+        runOnLoop(this::sendUpdates);
     }
 
     /** Adds a message about the whole connection to the next flush. */
