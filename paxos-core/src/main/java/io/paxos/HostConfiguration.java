@@ -104,7 +104,8 @@ final class HostConfiguration<M extends StateMachine> {
                 requireConcurrency("incomingReplicasMax", builder.incomingReplicasMax),
                 NodeConfiguration.requireTimeout("leaderWait", builder.leaderWait)
                         .toMillis(),
-                join);
+                join,
+                AgentSettings.STARTS_MAX);
     }
 
     private static int requireConcurrency(String field, int value) {

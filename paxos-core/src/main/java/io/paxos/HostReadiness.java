@@ -25,9 +25,13 @@ final class HostReadiness {
     private final NodeId self;
     private volatile boolean hasLoaded;
 
+    /** The group at which the last search ended. The next one begins there, so that polling seldom visits all. */
+    private volatile int lastFound;
+
     // Only the agent's thread uses these fields.
     private long progress = -1;
     private long progressMillis;
+    private long nextMeasurementMillis;
 
     HostReadiness(HostRuntime<?> host) {
         this.host = host;
@@ -44,17 +48,27 @@ final class HostReadiness {
         if (hasLoaded || !isInPlacement(placement)) {
             return;
         }
-        List<Integer> loading = groupsThatLack(placement, status -> !status.loading());
-        long reached = 0;
-        for (int group : loading) {
-            reached += 1 + host.group(group).map(HostReadiness::progressOf).orElse(0L);
-        }
-        if (reached != progress || isStartingReplicas) {
-            progress = reached;
+        Predicate<GroupRecord> isLoading = lacks(status -> !status.loading());
+        long timeoutMillis = host.configuration.agentSettings.electionTimeoutMillis();
+        if (!hasGroup(placement, isLoading)) {
+            hasLoaded = true;
+        } else if (isStartingReplicas) {
             progressMillis = nowMillis;
+        } else if (nowMillis >= nextMeasurementMillis) {
+            nextMeasurementMillis = nowMillis + timeoutMillis / 2;
+            long reached = placement.groups().values().stream()
+                    .filter(isLoading)
+                    .mapToLong(group -> 1
+                            + host.group(group.number())
+                                    .map(HostReadiness::progressOf)
+                                    .orElse(0L))
+                    .sum();
+            if (reached != progress) {
+                progress = reached;
+                progressMillis = nowMillis;
+            }
+            hasLoaded = nowMillis - progressMillis >= STALL_TIMEOUTS * timeoutMillis;
         }
-        long stallMillis = STALL_TIMEOUTS * host.configuration.agentSettings.electionTimeoutMillis();
-        hasLoaded = loading.isEmpty() || nowMillis - progressMillis >= stallMillis;
     }
 
     private static long progressOf(HostedGroup<?> replica) {
@@ -69,8 +83,8 @@ final class HostReadiness {
     /** Returns whether a command is likely to succeed in some group. A host without a vote needs only the placement. */
     boolean servesSomeCommands() {
         return hasLoaded
-                && (host.groups().stream()
-                                .anyMatch(local -> local.node().status().isReady())
+                && (host.core.hasReplica(local -> local.status().ready()
+                                && local.group().node().status().isReady())
                         || (host.placementNode.status().isReady()
                                 && host.placement().groups().values().stream().noneMatch(this::isNeeded)));
     }
@@ -79,8 +93,7 @@ final class HostReadiness {
     boolean servesAllCommands() {
         Placement placement = host.placement();
         return isInPlacement(placement)
-                && groupsThatLack(placement, DriverStatus::ready).isEmpty()
-                && placement.groups().values().stream().allMatch(HostReadiness::hasHadLeader);
+                && !hasGroup(placement, lacks(DriverStatus::ready).or(group -> !hasHadLeader(group)));
     }
 
     static boolean hangs(HostedGroup<?> replica) {
@@ -107,15 +120,27 @@ final class HostReadiness {
                 || (isAwaited(group) && group.target().contains(self));
     }
 
-    /** Returns the groups that should vote here, and whose replica has not failed, does not hang, and is not done. */
-    private List<Integer> groupsThatLack(Placement placement, Predicate<DriverStatus> isDone) {
+    /** Selects the groups that should vote here, and whose replica has not failed, does not hang, and is not done. */
+    private Predicate<GroupRecord> lacks(Predicate<DriverStatus> isDone) {
         Set<Integer> failed = host.problems().keySet();
-        return placement.groups().values().stream()
-                .filter(group -> isNeeded(group) && !failed.contains(group.number()))
-                .map(GroupRecord::number)
-                .filter(number -> host.group(number)
+        return group -> host.group(group.number())
                         .filter(local -> isDone.test(local.node().runtime().status()) || hangs(local))
-                        .isEmpty())
-                .toList();
+                        .isEmpty()
+                && isNeeded(group)
+                && !failed.contains(group.number());
+    }
+
+    private boolean hasGroup(Placement placement, Predicate<GroupRecord> condition) {
+        int first = lastFound;
+        for (var part :
+                List.of(placement.groups().tailMap(first), placement.groups().headMap(first))) {
+            for (GroupRecord group : part.values()) {
+                if (condition.test(group)) {
+                    lastFound = group.number();
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.driver.DriverStatus;
 import io.paxos.host.CapacitySource;
 import io.paxos.host.HostCore;
 import io.paxos.host.HostPlatform;
@@ -17,6 +18,7 @@ import io.paxos.placement.PlacementSettings;
 import io.paxos.runtime.AgentThread;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.SharedThreads;
+import io.paxos.runtime.StatusObserver;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -250,6 +252,17 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
 
     @Override
     public void onStarted(NodeHandle<M> replica) {
+        var unused = replica.runtime().observeStatus(new StatusObserver() {
+            @Override
+            public void onStatus(DriverStatus status) {
+                core.agent().onStatus(replica.group().number());
+            }
+
+            @Override
+            public void onStop() {
+                core.agent().onStatus(replica.group().number());
+            }
+        });
         startListener.accept(replica.group());
         replica.runtime().runAtEnd(() -> {
             core.onEnded(replica.group().number(), replica);

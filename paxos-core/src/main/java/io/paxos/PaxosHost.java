@@ -89,9 +89,16 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
 
     // ---- groups ----
 
-    /** Returns the group's replica, or empty if none runs here. {@code PaxosClient} reaches the other groups. */
+    /**
+     * Returns the group's replica, or empty if none runs here. {@code PaxosClient} reaches the other groups. If the
+     * replica waits for its start, this call lets it start before the others.
+     */
     public Optional<HostedGroup<M>> group(int number) {
-        return runtime.group(number);
+        Optional<HostedGroup<M>> running = runtime.group(number);
+        if (running.isEmpty() && placement().replicaOf(number, node()) != null) {
+            runtime.core.agent().onRequested(number);
+        }
+        return running;
     }
 
     /** Returns the replicas that run here, in ascending order. */

@@ -19,12 +19,14 @@ public final class AbandonedHoldWarnings {
             return List.of();
         }
         List<String> warnings = new ArrayList<>();
-        placement.groups().forEach((number, group) -> abandonedIn(group).forEach((host, names) -> {
-            if (!names.equals(abandonedIn(previous.groups().get(number)).get(host))) {
-                warnings.add("group " + number + " has abandoned the holds " + names + " of " + host
-                        + "; no other voter keeps their entries, so check their readers");
-            }
-        }));
+        placement
+                .groupsChangedSince(previous)
+                .forEach(number -> abandonedIn(placement.groups().get(number)).forEach((host, names) -> {
+                    if (!names.equals(abandonedIn(previous.groups().get(number)).get(host))) {
+                        warnings.add("group " + number + " has abandoned the holds " + names + " of " + host
+                                + "; no other voter keeps their entries, so check their readers");
+                    }
+                }));
         previous = placement;
         return warnings;
     }

@@ -13,13 +13,18 @@ import org.jspecify.annotations.Nullable;
  * @param incomingReplicasMax the most new replicas that catch up at once
  * @param leaderWaitMillis how long a host that was down must be reachable before it gets leaderships back
  * @param mayLackReplicas whether the host may start although it has lost the directories of all its replicas
+ * @param startsMax the most replicas that are created or started at once
  */
 public record AgentSettings(
         @Nullable Supplier<Plan> firstPlan,
         long electionTimeoutMillis,
         int incomingReplicasMax,
         long leaderWaitMillis,
-        boolean mayLackReplicas) {
+        boolean mayLackReplicas,
+        int startsMax) {
+
+    /** Enough to keep the disk busy while started replicas wait for their first election. */
+    public static final int STARTS_MAX = 128;
 
     /** The settings of a host that may start without its replicas. */
     public AgentSettings(
@@ -27,6 +32,6 @@ public record AgentSettings(
             long electionTimeoutMillis,
             int incomingReplicasMax,
             long leaderWaitMillis) {
-        this(firstPlan, electionTimeoutMillis, incomingReplicasMax, leaderWaitMillis, true);
+        this(firstPlan, electionTimeoutMillis, incomingReplicasMax, leaderWaitMillis, true, STARTS_MAX);
     }
 }

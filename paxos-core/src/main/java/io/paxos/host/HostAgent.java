@@ -5,6 +5,7 @@ import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
+import io.paxos.placement.HostRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
 import io.paxos.placement.Plan;
@@ -13,6 +14,7 @@ import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -25,9 +27,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replica that has joined its group starts without a recent placement. So groups restart while group 0 has no
  * quorum.
+ *
+ * <p>A step visits only the <em>active</em> replicas. A replica becomes active when its group's record or its status
+ * changes, or when its turn in a queue comes. It stays active while time alone can make work due.
  */
 public final class HostAgent {
     private static final int PLACEMENT_GROUP = 0;
+
+    /** Each command costs all hosts a copy of the list of groups. So reports pause for 1 ms per this many groups. */
+    private static final int GROUPS_PER_PAUSE_MILLI = 32;
 
     private final AgentSettings settings;
     private final Storage root;
@@ -39,12 +47,17 @@ public final class HostAgent {
     private final HostAbsences absences;
     private final StartupGuard guard;
     private final SortedMap<Integer, LocalReplica> replicas = new TreeMap<>();
+    private final SortedMap<Integer, LocalReplica> active = new TreeMap<>();
+    private final GroupSignals changedStatuses = new GroupSignals();
+    private final GroupSignals requested = new GroupSignals();
+    private final StartQueue starts;
     private final ChangeRequests changes;
     private final UsageMeter usage;
 
     private HostIdentity identity;
     private boolean isBound;
-    private long knownRevision;
+    private Placement known = Placement.EMPTY;
+    private long nextCommandMillis = Long.MIN_VALUE;
     private CompletableFuture<?> command = CompletableFuture.completedFuture(true);
     private SortedMap<String, String> services = new TreeMap<>();
 
@@ -73,13 +86,15 @@ public final class HostAgent {
         this.absences = new HostAbsences(settings.electionTimeoutMillis());
         this.changes = new ChangeRequests(settings.electionTimeoutMillis());
         this.usage = new UsageMeter(self, ports.capacity(), settings.electionTimeoutMillis());
+        this.starts = new StartQueue(settings.startsMax());
         work.directories().open().forEach((group, found) -> replicas.put(group, newReplica(group, found)));
+        active.putAll(replicas);
         boolean mayLackDisk = !settings.mayLackReplicas() && work.directories().isUnused();
         this.guard = new StartupGuard(self, settings.electionTimeoutMillis(), mayLackDisk);
     }
 
     private LocalReplica newReplica(int group, @Nullable ReplicaDirectory found) {
-        return new LocalReplica(group, self, found, work, settings.electionTimeoutMillis());
+        return new LocalReplica(group, self, found, work, starts, settings.electionTimeoutMillis());
     }
 
     /** Sets the addresses at which clients reach this host. */
@@ -91,11 +106,29 @@ public final class HostAgent {
     public void offer(RestoredDirectory restored) {
         replicas.computeIfAbsent(restored.group(), number -> newReplica(number, null))
                 .offer(restored);
+        activate(restored.group());
+    }
+
+    /** Reports that a replica has a new status, or has ended. Any thread may call this method. */
+    public void onStatus(int group) {
+        changedStatuses.add(group);
+    }
+
+    /** Lets the group's replica start before the others. Any thread may call this method. */
+    public void onRequested(int group) {
+        requested.add(group);
+    }
+
+    private void activate(int group) {
+        LocalReplica replica = replicas.get(group);
+        if (replica != null) {
+            active.put(group, replica);
+        }
     }
 
     /** Returns whether the host is creating, starting or closing a replica that has not failed. */
     public boolean isWorking() {
-        return replicas.values().stream().anyMatch(LocalReplica::isWorking);
+        return !starts.isEmpty() || active.values().stream().anyMatch(LocalReplica::isWorking);
     }
 
     /**
@@ -107,22 +140,27 @@ public final class HostAgent {
     public void step(long nowMillis) throws IOException {
         DriverStatus placementNode = ports.placementNode().status(); // The placement must be at least as new.
         Placement placement = bind(placementNode.replica()) ? ports.placement() : Placement.EMPTY;
+        requested.take().forEach(starts::request);
         if (!guard.allowsReplicas(placementNode, placement, nowMillis)) {
             return;
         }
+        spreading.observe(placement, ports::isReachable, nowMillis);
+        activateChanged(placement);
         usage.observe(placement, nowMillis);
         advanceReplicas(placement, placementNode.ready(), nowMillis);
-        spreading.observe(placement, ports::isReachable, nowMillis);
         absences.observe(placement.hosts().keySet(), host -> host.equals(self) || ports.isReachable(host), nowMillis);
         HostReports reports = new HostReports(placement, self, random);
-        for (LocalReplica replica : replicas.values()) {
+        active.values().removeIf(replica -> {
+            int earlierReports = reports.count();
             reports.addReplica(replica);
-            leadGroup(replica, placement, reports, nowMillis);
-        }
+            boolean hasLeaderWork = leadGroup(replica, placement, reports, nowMillis);
+            return !hasLeaderWork && reports.count() == earlierReports && replica.isSettled(nowMillis);
+        });
         reports.addHost(placementNode, services, usage);
         PlacementCommand next =
                 isBound && placement.settings() == null ? firstPlan(placementNode) : reports.toCommand();
-        if (next != null && command.isDone() && placementNode.ready()) {
+        if (next != null && command.isDone() && placementNode.ready() && nowMillis >= nextCommandMillis) {
+            nextCommandMillis = nowMillis + placement.groups().size() / GROUPS_PER_PAUSE_MILLI;
             command = ports.submit(next);
         }
         leadPlacement(placement, placementNode);
@@ -138,28 +176,49 @@ public final class HostAgent {
         return isBound;
     }
 
-    private void advanceReplicas(Placement placement, boolean isPlacementRecent, long nowMillis) {
-        if (placement.revision() != knownRevision) {
-            knownRevision = placement.revision();
-            for (GroupRecord group : placement.groups().values()) {
-                if (group.replicas().containsKey(self)) {
-                    replicas.computeIfAbsent(group.number(), number -> newReplica(number, null));
+    private void activateChanged(Placement placement) {
+        SortedSet<Integer> changed = changedStatuses.take();
+        if (placement.revision() != known.revision()) {
+            for (int group : placement.groupsChangedSince(known)) {
+                changed.add(group);
+                if (placement.replicaOf(group, self) != null) {
+                    replicas.computeIfAbsent(group, number -> newReplica(number, null));
                 }
             }
+            if (!replaceOrdersIn(placement).equals(replaceOrdersIn(known))) {
+                active.putAll(replicas);
+            }
+            known = placement;
         }
+        if (placement.isBeingReplaced(self)) {
+            active.putAll(replicas); // The report that ends the order needs the state of each one.
+        }
+        changed.forEach(this::activate);
+        changed.forEach(usage::onChange);
+        spreading.takeDue().forEach(this::activate);
+    }
+
+    private static List<Long> replaceOrdersIn(Placement placement) {
+        return placement.hosts().values().stream().map(HostRecord::replaceOrder).toList();
+    }
+
+    private void advanceReplicas(Placement placement, boolean isPlacementRecent, long nowMillis) {
         int incoming = 0;
-        for (LocalReplica replica : replicas.values()) {
+        int starting = 0;
+        for (LocalReplica replica : active.values()) {
             replica.collect(nowMillis);
             incoming += replica.isIncoming() ? 1 : 0;
+            starting += replica.isStarting(nowMillis) ? 1 : 0;
         }
-        for (LocalReplica replica : replicas.values()) {
+        starts.takeDue(starting).forEach(this::activate);
+        for (LocalReplica replica : active.values()) {
             boolean wasIncoming = replica.isIncoming();
             boolean mayCatchUp = incoming < settings.incomingReplicasMax()
                     && !(replica.isAbsent() && usage.mustWait(placement, replica.group()));
             replica.advance(placement, nowMillis, isPlacementRecent, mayCatchUp, random);
             incoming += replica.isIncoming() && !wasIncoming ? 1 : 0;
         }
-        replicas.values().removeIf(replica -> forgetIfUnused(replica, placement));
+        active.values().removeIf(replica -> forgetIfUnused(replica, placement));
     }
 
     private boolean forgetIfUnused(LocalReplica replica, Placement placement) {
@@ -167,17 +226,20 @@ public final class HostAgent {
                 && !replica.awaitsAssignment(placement)
                 && placement.replicaOf(replica.group(), self) == null;
         if (isUnused) {
+            replicas.remove(replica.group());
             ports.onProblem(replica.group(), "");
         }
         return isUnused;
     }
 
-    private void leadGroup(LocalReplica replica, Placement placement, HostReports reports, long nowMillis) {
+    /** Returns whether the replica leads, and must be visited again even if nothing changes. */
+    private boolean leadGroup(LocalReplica replica, Placement placement, HostReports reports, long nowMillis) {
         HostedNode node = replica.node();
         LeaderView leader = node == null ? null : viewOf(node.status());
         GroupRecord group = leader == null ? null : placement.groups().get(replica.group());
         if (node == null || leader == null || group == null || !isSameLog(group.log(), leader)) {
-            return;
+            spreading.onNotLeading(replica.group());
+            return false;
         }
         reports.addLeader(group, leader);
         boolean isQuiet = group.isAtTarget() && group.target().stream().noneMatch(placement::isBeingReplaced);
@@ -185,16 +247,17 @@ public final class HostAgent {
             absences.observeVoters(group, leader);
         }
         if (changes.isOpen(group.number(), node)) {
-            return;
+            return true;
         }
         List<MembershipEdits> due = isQuiet ? List.of() : MoveSteps.due(placement, group, leader, absences);
         if (changes.requestOneOf(due, group.number(), node)) {
-            return;
+            return true;
         }
         NodeId successor = spreading.next(group, leader, nowMillis);
         if (successor != null) {
             node.transferLeadership(successor);
         }
+        return !isQuiet || spreading.mayRetry(group.number(), nowMillis);
     }
 
     private static boolean isSameLog(GroupRecord.@Nullable Log log, LeaderView leader) {

@@ -11,17 +11,15 @@ import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
 import io.paxos.transport.Transport;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +58,8 @@ public final class HostCore<N extends HostedNode> {
     private final SortedMap<Integer, String> problems = new TreeMap<>();
     private final SortedMap<String, String> unlisted = new TreeMap<>();
 
-    /** Replaced as a whole, so that commands find their replica without a lock. */
-    private volatile Map<Integer, N> replicas = new HashMap<>();
+    /** Commands find their replica without a lock. */
+    private final GroupTable<N> replicas = new GroupTable<>();
 
     private volatile HostedNode.@Nullable Failure failure;
 
@@ -148,20 +146,19 @@ public final class HostCore<N extends HostedNode> {
 
     /** Returns all such replicas, in the order of their groups. */
     public List<N> replicas() {
-        return List.copyOf(new TreeMap<>(replicas).values());
+        return List.copyOf(replicas.toMap().values());
     }
 
     /** Removes and returns all replicas. The platform closes them. */
     public synchronized List<N> takeReplicas() {
-        List<N> taken = replicas();
-        replicas = new HashMap<>();
-        return taken;
+        SortedMap<Integer, N> taken = replicas.toMap();
+        taken.keySet().forEach(group -> replicas.set(group, null));
+        return List.copyOf(taken.values());
     }
 
-    private synchronized void changeReplicas(Consumer<Map<Integer, N>> change) {
-        Map<Integer, N> next = new HashMap<>(replicas);
-        change.accept(next);
-        replicas = next;
+    /** Returns whether any such replica meets the condition. */
+    public boolean hasReplica(Predicate<N> condition) {
+        return replicas.anyMatch(condition);
     }
 
     /** Returns why replicas do not run, by group. */
@@ -183,6 +180,7 @@ public final class HostCore<N extends HostedNode> {
 
     /** Handles the end of a replica. Only a copy concerns the host, because its other directories may be copies too. */
     public void onEnded(int group, HostedNode replica) {
+        agent.onStatus(group);
         HostedNode.Failure ended = replica.failure();
         if (ended != null && replica.hasStoppedAsCopy()) {
             platform.stopAsCopy("group " + group + ": " + ended.reason());
@@ -198,7 +196,7 @@ public final class HostCore<N extends HostedNode> {
 
     private void fail(String reason, boolean needsOperator, @Nullable Throwable cause) {
         SortedSet<Integer> suspects =
-                cause instanceof OutOfMemoryError ? MemoryFailures.suspectsAmong(replicas) : new TreeSet<>();
+                cause instanceof OutOfMemoryError ? MemoryFailures.suspectsAmong(replicas.toMap()) : new TreeSet<>();
         String hint = suspects.isEmpty()
                 ? ""
                 : ". Groups " + suspects + " were applying commands, so the next start leaves them stopped";
@@ -258,14 +256,14 @@ public final class HostCore<N extends HostedNode> {
                         "its state machine was applying a command when the host last ran out of memory");
             }
             N replica = platform.start(start, partsFor(start));
-            changeReplicas(all -> all.put(start.group(), replica));
+            replicas.set(start.group(), replica);
             platform.onStarted(replica);
             return replica;
         }
 
         @Override
         public void close(int group, HostedNode replica) {
-            changeReplicas(all -> all.remove(group));
+            replicas.set(group, null);
             replica.close();
         }
 

@@ -7,23 +7,27 @@ import io.paxos.node.NodeTicks;
 import io.paxos.node.SharedLimits;
 import io.paxos.node.StateWrite;
 import io.paxos.node.VolumeShare;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The limits that hold for all replicas of a host together: queued bytes, writes of states, and the volume.
  *
- * <p>Above the limit of queued bytes, a replica with more than an equal share receives no commands and no values. The
- * timer measures, so the bytes of one tick can exceed the limit.
+ * <p>Above the limit of queued bytes, a replica with more than an equal share receives no commands and no values. Only
+ * replicas with queued bytes get a share. The timer measures, so the bytes of one tick can exceed the limit. It stops
+ * measuring a sleeping replica, until that is asked to accept an input.
  */
 final class HostLimits {
     private final long backlogBytesMax;
     private final WritePermits permits;
     private final VolumeShare.Usage volumeUsage = new VolumeShare.Usage();
 
-    // Guarded by this object.
-    private final Map<Share, NodeLoad> loads = new LinkedHashMap<>();
-    private boolean wasExceeded;
+    /** Guarded by this object. */
+    private final List<Share> measured = new ArrayList<>();
+
+    /** Guarded by itself. */
+    private final List<Share> woken = new ArrayList<>();
 
     HostLimits(long backlogBytesMax, WritePermits permits) {
         this.backlogBytesMax = backlogBytesMax;
@@ -36,26 +40,34 @@ final class HostLimits {
     }
 
     synchronized void measure() {
+        synchronized (woken) {
+            measured.addAll(woken);
+            woken.clear();
+        }
         long total = 0;
-        for (Map.Entry<Share, NodeLoad> each : loads.entrySet()) {
-            if (!each.getKey().ticks.isAsleep()) {
-                total += each.getValue().valueBytes() + each.getValue().commandBytes();
-            }
+        int backlogs = 0;
+        for (Share share : measured) {
+            share.measure();
+            total += share.allBytes;
+            backlogs += share.allBytes > 0 ? 1 : 0;
         }
-        boolean isExceeded = total > backlogBytesMax;
-        if (isExceeded || wasExceeded) {
-            long shareBytes = backlogBytesMax / Math.max(1, loads.size());
-            loads.forEach((share, load) -> {
-                long values = load.valueBytes();
-                share.refusesValues = isExceeded && values > shareBytes;
-                share.refusesCommands = isExceeded && values + load.commandBytes() > shareBytes;
-            });
-        }
-        wasExceeded = isExceeded;
+        long shareBytes = total > backlogBytesMax ? backlogBytesMax / backlogs : Long.MAX_VALUE;
+        measured.forEach(share -> share.limitTo(shareBytes));
+        measured.removeIf(Share::tryStopMeasuring);
     }
 
     private final class Share implements SharedLimits {
         private final NodeTicks ticks;
+
+        /** Whether the replica was offered an input since the timer last found it asleep. */
+        private volatile boolean wasAsked;
+
+        /** Guarded by {@link #woken}. */
+        private boolean isMeasured;
+
+        private volatile @Nullable NodeLoad load;
+        private long valueBytes;
+        private long allBytes;
         private volatile boolean refusesCommands;
 
         /** Waiting commands do not count here, because they end only when their values arrive. */
@@ -65,28 +77,63 @@ final class HostLimits {
             this.ticks = ticks;
         }
 
+        void measure() {
+            NodeLoad current = ticks.isAsleep() ? null : load;
+            valueBytes = current == null ? 0 : current.valueBytes();
+            allBytes = current == null ? 0 : valueBytes + current.commandBytes();
+        }
+
+        void limitTo(long shareBytes) {
+            if (refusesCommands || allBytes > shareBytes) {
+                refusesValues = valueBytes > shareBytes;
+                refusesCommands = allBytes > shareBytes;
+            }
+        }
+
+        boolean tryStopMeasuring() {
+            if (allBytes > 0 || (load != null && !ticks.isAsleep())) {
+                return false;
+            }
+            synchronized (woken) {
+                isMeasured = wasAsked;
+                wasAsked = false;
+                return !isMeasured;
+            }
+        }
+
+        private void onAsked() {
+            if (wasAsked) {
+                return;
+            }
+            synchronized (woken) {
+                if (!isMeasured) {
+                    woken.add(this);
+                }
+                isMeasured = true;
+                wasAsked = true;
+            }
+        }
+
         @Override
         public void join(NodeLoad load) {
-            synchronized (HostLimits.this) {
-                loads.put(this, load);
-            }
+            this.load = load;
+            onAsked();
         }
 
         @Override
         public void leave() {
-            synchronized (HostLimits.this) {
-                loads.remove(this);
-            }
+            load = null;
         }
 
         @Override
         public boolean refusesCommands() {
+            onAsked();
             return refusesCommands;
         }
 
         @Override
         public boolean refuses(Message message) {
-            if (!refusesCommands) {
+            if (!refusesCommands()) {
                 return false;
             }
             boolean hasValues = message instanceof Message.Accept

@@ -46,7 +46,10 @@ public interface HostPlatform<N extends HostedNode> extends HostLinks.Senders {
     /** See {@link HostPorts#runInBackground}. */
     <T> CompletableFuture<T> runInBackground(Supplier<T> work);
 
-    /** Starts a replica with a new state machine, in the background. Its end goes to {@link HostCore#onEnded}. */
+    /**
+     * Starts a replica with a new state machine, in the background. Each new status goes to {@link HostAgent#onStatus},
+     * and its end to {@link HostCore#onEnded}.
+     */
     N start(HostPorts.ReplicaStart start, ReplicaParts parts) throws IOException;
 
     /** Reports that {@link HostCore#replica} now returns this replica. */

@@ -37,6 +37,7 @@ final class HostReports {
     private final List<Report> reports = new ArrayList<>();
     private boolean holdsAllVotes = true;
     private int holdReports;
+    private int postponedReports;
 
     HostReports(Placement placement, NodeId self, RandomGenerator random) {
         this.placement = placement;
@@ -76,7 +77,7 @@ final class HostReports {
 
     private void addHolds(
             GroupRecord group, Report.Assignment assignment, ReplicaRecord replica, @Nullable HostedNode node) {
-        if (node == null || holdReports == HOLD_REPORTS_MAX) {
+        if (node == null) {
             return;
         }
         DriverStatus status = node.status();
@@ -86,8 +87,11 @@ final class HostReports {
         if (group.holds().needsReport(self, holds)
                 && !status.loading()
                 && status.self().incarnation().equals(replica.incarnation())) {
-            holdReports++;
-            reports.add(new Report.Holds(assignment, replica.incarnation(), holds));
+            if (holdReports++ < HOLD_REPORTS_MAX) {
+                reports.add(new Report.Holds(assignment, replica.incarnation(), holds));
+            } else {
+                postponedReports++;
+            }
         }
     }
 
@@ -104,7 +108,12 @@ final class HostReports {
         }
     }
 
-    /** Adds the facts about the host itself. Call it after {@link #addReplica} for all replicas. */
+    /** Returns how many facts the placement lacks, including those that must wait for a later command. */
+    int count() {
+        return reports.size() + postponedReports;
+    }
+
+    /** Adds the facts about the host itself. While it is being replaced, first add all of its replicas. */
     void addHost(DriverStatus placementNode, SortedMap<String, String> addresses, UsageMeter usage) {
         HostRecord host = placement.hosts().get(self);
         MembersView members = placementNode.cluster().members();

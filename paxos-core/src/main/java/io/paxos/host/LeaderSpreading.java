@@ -4,7 +4,10 @@ package io.paxos.host;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -16,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * reachable for a while, because each of its crashes as a leader costs an election.
  */
 final class LeaderSpreading {
+    /** The most transfers in progress. Each is an election. */
+    private static final int TRANSFERS_MAX = 32;
+
     private record Attempt(NodeId target, long atMillis, long pauseMillis) {}
 
     private final long waitMillis;
@@ -23,6 +29,12 @@ final class LeaderSpreading {
     private final Set<NodeId> seenHosts = new TreeSet<>();
     private final Map<NodeId, Long> lastDownMillis = new TreeMap<>();
     private final Map<Integer, Attempt> attempts = new TreeMap<>();
+
+    /** When each transfer in progress began, by group. */
+    private final Map<Integer, Long> transfers = new TreeMap<>();
+
+    /** The groups that wait for their target host or for other transfers, by that host. */
+    private final Map<NodeId, NavigableSet<Integer>> waiting = new TreeMap<>();
 
     LeaderSpreading(AgentSettings settings) {
         this.waitMillis = settings.leaderWaitMillis();
@@ -33,6 +45,7 @@ final class LeaderSpreading {
         seenHosts.retainAll(placement.hosts().keySet());
         lastDownMillis.values().removeIf(downMillis -> nowMillis - downMillis >= waitMillis);
         attempts.values().removeIf(attempt -> nowMillis - attempt.atMillis > attempt.pauseMillis + waitMillis);
+        transfers.values().removeIf(beganMillis -> nowMillis - beganMillis >= firstPauseMillis);
         for (NodeId host : placement.hosts().keySet()) {
             if (isReachable.test(host)) {
                 seenHosts.add(host);
@@ -42,12 +55,35 @@ final class LeaderSpreading {
         }
     }
 
+    /** Returns the groups whose wait has ended. The caller asks {@link #next} about them again. */
+    List<Integer> takeDue() {
+        List<Integer> due = new ArrayList<>();
+        waiting.forEach((target, groups) -> {
+            while (!lastDownMillis.containsKey(target)
+                    && !groups.isEmpty()
+                    && transfers.size() + due.size() < TRANSFERS_MAX) {
+                due.add(groups.pollFirst());
+            }
+        });
+        return due;
+    }
+
+    /** Records that this host does not lead the group. */
+    void onNotLeading(int group) {
+        transfers.remove(group);
+    }
+
+    /** Returns whether time alone can make another attempt due. */
+    boolean mayRetry(int group, long nowMillis) {
+        Attempt last = attempts.get(group);
+        return last != null && nowMillis - last.atMillis < last.pauseMillis;
+    }
+
     /** Returns the host to which the caller must transfer now, or null. The pause doubles after each attempt. */
     @Nullable
     NodeId next(GroupRecord group, LeaderView leader, long nowMillis) {
         NodeId target = group.target().get(0);
         if (target.equals(leader.self())
-                || lastDownMillis.containsKey(target)
                 || !leader.history().isComplete()
                 || !leader.history().voterNodes().contains(target)
                 || group.hasLostVote(target)
@@ -59,6 +95,11 @@ final class LeaderSpreading {
         if (last != null && nowMillis - last.atMillis < lastPauseMillis) {
             return null;
         }
+        if (lastDownMillis.containsKey(target) || transfers.size() >= TRANSFERS_MAX) {
+            waiting.computeIfAbsent(target, host -> new TreeSet<>()).add(group.number());
+            return null;
+        }
+        transfers.put(group.number(), nowMillis);
         long pauseMillis = Math.max(firstPauseMillis, Math.min(2 * lastPauseMillis, 8 * waitMillis));
         attempts.put(group.number(), new Attempt(target, nowMillis, pauseMillis));
         return target;

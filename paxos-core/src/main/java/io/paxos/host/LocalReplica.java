@@ -38,9 +38,13 @@ final class LocalReplica {
     /** How many election timeouts a placement may lag before the host reports a directory that it does not list. */
     private static final int UNLISTED_TIMEOUTS = 2;
 
+    /** How many election timeouts a started replica that is not ready counts in the {@link StartQueue}. */
+    private static final int START_TIMEOUTS_MAX = 2;
+
     private final int group;
     private final NodeId self;
     private final ReplicaWork work;
+    private final StartQueue starts;
     private final long timeoutMillis;
 
     private @Nullable ReplicaDirectory directory;
@@ -74,16 +78,29 @@ final class LocalReplica {
     private @Nullable RestoredDirectory restored;
 
     /** When the directory was last listed in the placement, or the placement could not tell. */
-    private long listedMillis = Long.MAX_VALUE;
+    private long listedMillis;
 
     /** The directory that is reported as unlisted, or the empty string. */
     private String unlisted = "";
 
-    LocalReplica(int group, NodeId self, @Nullable ReplicaDirectory found, ReplicaWork work, long timeoutMillis) {
+    /** Whether only a change of the placement, the node's status or the {@link StartQueue} can make a step due. */
+    private boolean awaitsChange;
+
+    /** Whether the placement did not list the directory at the last step. */
+    private boolean isUnlisted;
+
+    LocalReplica(
+            int group,
+            NodeId self,
+            @Nullable ReplicaDirectory found,
+            ReplicaWork work,
+            StartQueue starts,
+            long timeoutMillis) {
         this.group = group;
         this.self = self;
         this.directory = found;
         this.work = work;
+        this.starts = starts;
         this.timeoutMillis = timeoutMillis;
     }
 
@@ -110,6 +127,19 @@ final class LocalReplica {
     /** Returns whether a step is queued or in progress, and neither it nor the previous one has a problem. */
     boolean isWorking() {
         return pending != null && problem.isEmpty();
+    }
+
+    /** Returns whether the replica counts towards the limit of the {@link StartQueue}. */
+    boolean isStarting(long nowMillis) {
+        return isWorking()
+                || (node != null
+                        && nowMillis - startedMillis < START_TIMEOUTS_MAX * timeoutMillis
+                        && !node.status().ready());
+    }
+
+    /** Returns whether time alone makes no step due. Call it after {@link #advance}. */
+    boolean isSettled(long nowMillis) {
+        return awaitsChange && pending == null && !isIncoming && !isUnlisted && !isStarting(nowMillis);
     }
 
     /** Returns whether this is a new replica of a running group that is still catching up. */
@@ -192,6 +222,7 @@ final class LocalReplica {
      * @param mayCatchUp whether the host has capacity for another incoming replica
      */
     void advance(Placement placement, long nowMillis, boolean mayCreate, boolean mayCatchUp, RandomGenerator random) {
+        awaitsChange = false;
         reportIfUnlisted(placement, mayCreate, nowMillis);
         if (pending != null || beginCheckIfOrdered(placement)) {
             return;
@@ -211,7 +242,7 @@ final class LocalReplica {
         }
         ReplicaDirectory wanted = ReplicaDirectory.of(group, replica.assignment());
         boolean joins = logOf(placement) != null;
-        if (step == ReplicaStep.FORMAT && mayCreate && (mayCatchUp || !joins)) {
+        if (step == ReplicaStep.FORMAT && mayCreate && (mayCatchUp || !joins) && hasTurn()) {
             int hashSlotGroups = Objects.requireNonNull(placement.settings()).groups();
             Incarnation incarnation = new Incarnation(random.nextLong(1, Long.MAX_VALUE));
             isIncoming = joins;
@@ -225,13 +256,19 @@ final class LocalReplica {
         }
     }
 
+    private boolean hasTurn() {
+        awaitsChange = !starts.tryBegin(group);
+        return !awaitsChange;
+    }
+
     private void reportIfUnlisted(Placement placement, boolean isPlacementRecent, long nowMillis) {
         GroupRecord known = placement.groups().get(group);
         ReplicaDirectory current = directory;
         boolean isListed = current == null || (known != null && current.isListedIn(known, self));
-        if (isListed || isRemoving || !isPlacementRecent || listedMillis > nowMillis) {
+        if (isListed || isRemoving || !isPlacementRecent || !isUnlisted) {
             listedMillis = nowMillis;
         }
+        isUnlisted = !isListed;
         if (isListed && !unlisted.isEmpty()) {
             work.ports().onUnlisted(unlisted, "");
             unlisted = "";
@@ -281,10 +318,12 @@ final class LocalReplica {
         } else if (needsOperator) {
             String reason = problem;
             begin(() -> work.close(current, null, reason));
-        } else if (step == ReplicaStep.ADOPT) {
+        } else if (step == ReplicaStep.WAIT) {
+            awaitsChange = true;
+        } else if (step == ReplicaStep.ADOPT && hasTurn()) {
             Founding founding = Objects.requireNonNull(log).founding();
             begin(() -> work.adopt(current, founding));
-        } else if (step == ReplicaStep.RUN) {
+        } else if (step == ReplicaStep.RUN && hasTurn()) {
             contactsVersion = log == null ? 0 : log.settled().version();
             CompletableFuture<Boolean> begun = new CompletableFuture<>();
             startBegun = begun;
@@ -303,10 +342,9 @@ final class LocalReplica {
             needsOperator = failure.needsOperator() || work.ports().repeatsFailure(group, running);
             retryPauseMillis = ageMillis > retryPauseMillis + JOIN_TIMEOUTS_MAX * timeoutMillis ? 0 : retryPauseMillis;
             begin(() -> work.close(current, running, failure.reason()));
-        } else if (log != null
-                && log.settled().version() > contactsVersion
-                && ageMillis > JOIN_TIMEOUTS_MAX * timeoutMillis
-                && hasLostContact(running.status())) {
+        } else if (log == null || log.settled().version() <= contactsVersion || !hasLostContact(running.status())) {
+            awaitsChange = true;
+        } else if (ageMillis > JOIN_TIMEOUTS_MAX * timeoutMillis) {
             begin(() -> work.close(current, running, ""));
         }
     }

@@ -7,9 +7,11 @@ import io.paxos.placement.GroupRecord;
 import io.paxos.placement.HostRecord;
 import io.paxos.placement.HostUsage;
 import io.paxos.placement.Placement;
+import java.util.Iterator;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +31,20 @@ final class UsageMeter {
     /** The reported disk space may be wrong by 1/8. */
     private static final int DISK_ERROR_DIVISOR = 8;
 
+    /** A state can change its size without a command. So each measurement also covers this many groups in turn. */
+    private static final int SWEPT_GROUPS = 64;
+
     private final NodeId self;
     private final CapacitySource capacity;
     private final long intervalMillis;
+    private final SortedMap<Integer, Long> sizes = new TreeMap<>();
+    private final Set<Integer> changed = new TreeSet<>();
+    private int lastSwept;
+
+    /** The reported usage with which {@link #sizes} were last compared, and whether they differ from it. */
+    private @Nullable HostUsage compared;
+
+    private boolean areSizesDue;
     private long dueMillis = Long.MIN_VALUE;
     private HostUsage measured = HostUsage.UNKNOWN;
     private @Nullable HostUsage toReport;
@@ -47,6 +60,11 @@ final class UsageMeter {
         this.intervalMillis = INTERVAL_TIMEOUTS * electionTimeoutMillis;
     }
 
+    /** Includes the group in the next measurement. */
+    void onChange(int group) {
+        changed.add(group);
+    }
+
     /** Measures the host if that is due. */
     void observe(Placement placement, long nowMillis) {
         HostRecord host = placement.hosts().get(self);
@@ -56,20 +74,42 @@ final class UsageMeter {
         dueMillis = nowMillis + intervalMillis;
         waitingRevision = -1;
         HostUsage reported = host.usage();
-        SortedMap<Integer, Long> sizes = new TreeMap<>();
-        for (GroupRecord group : placement.groups().values()) {
-            if (group.voters().contains(self)) {
-                // A replica that is down or loading needs its old size again soon.
-                sizes.put(group.number(), capacity.stateBytes(group.number()).orElse(reported.bytesOf(group.number())));
-            }
+        long limitBefore = measured.stateBytesMax();
+        measured = new HostUsage(
+                capacity.stateBytesMax(), capacity.diskFreeBytes(), measured.largest(), measured.otherBytes());
+        if (updateSizes(placement, reported) || !reported.equals(compared) || limitBefore != measured.stateBytesMax()) {
+            compared = reported;
+            measured = HostUsage.of(measured.stateBytesMax(), measured.diskFreeBytes(), sizes);
+            areSizesDue = hasOtherSizes(reported, sizes)
+                    || isFull(reported, sizes.keySet()) != isFull(measured, sizes.keySet());
         }
-        measured = HostUsage.of(capacity.stateBytesMax(), capacity.diskFreeBytes(), sizes);
         boolean isUsed = placement.hosts().values().stream()
                 .anyMatch(other -> other.services().containsKey(HostUsage.SERVICE));
-        boolean isDue = hasOtherSizes(reported, sizes)
-                || isFull(reported, sizes.keySet()) != isFull(measured, sizes.keySet())
-                || (isUsed && hasOtherLimits(reported));
-        toReport = isDue ? measured : null;
+        toReport = areSizesDue || (isUsed && hasOtherLimits(reported)) ? measured : null;
+    }
+
+    /** Returns whether any size has changed. */
+    private boolean updateSizes(Placement placement, HostUsage reported) {
+        Iterator<Integer> swept =
+                placement.groups().tailMap(lastSwept + 1).keySet().iterator();
+        for (int i = 0; i < SWEPT_GROUPS && swept.hasNext(); i++) {
+            lastSwept = swept.next();
+            changed.add(lastSwept);
+        }
+        lastSwept = swept.hasNext() ? lastSwept : 0;
+        boolean hasChanged = false;
+        for (int number : changed) {
+            GroupRecord group = placement.groups().get(number);
+            if (group != null && group.voters().contains(self)) {
+                // A replica that is down or loading needs its old size again soon.
+                Long bytes = capacity.stateBytes(number).orElse(reported.bytesOf(number));
+                hasChanged |= !bytes.equals(sizes.put(number, bytes));
+            } else {
+                hasChanged |= sizes.remove(number) != null;
+            }
+        }
+        changed.clear();
+        return hasChanged;
     }
 
     private static boolean isFull(HostUsage usage, Set<Integer> groups) {
@@ -101,6 +141,10 @@ final class UsageMeter {
 
     /** Returns whether the host must not create its replica of the group yet. */
     boolean mustWait(Placement placement, int group) {
+        GroupRecord known = placement.groups().get(group);
+        if (known == null || known.log() == null) {
+            return false; // A new group has no state yet.
+        }
         if (waitingRevision != placement.revision()) {
             waitingRevision = placement.revision();
             waiting = new Capacities(placement, self, measured).waitingOn(self).keySet();

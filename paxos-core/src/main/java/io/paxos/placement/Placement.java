@@ -4,6 +4,7 @@ package io.paxos.placement;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -48,6 +49,33 @@ public record Placement(
                 ? update.applyPlan(plan)
                 : update.applyReports(((PlacementCommand.Reports) command).reports());
         return isAccepted ? update.result() : this;
+    }
+
+    /** Returns the groups that were added, removed or changed since the earlier placement, and possibly others. */
+    @SuppressWarnings("ReferenceEquality") // An update keeps the records that it does not change.
+    public List<Integer> groupsChangedSince(Placement earlier) {
+        List<Integer> changed = new ArrayList<>();
+        Iterator<GroupRecord> olds = earlier.groups.values().iterator();
+        GroupRecord old = nextOf(olds);
+        for (GroupRecord group : groups.values()) {
+            for (; old != null && old != group && old.number() < group.number(); old = nextOf(olds)) {
+                changed.add(old.number());
+            }
+            if (old != group) {
+                changed.add(group.number());
+            }
+            if (old == group || (old != null && old.number() == group.number())) {
+                old = nextOf(olds);
+            }
+        }
+        for (; old != null; old = nextOf(olds)) {
+            changed.add(old.number());
+        }
+        return changed;
+    }
+
+    private static @Nullable GroupRecord nextOf(Iterator<GroupRecord> records) {
+        return records.hasNext() ? records.next() : null;
     }
 
     /** Returns the host's replica of the group, or null. */

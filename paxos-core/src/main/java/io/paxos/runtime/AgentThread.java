@@ -19,8 +19,11 @@ public final class AgentThread {
     /** The most replicas that start, close or are deleted at once. They mostly wait for the disk. */
     private static final int BACKGROUND_THREADS = 12;
 
-    /** The pause after each step, so that the events of many replicas share the next one. */
+    /** The shortest pause after a step, so that the events of many replicas share the next one. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** After a long step, the pause is this many times as long, up to the interval. */
+    private static final int PAUSE_STEPS = 16;
 
     /** Background work that takes longer lets the pool grow, so that hanging starts block no other group. */
     private static final long BLOCKED_MILLIS = 1_000;
@@ -65,9 +68,11 @@ public final class AgentThread {
                     background.onTick();
                 }
                 inputs.poll().forEach(input -> input.accept(core.agent()));
+                long beganNanos = clock.nowNanos();
                 core.step(clock.nowMillis());
                 host.afterStep(clock.nowMillis());
-                LockSupport.parkNanos(PAUSE_NANOS);
+                long stepNanos = clock.nowNanos() - beganNanos;
+                LockSupport.parkNanos(Math.max(PAUSE_NANOS, Math.min(intervalNanos, PAUSE_STEPS * stepNanos)));
                 inputs.await(intervalNanos);
             }
         } catch (Throwable thrown) {

@@ -99,7 +99,9 @@ final class HostCluster {
                 () -> PlacementPlanner.firstPlan(first, planned, false),
                 timeoutMillis,
                 random.nextInt(1, 3),
-                timeoutMillis);
+                timeoutMillis,
+                true,
+                Math.max(1, first.groups() / 2));
         this.placementGroup = new SimulatedCluster(
                 scheduler,
                 new EventRecorder(scheduler, new Trace(options.traceEventsMax()), placementJudges()),

@@ -114,6 +114,8 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
     }
 
     private void runAgent() {
+        core.agent().onRequested(cluster.settings().groups()); // The last group overtakes the others.
+
         step();
         if (!hasEnded()) {
             cluster.scheduler().after(2_000 * cluster.hostSettings().heartbeatMillis(), this::runAgent);
@@ -237,6 +239,7 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
         }
         var replica = new SimulatedHostedNode(group.cluster(), node, process);
         transport.setSender(start.group(), process);
+        process.setStatusListener(() -> core.agent().onStatus(start.group()));
         node.setEndListener(powerLost -> cluster.scheduler().after(1, () -> {
             if (!hasEnded()) {
                 core.onEnded(start.group(), replica);

@@ -102,6 +102,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
     private final LinkedHashSet<Consumer<ChangeOutcome>> operators = new LinkedHashSet<>();
     private @Nullable SortedMap<HoldName, Long> unstoredHolds;
     private boolean dead;
+    private Runnable statusListener = () -> {};
     private boolean needsOperator;
 
     /** @throws IOException if the snapshots of the directory cannot be read */
@@ -218,6 +219,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
             }
             core.dispatchOutput(this);
             checkFencingToken();
+            statusListener.run();
             cluster.logObserver().onFirstSlot(node, driver.log().firstSlot());
             ticks().afterIteration(driver, TimeUnit.MILLISECONDS.toNanos(nowMillis()), inputs.size());
         } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
@@ -287,6 +289,11 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
                 limiter.bytes(),
                 inbox.frameBytes(),
                 Math.max(driver.snapshots().bufferedBytes(), snapshots.queuedBytes()));
+    }
+
+    /** Sets the action that runs after each iteration. */
+    void setStatusListener(Runnable listener) {
+        statusListener = listener;
     }
 
     DriverStatus status() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.apply.ApplyTask;
 import io.paxos.message.Message;
+import io.paxos.node.NodeEnvironment;
 import io.paxos.node.SharedLimits;
 import io.paxos.node.SoleVoter;
 import java.util.List;
@@ -45,5 +46,31 @@ class HostLimitsTest {
     void aReplicaThatHasLeftNoLongerCounts() {
         host.newReplica(load).limits().leave();
         assertEquals(List.of(false, false), refusalsWith(host.newReplica(load).limits(), 300, 0));
+    }
+
+    @Test
+    void replicasWithoutABacklogTakeNoShare() {
+        HostParts.Load large = new HostParts.Load();
+        large.valueBytes = 1_000;
+        host.newReplica(large);
+        for (int i = 0; i < 100; i++) {
+            host.newReplica(new HostParts.Load());
+        }
+        SharedLimits share = host.newReplica(load).limits();
+
+        assertEquals(List.of(false, false), refusalsWith(share, 150, 0));
+        assertEquals(List.of(true, true), refusalsWith(share, 151, 0));
+    }
+
+    @Test
+    void aReplicaThatHasSleptIsMeasuredAgainFromItsNextInput() {
+        NodeEnvironment replica = host.newReplica(load);
+        HostParts.sleepUntil(replica.ticks(), Long.MAX_VALUE, load);
+        host.limits.measure();
+        host.limits.measure();
+        replica.ticks().onInput();
+
+        assertEquals(List.of(false, false), refusalsWith(replica.limits(), 301, 0));
+        assertEquals(List.of(true, true), refusalsWith(replica.limits(), 301, 0));
     }
 }

@@ -84,7 +84,7 @@ class HostReportsTest {
                 new ReplicaDirectory(group, assignment(placement, group, 1).revision(), owner, "");
         // The start of an activated directory needs no files.
         var work = new ReplicaWork(null, new StartingPorts(new FixedStatusNode(status)));
-        var replica = new LocalReplica(group, n(1), directory, work, 100);
+        var replica = new LocalReplica(group, n(1), directory, work, new StartQueue(1), 100);
         replica.advance(placement, 0, true, true, random);
         replica.collect(0);
         collected.addReplica(replica);

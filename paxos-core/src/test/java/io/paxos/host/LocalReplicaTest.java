@@ -36,6 +36,7 @@ class LocalReplicaTest {
     private final Queue<Runnable> background = new ArrayDeque<>();
     private final List<String> problems = new ArrayList<>();
     private final SplittableRandom random = new SplittableRandom(1);
+    private final StartQueue starts = new StartQueue(1);
     private Placement placement = planned(2, 0, 1, 1);
     private Supplier<HostedNode> start;
     private boolean forceFails;
@@ -49,12 +50,13 @@ class LocalReplicaTest {
         files = new FileHostStorage(root);
         directories = new ReplicaDirectories(
                 new FailingStorage(), new SeparateJournals(JournalOptions.DEFAULT), new ClusterId("c"), n(1));
-        replica = new LocalReplica(1, n(1), null, new ReplicaWork(directories, new Ports()), 100);
+        replica = new LocalReplica(1, n(1), null, new ReplicaWork(directories, new Ports()), starts, 100);
     }
 
     private void advance(long millis) {
         nowMillis += millis;
         replica.collect(nowMillis);
+        starts.takeDue(0);
         replica.advance(placement, nowMillis, true, true, random);
     }
 

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
+import io.paxos.host.AgentSettings;
+import io.paxos.host.HostAgent;
 import io.paxos.host.HostIdentity;
 import io.paxos.host.HostParts;
 import io.paxos.host.HostPorts;
@@ -33,6 +35,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +56,8 @@ class HostCrashTest {
         private final List<Runnable> background = new ArrayList<>();
         private Placement placement;
         private boolean hasCrashed;
+        private final List<Integer> startedGroups = new ArrayList<>();
+        private int statusReads;
         private JournalInspection.@Nullable Owner started;
 
         Host(long seed, DriverStatus status) {
@@ -69,17 +74,25 @@ class HostCrashTest {
             placement = placement.after(command.apply(new PlacementPlanner(placement)));
         }
 
+        HostAgent newAgent() throws IOException {
+            var identity = new HostIdentity(SimulatedCluster.NAME, SELF, FoundingId.NONE);
+            return HostParts.newAgent(identity, root, storage, this, random.split());
+        }
+
+        void step(HostAgent agent, long nowMillis) throws IOException {
+            agent.step(nowMillis);
+            background.forEach(Runnable::run);
+            background.clear();
+        }
+
         /** Runs one process until it is idle or the power fails. Returns whether the power has failed. */
         boolean run(int failingCall, boolean inDirectory) throws IOException {
-            var identity = new HostIdentity(SimulatedCluster.NAME, SELF, FoundingId.NONE);
-            var agent = HostParts.newAgent(identity, root, storage, this, random.split());
+            HostAgent agent = newAgent();
             hasCrashed = false;
             started = null;
             storage.armPowerLoss(failingCall, inDirectory);
             for (int step = 0; step < STEPS && !hasCrashed; step++) {
-                agent.step(0);
-                background.forEach(Runnable::run);
-                background.clear();
+                step(agent, 0);
             }
             hasCrashed |= storage.disarm();
             storage.crash(true);
@@ -119,6 +132,7 @@ class HostCrashTest {
 
         @Override
         public HostedNode start(ReplicaStart start) throws IOException {
+            startedGroups.add(start.group());
             started = SurvivingLog.ownerOf(storage.directory(start.directory()));
             return this;
         }
@@ -130,6 +144,7 @@ class HostCrashTest {
 
         @Override
         public DriverStatus status() {
+            statusReads++;
             return status;
         }
 
@@ -229,5 +244,35 @@ class HostCrashTest {
             crashes += hasCrashed ? 1 : 0;
         }
         assertTrue(crashes >= 4, crashes + " calls were tried");
+    }
+
+    @Test
+    void aRestartIsPacedAndPrefersARequestedGroupAndThenVisitsOnlyChangedReplicas() throws IOException {
+        Host host = new Host(1, followerStatus());
+        int groups = 2 * AgentSettings.STARTS_MAX + 1;
+        IntStream.rangeClosed(1, groups).forEach(group -> host.plan(planner -> planner.createGroup(group)));
+        HostAgent agent = host.newAgent();
+        for (int step = 0; step < 2 * STEPS; step++) {
+            host.step(agent, 100L * step);
+        }
+        assertEquals(groups, host.startedGroups.size());
+        host.storage.crash(true);
+        host.startedGroups.clear();
+
+        agent = host.newAgent();
+        host.step(agent, 0);
+        assertEquals(AgentSettings.STARTS_MAX, host.startedGroups.size());
+        agent.onRequested(groups);
+        host.step(agent, 0);
+        host.step(agent, 0);
+        assertEquals(List.of(groups, groups - 1), host.startedGroups.subList(groups - 2, groups));
+
+        host.step(agent, 0);
+        host.statusReads = 0;
+        host.step(agent, 1_000);
+        assertEquals(1, host.statusReads, "only that of group 0");
+        agent.onStatus(GROUP);
+        host.step(agent, 2_000);
+        assertEquals(4, host.statusReads, "that of group 0 again, and the replica's holds and role");
     }
 }

@@ -160,7 +160,10 @@ final class HostMutants {
                                 "io.paxos.placement.ReplicaHoldsTest#aHoldFromTheStartOfALaterLogCoversNoReader",
                                 "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of("frame-of-another-group", "V11", "a frame reaches the replica of another group")
-                        .in(ROUTER, "current.indexOf(frame.group())", "0")
+                        .in(
+                                ROUTER,
+                                "routes.get(frame.group())",
+                                "routes.toMap().values().stream().findAny().orElse(null)")
                         .caughtBy(ROUTER_TEST + "aFrameReachesOnlyTheReplicaOfItsGroup", "the foundings differ too"),
                 Mutant.of("frame-of-another-founding", "V11", "a new replica can adopt the log from before a restore")
                         .in(ROUTER, "frame.founding().equals(route.founding)", "frame.boot() > 0")
