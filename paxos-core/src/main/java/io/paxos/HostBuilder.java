@@ -54,6 +54,7 @@ public final class HostBuilder<M extends StateMachine> {
     @Nullable
     ToLongFunction<? super M> stateBytes;
 
+    boolean sharedForce = true;
     int incomingReplicasMax = 2;
     int snapshotWritersMax = 2;
     long backlogBytesMax = 256L << 20;
@@ -205,6 +206,15 @@ public final class HostBuilder<M extends StateMachine> {
      */
     public HostBuilder<M> snapshotWritersMax(int writers) {
         this.snapshotWritersMax = writers;
+        return this;
+    }
+
+    /**
+     * Sets whether busy groups share their forces (fsyncs) through the host log. The default is true. Without it, each
+     * replica's directory is complete even after a crash. The setting may change at any start.
+     */
+    public HostBuilder<M> sharedForce(boolean isShared) {
+        this.sharedForce = isShared;
         return this;
     }
 

@@ -5,6 +5,7 @@ import io.paxos.host.AgentSettings;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostSettings;
 import io.paxos.host.PlacementMembers;
+import io.paxos.hostlog.HostLogOptions;
 import io.paxos.journal.JournalOptions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
@@ -60,6 +61,7 @@ final class HostConfiguration<M extends StateMachine> {
     final @Nullable ToLongFunction<? super M> stateBytes;
     final AgentSettings agentSettings;
 
+    private final HostLogOptions hostLog;
     private final List<PlannedHost> hosts;
     private final ObjIntConsumer<NodeBuilder> eachReplica;
 
@@ -95,6 +97,7 @@ final class HostConfiguration<M extends StateMachine> {
                 .build();
         stateBytesMax = AllowedRange.require("stateBytesMax", builder.stateBytesMax, "bytes", 1, Long.MAX_VALUE);
         stateBytes = builder.stateBytes;
+        hostLog = HostLogOptions.of(builder.sharedForce, template.directWrites);
         boolean restoring = builder.restoring;
         List<PlannedHost> firstHosts = hosts;
         PlacementSettings firstSettings = settings;
@@ -149,7 +152,8 @@ final class HostConfiguration<M extends StateMachine> {
     }
 
     HostSettings coreSettings() {
-        return new HostSettings(agentSettings, heartbeatMillis(), backlogBytesMax, snapshotWritersMax, JOURNAL);
+        return new HostSettings(
+                agentSettings, heartbeatMillis(), backlogBytesMax, snapshotWritersMax, JOURNAL, hostLog);
     }
 
     long heartbeatMillis() {

@@ -16,6 +16,7 @@ import io.paxos.placement.PlacementCodec;
 import io.paxos.placement.PlacementCommand;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.runtime.AgentThread;
+import io.paxos.runtime.HostLogWriter;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.SharedThreads;
 import io.paxos.runtime.StatusObserver;
@@ -50,6 +51,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     final HostReadiness readiness;
 
     private final SharedThreads threads;
+    private final HostLogWriter logWriter;
     private final HostedNode placementHandle;
     private final ReentrantLock sendLock = new ReentrantLock();
 
@@ -79,6 +81,8 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
                 this,
                 new SecureRandom());
         this.threads = new SharedThreads(name, core.ticks(), core::onFailure);
+        this.logWriter = new HostLogWriter(name, core.journals(), core::onFailure);
+        threads.setTickListener(core.journals().log()::tick);
         NodeConfiguration ofPlacement = configuration.placementNode(
                 machine,
                 core.links().placementTransport(),
@@ -208,6 +212,11 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     }
 
     @Override
+    public void wakeLogWriter() {
+        logWriter.wake();
+    }
+
+    @Override
     public Placement placement() {
         return machine.placement();
     }
@@ -334,6 +343,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
                     .toList());
         } finally {
             placementHandle.close();
+            logWriter.close();
             threads.close();
             unlock();
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.hostlog.HostLog;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalException;
 import io.paxos.model.NodeId;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param <N> the platform's form of a started replica
  */
 public final class HostCore<N extends HostedNode> {
-    /** A host locks its whole directory, so its many idle replicas check their own less often. */
+    /** A host locks its whole directory, so its replicas check their own less often, and not at all when idle. */
     private static final long IDLE_CHECK_MILLIS = 10 * Journal.OWNERSHIP_CHECK_MILLIS;
 
     private final NodeId self;
@@ -88,7 +90,9 @@ public final class HostCore<N extends HostedNode> {
         this.limits =
                 new HostLimits(settings.backlogBytesMax(), new WritePermits(settings.stateWritersMax(), clockMillis));
         this.ticks = new HostTicks(settings.heartbeatMillis(), links, limits);
-        this.journals = new SeparateJournals(settings.journal());
+        var log = new HostLog(
+                storage.logDirectory(), settings.hostLog(), platform, new SplittableRandom(random.nextLong()));
+        this.journals = new HostJournals(storage, settings.journal(), log);
         this.memory = new MemoryFailures(root);
         var directories = new ReplicaDirectories(storage, journals, identity.cluster(), self);
         this.agent = new HostAgent(settings.agent(), identity, root, directories, new AgentPorts(), random);
@@ -100,6 +104,10 @@ public final class HostCore<N extends HostedNode> {
 
     public HostTicks ticks() {
         return ticks;
+    }
+
+    public HostJournals journals() {
+        return journals;
     }
 
     public HostAgent agent() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.hostlog.HostLog;
 import io.paxos.journal.Journal;
 import io.paxos.node.NodeEnvironment;
 import io.paxos.node.NodeStart;
@@ -10,14 +11,13 @@ import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
 
 /**
  * What a {@link HostCore} gets from a real or a simulated process. Only {@link #start} may block.
  *
  * @param <N> the platform's form of a started replica
  */
-public interface HostPlatform<N extends HostedNode> extends HostLinks.Senders {
+public interface HostPlatform<N extends HostedNode> extends HostLinks.Senders, HostLog.Platform {
 
     /** Opens the log of one replica. */
     interface JournalOpener {
@@ -28,9 +28,8 @@ public interface HostPlatform<N extends HostedNode> extends HostLinks.Senders {
     record ReplicaParts(NodeEnvironment environment, Transport link, JournalOpener journal) {}
 
     /** Reads the monotonic clock of the host's timer. */
+    @Override
     long nowNanos();
-
-    Logger logger();
 
     /** See {@link HostPorts#placement}. */
     Placement placement();

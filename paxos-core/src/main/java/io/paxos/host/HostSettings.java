@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.hostlog.HostLogOptions;
 import io.paxos.journal.JournalOptions;
 
 /**
@@ -11,4 +12,9 @@ import io.paxos.journal.JournalOptions;
  * @param journal the options of each replica's log
  */
 public record HostSettings(
-        AgentSettings agent, long heartbeatMillis, long backlogBytesMax, int stateWritersMax, JournalOptions journal) {}
+        AgentSettings agent,
+        long heartbeatMillis,
+        long backlogBytesMax,
+        int stateWritersMax,
+        JournalOptions journal,
+        HostLogOptions hostLog) {}

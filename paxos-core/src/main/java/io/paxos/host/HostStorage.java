@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.hostlog.HostLog;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 
 /** The directories of a host's replicas, on a disk or simulated. Threads may work on different ones at once. */
 public interface HostStorage {
-    /** Returns the names of all directories. */
+    /** Returns the names of all directories except that of the host log. */
     List<String> list() throws IOException;
 
     /** Returns one directory. Its {@link Storage#lock} creates it. */
     Storage directory(String name);
+
+    /** Returns the directory of the host log. Its {@link Storage#lock} creates it durably. */
+    default Storage logDirectory() {
+        return directory(HostLog.DIRECTORY);
+    }
 
     /** Renames a directory atomically. The new name must be free. */
     void rename(String from, String to) throws IOException;

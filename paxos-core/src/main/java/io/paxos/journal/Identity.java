@@ -12,6 +12,7 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.storage.Crc32c;
+import io.paxos.storage.Storage;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * The content of the {@code identity} file, which names the owner of a journal. The layout is big-endian and fixed; see
  * {@code docs/log-format.md}.
  * <pre>
- * identity    magic u64 | formatVersion u16 | flags u16 (1 adopted, 2 activated, 4 voteless, 8 history) | length u32
- *             | clusterLength u32 | cluster | node u32 | incarnation u64 | boot u64
+ * identity    magic u64 | formatVersion u16 | flags u16 (1 adopted, 2 activated, 4 voteless, 8 history,
+ *             16 host log) | length u32 | clusterLength u32 | cluster | node u32 | incarnation u64 | boot u64
  *             | lastSegment u64 | keptFrom u64 | forced (record u64, promise (round u64, incarnation u64, node u32),
  *             highestSlot u64)
  *             | founding, if adopted | history, if any, and zeros that fill 4,096 bytes | CRC32C u32
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param activated whether the bootstrap is complete on this node, which implies that segments exist
  * @param voteless whether this directory was formatted to join a running cluster, and has never had a vote
  * @param history the latest membership history; null until the first membership change is requested
+ * @param needsHostLog whether acknowledged records may exist only in the host log
  */
 record Identity(
         ClusterId cluster,
@@ -55,7 +57,8 @@ record Identity(
         @Nullable Founding founding,
         boolean activated,
         boolean voteless,
-        @Nullable MembershipHistory history) {
+        @Nullable MembershipHistory history,
+        boolean needsHostLog) {
 
     static final int FORMAT_VERSION = 1;
 
@@ -71,7 +74,8 @@ record Identity(
     private static final int FLAG_ACTIVATED = 2;
     private static final int FLAG_VOTELESS = 4;
     private static final int FLAG_HISTORY = 8;
-    private static final int KNOWN_FLAGS = FLAG_ADOPTED | FLAG_ACTIVATED | FLAG_VOTELESS | FLAG_HISTORY;
+    private static final int FLAG_HOST_LOG = 16;
+    private static final int KNOWN_FLAGS = FLAG_ADOPTED | FLAG_ACTIVATED | FLAG_VOTELESS | FLAG_HISTORY | FLAG_HOST_LOG;
     private static final byte QUORUM_MAJORITY = 1;
     private static final byte QUORUM_FLEXIBLE = 2;
 
@@ -87,7 +91,7 @@ record Identity(
 
     /** Returns the identity of a newly formatted directory. */
     static Identity fresh(ClusterId cluster, MemberId self) {
-        return new Identity(cluster, self, 0, 0, 1, DurableWatermark.NOTHING, null, false, false, null);
+        return new Identity(cluster, self, 0, 0, 1, DurableWatermark.NOTHING, null, false, false, null, false);
     }
 
     /** Returns a copy that is {@code voteless}. Allowed only before a founding is adopted. */
@@ -95,28 +99,70 @@ record Identity(
         if (founding != null) {
             throw new IllegalStateException("identity: adopted founding " + founding.id() + " with a vote");
         }
-        return new Identity(cluster, self, boot, lastSegment, keptFrom, forced, null, false, true, null);
+        return new Identity(cluster, self, boot, lastSegment, keptFrom, forced, null, false, true, null, needsHostLog);
     }
 
     Identity withBoot(long newBoot, DurableWatermark watermark) {
         return new Identity(
-                cluster, self, newBoot, lastSegment, keptFrom, watermark, founding, activated, voteless, history);
+                cluster,
+                self,
+                newBoot,
+                lastSegment,
+                keptFrom,
+                watermark,
+                founding,
+                activated,
+                voteless,
+                history,
+                needsHostLog);
     }
 
     Identity withSegment(long newest, DurableWatermark watermark) {
-        return new Identity(cluster, self, boot, newest, keptFrom, watermark, founding, activated, voteless, history);
+        return new Identity(
+                cluster, self, boot, newest, keptFrom, watermark, founding, activated, voteless, history, needsHostLog);
+    }
+
+    /** Returns a copy that also proves the records up to this one as forced. */
+    Identity withHostLog(boolean isNeeded, long forcedRecord) {
+        var proof =
+                new DurableWatermark(Math.max(forcedRecord, forced.record()), forced.promised(), forced.highestSlot());
+        return new Identity(
+                cluster, self, boot, lastSegment, keptFrom, proof, founding, activated, voteless, history, isNeeded);
+    }
+
+    /** Throws if the directory alone may lack acknowledged records. */
+    void requireSettled(Storage directory) throws JournalException {
+        if (needsHostLog) {
+            throw new JournalException(
+                    JournalException.Kind.PROMISE_LOST,
+                    "journal directory " + directory + ": needs its host log, which is missing or damaged."
+                            + " It may lack its last promises and votes");
+        }
     }
 
     Identity withKeptFrom(long record) {
-        return new Identity(cluster, self, boot, lastSegment, record, forced, founding, activated, voteless, history);
+        return new Identity(
+                cluster, self, boot, lastSegment, record, forced, founding, activated, voteless, history, needsHostLog);
     }
 
     Identity withFounding(Founding adopted) {
-        return new Identity(cluster, self, boot, lastSegment, keptFrom, forced, adopted, activated, voteless, history);
+        return new Identity(
+                cluster,
+                self,
+                boot,
+                lastSegment,
+                keptFrom,
+                forced,
+                adopted,
+                activated,
+                voteless,
+                history,
+                needsHostLog);
     }
 
     Identity withActivation(long segment) {
-        return new Identity(cluster, self, boot, segment, keptFrom, forced, founding, true, voteless, history);
+        return new Identity(
+                cluster, self, boot, segment, keptFrom, forced, founding, true, voteless, history, needsHostLog);
     }
 
     /**
@@ -125,7 +171,17 @@ record Identity(
     Identity withHistory(MembershipHistory updated) {
         boolean staysVoteless = voteless && !updated.hasVoter(self);
         return new Identity(
-                cluster, self, boot, lastSegment, keptFrom, forced, founding, activated, staysVoteless, updated);
+                cluster,
+                self,
+                boot,
+                lastSegment,
+                keptFrom,
+                forced,
+                founding,
+                activated,
+                staysVoteless,
+                updated,
+                needsHostLog);
     }
 
     /** Returns whether this directory joined after the founding, in a cluster that has changed its members. */
@@ -148,7 +204,8 @@ record Identity(
         int flags = (founding == null ? 0 : FLAG_ADOPTED)
                 | (activated ? FLAG_ACTIVATED : 0)
                 | (voteless ? FLAG_VOTELESS : 0)
-                | (history == null ? 0 : FLAG_HISTORY);
+                | (history == null ? 0 : FLAG_HISTORY)
+                | (needsHostLog ? FLAG_HOST_LOG : 0);
         out.putLong(MAGIC)
                 .putShort((short) FORMAT_VERSION)
                 .putShort((short) flags)
@@ -252,7 +309,8 @@ record Identity(
                     founding,
                     (flags & FLAG_ACTIVATED) != 0,
                     (flags & FLAG_VOTELESS) != 0,
-                    history);
+                    history,
+                    (flags & FLAG_HOST_LOG) != 0);
         } catch (CorruptValueException | IllegalArgumentException | BufferUnderflowException malformed) {
             throw JournalException.damaged(file, 0, "the identity holds a field out of range: " + malformed);
         }

@@ -16,7 +16,6 @@ import io.paxos.journal.RecoveryCase.Proof;
 import io.paxos.journal.RecoveryCase.RecordState;
 import io.paxos.journal.RecoveryCase.SegmentState;
 import io.paxos.model.MembershipHistory;
-import io.paxos.storage.ReadOnlyStorage;
 import io.paxos.storage.ResourceShortageException;
 import io.paxos.storage.Storage;
 import io.paxos.storage.StorageFile;
@@ -39,7 +38,7 @@ final class Inspector implements RecoveryObserver {
     private static final int DAMAGE_REPORTS_MAX = 1_000;
     private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final ReadOnlyStorage storage;
+    private final SettledView storage;
     private final LongSupplier nanoClock;
     private final Listener listener;
     private final TreeMap<Long, SegmentNotes> segments = new TreeMap<>();
@@ -84,7 +83,7 @@ final class Inspector implements RecoveryObserver {
     }
 
     Inspector(Storage storage, LongSupplier nanoClock, Listener listener) {
-        this.storage = new ReadOnlyStorage(storage, this::onBytesRead);
+        this.storage = new SettledView(storage, this::onBytesRead);
         this.nanoClock = nanoClock;
         this.listener = listener;
         this.lastProgressNanos = nanoClock.getAsLong();
@@ -179,7 +178,7 @@ final class Inspector implements RecoveryObserver {
     }
 
     private void read(JournalDirectory directory) throws IOException {
-        Recovery newRecovery = new Recovery(directory, this);
+        Recovery newRecovery = new Recovery(directory, storage.load(directory.identity()), this);
         recovery = newRecovery;
         long timestamp = 0;
         MembershipHistory missingHistory = null;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import io.paxos.hostlog.HostLog;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.Proposal;
@@ -58,6 +59,25 @@ public interface Journal extends AutoCloseable {
     default int tryAppend(List<DurableRecord> records) throws IOException {
         append(records);
         return records.size();
+    }
+
+    /**
+     * Passes the records to the host log, without I/O and without waiting. Any later append also forces them.
+     *
+     * @return false if the caller must append them instead
+     */
+    default boolean tryShare(List<DurableRecord> records, HostLog.Waiter waiter) throws IOException {
+        return false;
+    }
+
+    /** Returns whether {@link #tryShare} can ever succeed. */
+    default boolean hasHostLog() {
+        return false;
+    }
+
+    /** Returns whether a writer without appends must still call {@link #prepare} and {@link #checkOwnership}. */
+    default boolean needsIdleChecks() {
+        return true;
     }
 
     /**

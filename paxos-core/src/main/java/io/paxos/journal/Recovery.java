@@ -130,6 +130,8 @@ final class Recovery {
     void read() throws IOException {
         readSegments();
         CopyMarker.requireAbsent(directory.storage()); // last, so that an inspection still shows the records
+        hasReachedEnd &= !identity.needsHostLog();
+        identity.requireSettled(directory.storage());
     }
 
     private void readSegments() throws IOException {

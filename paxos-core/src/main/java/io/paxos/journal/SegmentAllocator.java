@@ -194,6 +194,16 @@ final class SegmentAllocator implements Closeable {
         }
     }
 
+    /** Returns whether the bytes need no reservation. The host log checks the space of a copy-on-write file system. */
+    boolean isReserved(SegmentWriter current, long bytes) {
+        return !space.isShort() && (!reservesInAdvance || isCopyOnWrite || current.isAllocated(current.size() + bytes));
+    }
+
+    /** Returns whether {@link #prepare} would free space on a nearly full volume. */
+    boolean hasSurplus() {
+        return spares.hasSurplus();
+    }
+
     /** Free space that each write leaves for the metadata of a copy-on-write file system. */
     private long metadataBytes() {
         return segmentBytes / 16;

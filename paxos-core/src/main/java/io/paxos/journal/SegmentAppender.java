@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import io.paxos.hostlog.SegmentPiece;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.FoundingId;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +24,8 @@ final class SegmentAppender {
     private final SegmentTrimmer trimmer;
     private final JournalReadView readView;
     private final LogSummary summary;
-    private final WriteBuffer buffer;
+    private final @Nullable WriteBuffers pool;
+    private final Supplier<WriteBuffer> buffer;
     private final UnforcedRecords unforced;
     private @Nullable SegmentWriter writer;
     private long lastSegment;
@@ -36,10 +41,17 @@ final class SegmentAppender {
             SegmentAllocator allocator,
             SegmentTrimmer trimmer,
             JournalReadView readView,
-            Recovery.Log log) {
+            Recovery.Log log,
+            @Nullable WriteBuffers pool) {
         this.directory = directory;
         this.options = options;
-        this.buffer = new WriteBuffer(options.bufferBytes());
+        this.pool = pool;
+        if (pool == null) {
+            WriteBuffer own = new WriteBuffer(options.bufferBytes());
+            this.buffer = () -> own;
+        } else {
+            this.buffer = pool::borrow;
+        }
         this.allocator = allocator;
         this.trimmer = trimmer;
         this.readView = readView;
@@ -108,6 +120,59 @@ final class SegmentAppender {
         summary.apply(record);
         add(segment, encoded, summary.promised(), summary.highestSlot());
         unforced.record(record);
+        return true;
+    }
+
+    /**
+     * Adds the records without any I/O, and returns their bytes. They count as unforced until {@link #flushAndForce}.
+     * Returns null, and adds nothing, if they exceed the limit or the reserved space, or have an effect on files.
+     */
+    @Nullable
+    SegmentPiece tryStage(List<DurableRecord> records, int bytesMax) throws IOException {
+        List<EncodedRecord> encoded = new ArrayList<>(records.size());
+        long bytes = 0;
+        for (DurableRecord record : records) {
+            if (!(record instanceof DurableRecord.Accepted
+                    || record instanceof DurableRecord.KnownChosen
+                    || record instanceof DurableRecord.Chosen
+                    || record instanceof DurableRecord.Promised)) {
+                return null;
+            }
+            EncodedRecord next = EncodedRecord.of(record);
+            encoded.add(next);
+            bytes += next.length();
+        }
+        SegmentWriter segment = writer;
+        if (segment == null
+                || bytes > bytesMax
+                || segment.size() + bytes > options.segmentBytesMax()
+                || !allocator.isReserved(segment, bytes + RecordHeader.BYTES)
+                || unforced.mayRepairSlots()) {
+            return null;
+        }
+        var piece = new SegmentPiece(lastSegment, (int) segment.size(), new byte[(int) bytes]);
+        segment.addInto(piece.bytes());
+        for (int i = 0; i < records.size(); i++) {
+            summary.apply(records.get(i));
+            add(segment, encoded.get(i), summary.promised(), summary.highestSlot());
+            unforced.record(records.get(i));
+        }
+        segment.hold(piece.bytes());
+        return piece;
+    }
+
+    long lastRecord() {
+        return lastRecord;
+    }
+
+    /** Stores the flag, and a proof of all forced records. Returns false if space is short. */
+    boolean trySetNeedsHostLog(boolean isNeeded) throws IOException {
+        allocator.beginBatch();
+        if (!allocator.tryReserveIdentity()) {
+            return false;
+        }
+        directory.writeIdentity(directory.identity().withHostLog(isNeeded, forcedRecord));
+        unforced.shrink();
         return true;
     }
 
@@ -185,7 +250,7 @@ final class SegmentAppender {
         trimmer.add(header);
         SegmentWriter newWriter = directory.publish(name, allocated.file(), file -> {
             closeWriter();
-            SegmentWriter newSegment = new SegmentWriter(file, header, buffer);
+            SegmentWriter newSegment = new SegmentWriter(file, header, buffer.get(), pool);
             records.addTo(newSegment);
             newSegment.flush();
             return newSegment;

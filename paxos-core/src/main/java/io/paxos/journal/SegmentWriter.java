@@ -8,12 +8,19 @@ import io.paxos.storage.StorageIo;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends records to one segment. They reach the file with {@link #flush}, and are durable after {@link #force}.
  *
  * <p>If the file requires whole blocks, the writer pads the last block with zeros. It keeps that block in the buffer
  * and writes it again with the next records. The old bytes do not change, so a torn write cannot harm them.
+ *
+ * <p>The writer of a host's replica borrows its buffer until the next flush. Between flushes, it keeps the last block
+ * and the pieces for the host log on the heap.
  */
 final class SegmentWriter implements Closeable {
 
@@ -22,10 +29,22 @@ final class SegmentWriter implements Closeable {
     /** An extension has space for at least this many full buffers, up to its limit. */
     private static final int EXTENSION_BUFFERS_MIN = 4;
 
+    /** Most replicas of a host stay small. */
+    private static final int POOLED_EXTENSION_BYTES_MIN = 16 << 10;
+
+    private static final ByteBuffer NO_BUFFER = ByteBuffer.allocate(0);
+    private static final RecordHeader.Encoder NO_ENCODER = new RecordHeader.Encoder(new byte[0], NO_BUFFER);
+
     private final StorageFile file;
     private final SegmentHeader header;
-    private final WriteBuffer memory;
+    private final @Nullable WriteBuffers pool;
     private final int blockBytes;
+
+    /** The bytes from {@link #bufferFileOffset} on, while no buffer is borrowed. */
+    private List<byte[]> held = new ArrayList<>();
+
+    private int heldBytes;
+    private @Nullable WriteBuffer memory;
     private ByteBuffer buffer;
     private RecordHeader.Encoder headerEncoder;
     private long bufferFileOffset;
@@ -38,6 +57,13 @@ final class SegmentWriter implements Closeable {
      * @param memory the buffer, for this writer's exclusive use
      */
     SegmentWriter(StorageFile file, SegmentHeader header, WriteBuffer memory) throws IOException {
+        this(file, header, memory, null);
+    }
+
+    /** Like the other constructor, with a buffer that is borrowed from the pool, if there is one. */
+    SegmentWriter(StorageFile file, SegmentHeader header, WriteBuffer memory, @Nullable WriteBuffers pool)
+            throws IOException {
+        this.pool = pool;
         this.file = file;
         this.blockBytes = file.blockBytes();
         this.fileBytes = file.size();
@@ -54,7 +80,7 @@ final class SegmentWriter implements Closeable {
 
     /** Returns the length of the segment, including buffered bytes. */
     long size() {
-        return bufferFileOffset + buffer.position();
+        return bufferFileOffset + heldBytes + buffer.position();
     }
 
     /**
@@ -98,16 +124,53 @@ final class SegmentWriter implements Closeable {
 
     /** Writes all buffered bytes to the file. */
     void flush() throws IOException {
+        if (memory == null) {
+            borrowBuffer();
+        }
         int end = buffer.position();
         buffer.put(StorageIo.zeros(-end & (blockBytes - 1)));
         write(buffer.position(), end);
+        if (pool != null) {
+            byte[] lastBlock = new byte[buffer.position()];
+            buffer.get(0, lastBlock);
+            hold(lastBlock);
+            pool.giveBack(Objects.requireNonNull(memory));
+            memory = null;
+        }
+    }
+
+    /** Lets the next records fill this array exactly, without any I/O. The caller then passes it to {@link #hold}. */
+    void addInto(byte[] piece) {
+        use(ByteBuffer.wrap(piece));
+    }
+
+    /** Keeps the bytes for the next flush. */
+    void hold(byte[] bytes) {
+        held.add(bytes);
+        heldBytes += bytes.length;
+        buffer = NO_BUFFER;
+        headerEncoder = NO_ENCODER;
+    }
+
+    private void borrowBuffer() {
+        memory = Objects.requireNonNull(pool).borrow();
+        use(memory.bytes().clear());
+        held.forEach(buffer::put);
+        held = new ArrayList<>();
+        heldBytes = 0;
+    }
+
+    private void use(ByteBuffer next) {
+        buffer = next;
+        headerEncoder = new RecordHeader.Encoder(header.salt(), next);
     }
 
     /** Enlarges the buffer, or else writes its complete blocks. */
     private void makeSpace() throws IOException {
-        if (memory.tryGrow()) {
-            buffer = memory.bytes();
-            headerEncoder = new RecordHeader.Encoder(header.salt(), buffer);
+        if (memory == null) {
+            borrowBuffer();
+        } else if (memory.tryGrow()) {
+            use(memory.bytes());
         } else {
             write(buffer.position() & -blockBytes, buffer.position());
         }
@@ -139,7 +202,8 @@ final class SegmentWriter implements Closeable {
 
     /** Returns the size of the next extension. It is small at first, because each start writes and reads its zeros. */
     private long extensionBytes() {
-        long wanted = Math.max((long) EXTENSION_BUFFERS_MIN * buffer.capacity(), size());
+        long bytesMin = pool == null ? (long) EXTENSION_BUFFERS_MIN * buffer.capacity() : POOLED_EXTENSION_BYTES_MIN;
+        long wanted = Math.max(bytesMin, size());
         return Math.min(EXTENSION_BYTES_MAX, Long.highestOneBit(wanted));
     }
 

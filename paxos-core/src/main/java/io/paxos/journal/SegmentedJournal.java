@@ -45,6 +45,11 @@ public final class SegmentedJournal implements Journal {
     private volatile boolean isClosed;
 
     SegmentedJournal(JournalDirectory directory, JournalOptions options, long coveredSlot) throws IOException {
+        this(directory, options, coveredSlot, null);
+    }
+
+    SegmentedJournal(JournalDirectory directory, JournalOptions options, long coveredSlot, @Nullable WriteBuffers pool)
+            throws IOException {
         this.directory = directory;
         Recovery.Log log = Recovery.run(directory, coveredSlot);
         Identity identity = directory.identity();
@@ -60,7 +65,7 @@ public final class SegmentedJournal implements Journal {
             readView.defer(deferred);
         }
         trimmer = new SegmentTrimmer(directory, allocator, readView, log);
-        appender = new SegmentAppender(directory, options, allocator, trimmer, readView, log);
+        appender = new SegmentAppender(directory, options, allocator, trimmer, readView, log, pool);
         boolean opened = false;
         try {
             if (identity.activated()) {
@@ -228,11 +233,24 @@ public final class SegmentedJournal implements Journal {
         runOrFail(directory::checkOwnership);
     }
 
-    private interface WriteOperation {
+    SegmentAppender appender() {
+        return appender;
+    }
+
+    boolean isUsable() {
+        return failure == null && !isClosed;
+    }
+
+    /** Returns whether {@link #prepare} may have work although nothing was appended. */
+    boolean hasDeferredWork() {
+        return trimmer.isDeferred() || allocator.hasSurplus();
+    }
+
+    interface WriteOperation {
         void run() throws IOException;
     }
 
-    private void runOrFail(WriteOperation operation) throws IOException {
+    void runOrFail(WriteOperation operation) throws IOException {
         requireUsable();
         try {
             operation.run();

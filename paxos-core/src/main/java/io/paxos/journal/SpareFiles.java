@@ -86,6 +86,10 @@ final class SpareFiles implements Closeable {
         return status != null && status.bytes() >= fileBytes && status.bytes() < fileBytes + STEP_BYTES;
     }
 
+    boolean hasSurplus() {
+        return completeNames.size() > 1;
+    }
+
     boolean isEmpty() {
         return completeNames.isEmpty();
     }

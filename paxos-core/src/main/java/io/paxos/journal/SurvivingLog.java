@@ -26,6 +26,7 @@ public final class SurvivingLog {
     private static final int PROBES_MAX = 1 << 16;
 
     private final Storage storage;
+    private final Identity stored;
     private final Identity identity;
     private final DurableStateBuilder stateBuilder;
     private final SlotIndex index;
@@ -43,8 +44,10 @@ public final class SurvivingLog {
      */
     public SurvivingLog(Storage source, LongConsumer progress) throws IOException {
         storage = source;
-        JournalDirectory directory = JournalDirectory.readIdentityOnly(new ReadOnlyStorage(source, progress));
-        identity = directory.identity();
+        var view = new SettledView(source, progress);
+        JournalDirectory directory = JournalDirectory.readIdentityOnly(view);
+        stored = directory.identity();
+        identity = view.load(stored);
         Recovery recovery =
                 new Recovery(directory, withoutMissingSegments(directory.segments()), new RecoveryObserver() {});
         try {
@@ -62,7 +65,7 @@ public final class SurvivingLog {
         log.indexTail();
         stateBuilder = log.stateBuilder();
         index = log.index();
-        reader = new ChosenValueReader(source, identity.self().incarnation(), index);
+        reader = new ChosenValueReader(view, identity.self().incarnation(), index);
         DurableState state = stateBuilder.toState(identity.withBoot(identity.boot() + 1, identity.forced()), 0);
         state.chosen().forEach(each -> chosenAbovePrefix.put(each.slot(), each));
         state.votes().forEach(each -> votes.put(each.slot(), each));
@@ -103,7 +106,7 @@ public final class SurvivingLog {
 
     /** Returns whether a node has started on the directory after this log was read. */
     public boolean isOutdated() throws IOException {
-        return !JournalDirectory.readIdentity(storage).equals(identity);
+        return !JournalDirectory.readIdentity(storage).equals(stored);
     }
 
     /** Returns the highest slot that the node is known to have stored. */

@@ -4,7 +4,6 @@ package io.paxos.journal;
 import io.paxos.model.DurableRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * The records added since the last force (fsync). They enter the {@link SlotIndex} and repair {@link UnknownSlots} only
@@ -14,7 +13,7 @@ final class UnforcedRecords {
 
     private final SlotIndex index;
     private final UnknownSlots unknownSlots;
-    private final List<DurableRecord> records = new ArrayList<>();
+    private final ArrayList<DurableRecord> records = new ArrayList<>();
     private long[] lengths = new long[64];
     private long[] valueSlots = new long[64];
     private int count;
@@ -84,6 +83,17 @@ final class UnforcedRecords {
         boolean trimmed = containsTrim;
         clear();
         return trimmed;
+    }
+
+    boolean mayRepairSlots() {
+        return !unknownSlots.isEmpty();
+    }
+
+    /** Releases the memory of earlier batches. */
+    void shrink() {
+        records.trimToSize();
+        lengths = Arrays.copyOf(lengths, count + 1);
+        valueSlots = Arrays.copyOf(valueSlots, count + 1);
     }
 
     void clear() {

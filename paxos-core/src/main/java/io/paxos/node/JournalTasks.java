@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
+import io.paxos.driver.Driver;
 import io.paxos.driver.JournalRead;
+import io.paxos.hostlog.HostLog;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalDamage;
 import io.paxos.journal.JournalSpace;
@@ -38,7 +40,19 @@ public final class JournalTasks {
 
         /** Receives the leading records, which were forced. The others are deferred. */
         default void afterAppend(List<DurableRecord> forced) {}
+
+        /** Reports on the host log's thread that the writes up to this one are durable, before the driver learns it. */
+        default void onSharedWriteForced(long sequence) {}
+
+        /** See {@link HostLog.Waiter#onMeasured}. */
+        default void onSharedForce(long nanos, long bytes) {}
+
+        /** Asks for a call of {@link JournalTasks#append}, on the host log's thread. */
+        default void onSharedForceFailed() {}
     }
+
+    /** The wait of a journal that has no periodic work. */
+    public static final long NO_WORK_MILLIS = Long.MAX_VALUE;
 
     private final Journal journal;
     private final ReportInbox inbox;
@@ -57,6 +71,14 @@ public final class JournalTasks {
     /** Whether the last report to the driver was a shortage. */
     private boolean reportedShortage;
 
+    /** The last write that went to the host log. */
+    private long sharedSequence;
+
+    private volatile boolean hasSharedForceFailed;
+
+    /** The last write that the driver knows as forced. Only the thread that runs the core uses this field. */
+    private long reportedSequence;
+
     /** @param clockMillis a monotonic clock */
     public JournalTasks(Journal journal, ReportInbox inbox, LongSupplier clockMillis) {
         this.journal = journal;
@@ -74,6 +96,11 @@ public final class JournalTasks {
      */
     public @Nullable DriverInput append(List<JournalWrite> writes, Observer observer) throws IOException {
         JournalWrite batch = merge(deferred, writes);
+        if (hasSharedForceFailed) {
+            hasSharedForceFailed = false;
+            idleMarkWritten = false;
+            batch = batch == null ? new JournalWrite(sharedSequence, List.of()) : batch;
+        }
         if (deferred != null && journal.space().isShort()) {
             deferred = batch;
             return null;
@@ -93,7 +120,62 @@ public final class JournalTasks {
                 ? null
                 : new JournalWrite(sequence, new ArrayList<>(records.subList(forcedCount, records.size())));
         observer.afterAppend(isComplete ? records : records.subList(0, forcedCount));
-        return deferred == null ? driver -> driver.onForced(sequence) : null;
+        return deferred == null ? driver -> reportForced(driver, sequence) : null;
+    }
+
+    /** An append also forces the earlier shared writes, so its report can overtake theirs. */
+    private void reportForced(Driver driver, long sequence) {
+        if (sequence > reportedSequence) {
+            reportedSequence = sequence;
+            driver.onForced(sequence);
+        }
+    }
+
+    /** See {@link Journal#hasHostLog}. Any thread may call this method. */
+    public boolean hasHostLog() {
+        return journal.hasHostLog();
+    }
+
+    /**
+     * Passes the writes to the host log, without I/O and without waiting. The report goes to the inbox.
+     *
+     * @return false if the caller must {@link #append} them instead
+     */
+    public boolean tryShare(List<JournalWrite> writes, Observer observer) throws IOException {
+        JournalWrite batch = hasHostLog() && !hasDeferred() ? merge(null, writes) : null;
+        if (batch == null || !journal.tryShare(batch.records(), new SharedWrite(batch.sequence(), observer))) {
+            return false;
+        }
+        sharedSequence = batch.sequence();
+        idleMarkWritten = true; // The host log proves the earlier records too.
+        return true;
+    }
+
+    private final class SharedWrite implements HostLog.Waiter {
+        private final long sequence;
+        private final Observer observer;
+
+        SharedWrite(long sequence, Observer observer) {
+            this.sequence = sequence;
+            this.observer = observer;
+        }
+
+        @Override
+        public void onForced() {
+            observer.onSharedWriteForced(sequence);
+            inbox.put(driver -> reportForced(driver, sequence));
+        }
+
+        @Override
+        public void onFailed() {
+            hasSharedForceFailed = true;
+            observer.onSharedForceFailed();
+        }
+
+        @Override
+        public void onMeasured(long nanos, long bytes) {
+            observer.onSharedForce(nanos, bytes);
+        }
     }
 
     /**
@@ -116,7 +198,7 @@ public final class JournalTasks {
 
     /** Returns whether records wait for a resource. The host must then call {@link #append} even without new writes. */
     public boolean hasDeferred() {
-        return deferred != null;
+        return deferred != null || hasSharedForceFailed;
     }
 
     /** Returns whether the last append still lacks its idle mark. */
@@ -128,7 +210,7 @@ public final class JournalTasks {
      * Writes the idle mark, reserves resources and checks the directory lock, as far as these are due. The host calls
      * this method after its appends, and when the returned time has passed.
      *
-     * @return the milliseconds until more work is due
+     * @return the milliseconds until more work is due, or {@link #NO_WORK_MILLIS}
      */
     public long runPeriodicWork() throws IOException {
         return runPeriodicWork(Journal.OWNERSHIP_CHECK_MILLIS);
@@ -152,6 +234,9 @@ public final class JournalTasks {
         long untilCheckMillis = ownershipCheckedMillis + idleCheckMillis - nowMillis;
         if (!idleMarkWritten) {
             return Math.min(untilCheckMillis, untilMarkMillis);
+        }
+        if (!reportedShortage && deferred == null && !journal.needsIdleChecks()) {
+            return NO_WORK_MILLIS;
         }
         return reportedShortage ? Math.min(untilCheckMillis, Journal.SPACE_RETRY_MILLIS) : untilCheckMillis;
     }

@@ -5,6 +5,7 @@ import io.paxos.journal.Journal;
 import io.paxos.journal.JournalException;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
+import io.paxos.journal.SharingJournals;
 import io.paxos.model.ClusterId;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
@@ -82,5 +83,10 @@ public record NodeStart(Storage directory, ClusterId cluster, NodeId node) {
     /** Locks the directory, and recovers its log. */
     public Journal open(JournalOptions options, boolean hasStore) throws IOException {
         return SegmentedJournal.open(directory, cluster, node, options, NodeWorkers.coveredSlotOf(directory, hasStore));
+    }
+
+    /** Like {@link #open(JournalOptions, boolean)}, for a replica of a host. */
+    public Journal open(SharingJournals journals, JournalOptions options, boolean hasStore) throws IOException {
+        return journals.open(directory, cluster, node, options, NodeWorkers.coveredSlotOf(directory, hasStore));
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.runtime;
 
 import io.paxos.host.HostStorage;
+import io.paxos.hostlog.HostLog;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.FileStorage;
 import io.paxos.storage.FileTree;
@@ -37,7 +38,7 @@ public final class FileHostStorage implements HostStorage {
         }
         try (Stream<Path> entries = Files.list(pathOf(DirectoryTree.ROOT))) {
             return entries.map(entry -> entry.getFileName().toString())
-                    .filter(name -> !name.equals(MARK))
+                    .filter(name -> !name.equals(MARK) && !name.equals(HostLog.DIRECTORY))
                     .sorted()
                     .toList();
         }
@@ -75,5 +76,10 @@ public final class FileHostStorage implements HostStorage {
         if (tree.exists(DirectoryTree.ROOT)) {
             tree.force(DirectoryTree.ROOT);
         }
+    }
+
+    @Override
+    public Storage logDirectory() {
+        return new FileStorage(pathOf(HostLog.DIRECTORY));
     }
 }

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every append needs the append lock. A borrowed thread takes it before it releases the core lock, so that no later
  * write can overtake the reserved ones. Once the stop is requested, no append begins.
+ *
+ * <p>A busy replica of a host passes its writes to the host log instead, on the thread that runs the core.
  */
 final class JournalWriter implements SerialTask, JournalTasks.Observer {
 
@@ -71,6 +73,9 @@ final class JournalWriter implements SerialTask, JournalTasks.Observer {
      * @param mayWait whether the calling thread may append them afterwards, in {@link #appendReserved}
      */
     void append(List<JournalWrite> writes, boolean mayWait) {
+        if (tasks.hasHostLog() && tryShare(writes)) {
+            return;
+        }
         if (!mayWait || bytesOfWrites(writes) > RESERVED_BYTES_MAX || !appendLock.tryLock()) {
             queue.putAll(writes);
             return;
@@ -84,6 +89,20 @@ final class JournalWriter implements SerialTask, JournalTasks.Observer {
         }
         appendLock.unlock();
         queue.putAll(writes);
+    }
+
+    private boolean tryShare(List<JournalWrite> writes) {
+        if (!appendLock.tryLock()) {
+            return false;
+        }
+        try {
+            return reserved == null && queue.isEmpty() && !stop.isRequested() && tasks.tryShare(writes, this);
+        } catch (Throwable thrown) {
+            fail(thrown);
+            return false;
+        } finally {
+            appendLock.unlock();
+        }
     }
 
     /** Appends any writes that the calling thread has reserved, and queues the report for the core. */
@@ -158,6 +177,21 @@ final class JournalWriter implements SerialTask, JournalTasks.Observer {
         }
     }
 
+    // ---- the host log's thread ----
+
+    @Override
+    public void onSharedForce(long nanos, long bytes) {
+        if (instruments.observers().isActive()) {
+            // An observer that hangs on this thread would stall all groups.
+            inbox.put(driver -> instruments.observers().report(TimingObservers.Measurement.FORCED, nanos, bytes));
+        }
+    }
+
+    @Override
+    public void onSharedForceFailed() {
+        queue.wakeConsumer();
+    }
+
     // ---- the journal thread ----
 
     @Override
@@ -186,7 +220,9 @@ final class JournalWriter implements SerialTask, JournalTasks.Observer {
 
     private Optional<DriverInput> appendWaiting() throws IOException {
         List<JournalWrite> writes = queue.poll();
-        return stop.isRequested() ? Optional.empty() : Optional.ofNullable(tasks.append(writes, this));
+        return stop.isRequested() || tasks.tryShare(writes, this)
+                ? Optional.empty()
+                : Optional.ofNullable(tasks.append(writes, this));
     }
 
     /** Waits for an append on a borrowed thread. After an orderly stop, writes the last idle mark. */

@@ -23,6 +23,9 @@ final class Lane implements Executor {
     /** Bounds the time for which the first task's output waits. */
     static final int PASS_TASKS_MAX = 256;
 
+    /** As {@code borrowedTasksMax}: only the lane's thread runs its tasks, and it runs no others. */
+    static final int NEITHER_BORROWS_NOR_LENDS = -1;
+
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final String name;

@@ -38,6 +38,7 @@ public final class SharedThreads extends ThreadSource {
     private final Thread timer;
     private final CallbackDispatcher callbacks;
     private volatile boolean isClosed;
+    private volatile Runnable tickListener = () -> {};
 
     /** Starts no thread yet. If a shared thread fails later, {@code onFailure} must stop the host. */
     public SharedThreads(String host, HostTicks ticks, Consumer<Throwable> onFailure) {
@@ -57,6 +58,11 @@ public final class SharedThreads extends ThreadSource {
     /** Reads the clock of the timer. */
     public static long nowNanos() {
         return System.nanoTime();
+    }
+
+    /** Sets a short action that the timer runs in each tick. */
+    public void setTickListener(Runnable listener) {
+        tickListener = listener;
     }
 
     public void start() {
@@ -104,6 +110,7 @@ public final class SharedThreads extends ThreadSource {
                 ticks.tick(nowNanos(), cores::execute);
                 cores.takeOverStalled(nowNanos(), CORE_STALL_NANOS, cores);
                 appliers.takeOverStalled(nowNanos(), ApplyExecutor.STALL_NANOS, workers);
+                tickListener.run();
                 journals.onTick();
                 workers.onTick();
             }

@@ -115,7 +115,8 @@ final class HostCluster {
                 config.driverOptions().timing().heartbeatMillis(),
                 traits.nextInt(4) == 0 ? traits.nextLong(BACKLOG_BYTES_MIN, 8 * BACKLOG_BYTES_MIN) : Long.MAX_VALUE,
                 traits.nextInt(1, 3),
-                placementGroup.journalOptions());
+                placementGroup.journalOptions(),
+                SimulatedHostLogWriter.drawOptions(scheduler.independentRandom("host log")));
         placementGroup.forbidStores();
         placementGroup.limitLossesTo(node -> isVictim(node.id()));
         this.checks = new HostChecks(this, groups);
@@ -137,6 +138,7 @@ final class HostCluster {
 
     void begin() {
         placementGroup.begin();
+        new HostLogFaults(this).begin();
     }
 
     VirtualTimeScheduler scheduler() {
@@ -250,7 +252,7 @@ final class HostCluster {
     @Override
     public String toString() {
         return hosts.size() + " hosts, " + settings + (zones.isEmpty() ? "" : ", " + zones)
-                + (hasLimits ? ", limits" : "")
+                + ", shared force " + hostSettings.hostLog().sharing() + (hasLimits ? ", limits" : "")
                 + (hasSlowStateMachines ? ", slow state machines" : "")
                 + (hostSettings.backlogBytesMax() < Long.MAX_VALUE ? ", small backlog" : "") + ", victim " + victim
                 + ", "

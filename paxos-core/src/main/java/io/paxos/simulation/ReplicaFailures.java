@@ -98,6 +98,7 @@ final class ReplicaFailures {
         }
         SimulatedNode replica = draws.oneOf(followers);
         SimulatedNode host = cluster.host(replica.id()).placementNode();
+        replica.close(); // A copy that needs the host log would be refused before it could prove to be one.
         host.crash(true);
         SortedMap<String, byte[]> copy = replica.disk().copy();
         host.tryToStart();

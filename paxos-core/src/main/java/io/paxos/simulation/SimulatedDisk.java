@@ -44,6 +44,7 @@ final class SimulatedDisk implements Storage {
     private boolean entriesChanged;
     private final SimulatedTree stores = new SimulatedTree(this);
     private boolean locked;
+    private @Nullable SimulatedDisk hostLog;
 
     /** Increases when a process ends, which invalidates its open files and its lock. */
     private int generation;
@@ -111,6 +112,15 @@ final class SimulatedDisk implements Storage {
 
     SimulatedVolume volume() {
         return volume;
+    }
+
+    void placeNextTo(@Nullable SimulatedDisk log) {
+        hostLog = log;
+    }
+
+    @Override
+    public @Nullable SimulatedDisk sibling(String directory) {
+        return hostLog;
     }
 
     void placeOn(SimulatedVolume shared) {
@@ -221,6 +231,27 @@ final class SimulatedDisk implements Storage {
         return last.getValue().loseSector(sector, older)
                 ? last.getKey() + " sector " + sector + (older ? " is an older one" : " is zeros")
                 : null;
+    }
+
+    /** Damages one or two of a host log's last proven blocks, or cuts or deletes its file. Returns a description. */
+    String damageHostLog(SplittableRandom faultRandom) {
+        SortedMap<String, SimulatedFile> logs = files.subMap("log-", "log.");
+        SimulatedFile file = logs.isEmpty() ? null : existingFile(logs.lastKey());
+        int blocks = file == null ? 0 : (file.provenBytes() + BLOCK_BYTES / 2) / BLOCK_BYTES;
+        if (file == null || blocks == 0) {
+            wipe();
+            return " is deleted";
+        }
+        int last = Math.max(0, blocks - 1 - faultRandom.nextInt(3));
+        if (faultRandom.nextInt(8) == 0) {
+            file.truncate(last * BLOCK_BYTES);
+            return " is cut at block " + last;
+        }
+        int first = Math.max(0, last - faultRandom.nextInt(2));
+        for (int block = first; block <= last; block++) {
+            file.flip(8L * block * BLOCK_BYTES + faultRandom.nextInt(SECTOR_BYTES));
+        }
+        return ", blocks " + first + " to " + last;
     }
 
     /** Returns the highest slot in the name of a snapshot file, or 0. */

@@ -70,8 +70,12 @@ final class SimulatedHost {
     }
 
     private void onCrash(boolean powerLost) {
+        SimulatedHostProcess dying = process;
         process = null;
         cluster.replicasOn(id()).forEach(replica -> replica.crash(powerLost));
+        if (dying != null) {
+            dying.logWriter().die();
+        }
         storage.crash(powerLost);
         if (powerLost) {
             root.powerLoss();

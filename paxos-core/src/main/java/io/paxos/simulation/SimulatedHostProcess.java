@@ -38,6 +38,7 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
     private final SplittableRandom random;
     private final SimulatedHostTransport transport;
     private final SimulatedHostThreads threads;
+    private final SimulatedHostLogWriter logWriter;
     private final Pass pass = new Pass();
     private final HostCore<SimulatedHostedNode> core;
 
@@ -52,6 +53,7 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
         this.root = root;
         this.transport = new SimulatedHostTransport(this, cluster, host.placementNode());
         this.threads = new SimulatedHostThreads(this, cluster);
+        this.logWriter = new SimulatedHostLogWriter(this, host, cluster);
         this.random = host.random();
         HostIdentity identity = HostIdentity.open(root, SimulatedCluster.NAME, host.id());
         this.core =
@@ -181,6 +183,15 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
     @Override
     public Logger logger() {
         return NOPLogger.NOP_LOGGER;
+    }
+
+    @Override
+    public void wakeLogWriter() {
+        logWriter.wake();
+    }
+
+    SimulatedHostLogWriter logWriter() {
+        return logWriter;
     }
 
     @Override

@@ -26,6 +26,7 @@ final class SimulatedHostStorage implements HostStorage {
     /** Counts the calls of this class towards a power loss. */
     private final SimulatedDisk power;
 
+    private final SimulatedDisk log;
     private final List<SimulatedDisk> armed = new ArrayList<>();
     private final List<SimulatedDisk> otherDirectories = new ArrayList<>();
     private final SimulatedVolume volume = new SimulatedVolume(this::usedBytes);
@@ -38,6 +39,13 @@ final class SimulatedHostStorage implements HostStorage {
         this.random = random;
         this.deletionListener = deletionListener;
         this.power = new SimulatedDisk("power of " + host, random.split());
+        this.log = new SimulatedDisk("host log of " + host, random.split());
+        shareDiskWith(log);
+    }
+
+    @Override
+    public SimulatedDisk logDirectory() {
+        return log;
     }
 
     /** Puts a directory that is no replica on the same disk. */
@@ -75,6 +83,7 @@ final class SimulatedHostStorage implements HostStorage {
         if (disk == null) {
             disk = new SimulatedDisk(host + "/" + name, random.split());
             disk.placeOn(volume);
+            disk.placeNextTo(log);
             change().put(name, disk);
         }
         arm(disk);
@@ -156,17 +165,21 @@ final class SimulatedHostStorage implements HostStorage {
         if (powerLost) {
             keepOnly(versions.get(random.nextInt(versions.size())));
         }
-        current().values().forEach(powerLost ? SimulatedDisk::powerLoss : SimulatedDisk::kill);
+        allDirectories().forEach(powerLost ? SimulatedDisk::powerLoss : SimulatedDisk::kill);
     }
 
     void wipe() {
-        current().values().forEach(SimulatedDisk::wipe);
+        allDirectories().forEach(SimulatedDisk::wipe);
         keepOnly(new TreeMap<>());
         isMarked = false;
     }
 
     /** Ends the planned failures of all directories. */
     void repair() {
-        current().values().forEach(SimulatedDisk::forgetFailures);
+        allDirectories().forEach(SimulatedDisk::forgetFailures);
+    }
+
+    private Stream<SimulatedDisk> allDirectories() {
+        return Stream.concat(current().values().stream(), Stream.of(log));
     }
 }

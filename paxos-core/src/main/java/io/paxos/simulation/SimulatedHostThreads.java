@@ -22,6 +22,7 @@ final class SimulatedHostThreads {
 
     /** Runs a tick now and periodically. */
     void runTimer() {
+        process.core().journals().log().tick();
         HostTicks ticks = process.core().ticks();
         if (process.isRunning()) {
             ticks.tick(process.nowNanos(), Runnable::run);

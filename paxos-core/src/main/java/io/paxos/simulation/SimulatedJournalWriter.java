@@ -10,6 +10,7 @@ import io.paxos.node.JournalTasks;
 import io.paxos.node.JournalWrite;
 import io.paxos.simulation.trace.TraceEvent;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -34,6 +35,9 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
     private @Nullable List<JournalWrite> batchInProgress;
     private List<DurableRecord> forced = List.of();
     private long wakeMicros = NEVER;
+
+    /** The writes that wait for the host log. */
+    private final ArrayDeque<JournalWrite> shared = new ArrayDeque<>();
 
     SimulatedJournalWriter(SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, JournalTasks tasks) {
         this.process = process;
@@ -74,6 +78,14 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
     private void beginAppend() {
         List<JournalWrite> batch = queue;
         queue = new ArrayList<>();
+        try {
+            if (tasks.tryShare(batch, this)) {
+                shared.addAll(batch);
+                return;
+            }
+        } catch (IOException failed) {
+            // The journal has failed, which the append reports.
+        }
         batchInProgress = batch;
         cluster.scheduler().after(node.forceMicros(), () -> finishAppend(batch));
     }
@@ -96,7 +108,10 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
         if (node.endStepAndMaybeCrash()) {
             return;
         }
-        traceForced();
+        if (report != null || tasks.hasDeferred()) {
+            onSharedWriteForced(Long.MAX_VALUE);
+        }
+        traceForced(forced);
         if (report != null) {
             process.enqueue(report);
         }
@@ -121,7 +136,19 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
         forced = records;
     }
 
-    private void traceForced() {
+    @Override
+    public void onSharedWriteForced(long sequence) {
+        while (!process.isDead() && !shared.isEmpty() && shared.getFirst().sequence() <= sequence) {
+            traceForced(shared.removeFirst().records());
+        }
+    }
+
+    @Override
+    public void onSharedForceFailed() {
+        wakeWithin(0);
+    }
+
+    private void traceForced(List<DurableRecord> forced) {
         for (DurableRecord record : forced) {
             if (record instanceof DurableRecord.KnownChosen mark) {
                 node.recordKnownChosen(mark.slot());
@@ -147,7 +174,7 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
     }
 
     private void wakeWithin(long millis) {
-        long atMicros = cluster.nowMicros() + 1_000 * millis;
+        long atMicros = millis == JournalTasks.NO_WORK_MILLIS ? NEVER : cluster.nowMicros() + 1_000 * millis;
         if (atMicros < wakeMicros) {
             wakeMicros = atMicros;
             cluster.scheduler().at(atMicros, this::wakeIfDue);
@@ -188,9 +215,9 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
         }
     }
 
-    /** Writes the last idle mark, as a process does at an orderly stop. */
-    void close() {
-        try {
+    /** Writes the last idle mark and closes the journal, as a process does at an orderly stop. */
+    void close(Journal journal) {
+        try (journal) {
             tasks.markIdle();
         } catch (IOException injected) {
             // The process ends anyway, and recovery does not need the mark.

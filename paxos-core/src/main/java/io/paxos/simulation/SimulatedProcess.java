@@ -460,7 +460,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
     void close() {
         markDead();
         driver.close();
-        journalWriter.close();
+        journalWriter.close(journal);
         notifyCallers(NodeOutcomes.CLOSED);
     }
 

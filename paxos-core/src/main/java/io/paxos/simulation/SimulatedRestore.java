@@ -72,6 +72,7 @@ final class SimulatedRestore {
     RestoredSlots writeTo(SimulatedDisk target) throws IOException {
         SimulatedDisk source = newDisk("source");
         source.rollBack(survivor.files());
+        source.placeNextTo(survivor.hostLog());
         if (!fromBackup) {
             return restoreOnceOrTwice(source, target);
         }

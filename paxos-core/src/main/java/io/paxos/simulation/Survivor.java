@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.hostlog.HostLog;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A copy of a node's directory, as it would remain if the cluster were lost at that moment.
@@ -15,6 +17,7 @@ import java.util.Map;
  * @param snapshotSlot the slot of the newest snapshot, or 0
  * @param canBeBackedUp whether the log continues a snapshot
  * @param promised the highest ballot that the node had promised durably
+ * @param hostLog the log of a replica's host, which is not copied
  */
 record Survivor(
         NodeId node,
@@ -24,7 +27,8 @@ record Survivor(
         long knownChosen,
         long snapshotSlot,
         boolean canBeBackedUp,
-        Ballot promised) {
+        Ballot promised,
+        @Nullable SimulatedDisk hostLog) {
 
     static Survivor copyOf(SimulatedNode node, long atMicros, Ballot promised) {
         SimulatedDisk disk = node.disk();
@@ -39,6 +43,7 @@ record Survivor(
                 node.knownChosenDurably(),
                 disk.newestSnapshotSlot(),
                 disk.newestSnapshotSlot() > 0 && isLogContinued,
-                promised);
+                promised,
+                disk.sibling(HostLog.DIRECTORY));
     }
 }

@@ -109,6 +109,13 @@ public class FileStorage implements Storage {
     }
 
     @Override
+    public Storage sibling(String name) throws IOException {
+        Path named = directory.normalize().resolveSibling(name);
+        return new FileStorage(
+                Files.exists(named) ? named : directory.toRealPath().resolveSibling(name), directWrites);
+    }
+
+    @Override
     public boolean isCopyOnWrite() {
         FileStore store = fileStore();
         return store != null && COPY_ON_WRITE.contains(store.type());

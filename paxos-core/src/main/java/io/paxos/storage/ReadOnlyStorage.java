@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A view of a storage that rejects all changes and measures read progress. */
-public final class ReadOnlyStorage implements Storage {
+public class ReadOnlyStorage implements Storage {
 
     private final Storage storage;
     private final LongConsumer onProgress;
@@ -45,6 +45,11 @@ public final class ReadOnlyStorage implements Storage {
     @Override
     public boolean isLocked(String name) throws IOException {
         return storage.isLocked(name);
+    }
+
+    @Override
+    public @Nullable Storage sibling(String name) throws IOException {
+        return storage.sibling(name);
     }
 
     @Override

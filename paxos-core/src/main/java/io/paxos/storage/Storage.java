@@ -111,6 +111,11 @@ public interface Storage {
         return 0;
     }
 
+    /** Returns another directory with the same parent, which need not exist. Returns null if there is no parent. */
+    default @Nullable Storage sibling(String name) throws IOException {
+        return null;
+    }
+
     /** Returns the location, for messages. */
     @Override
     String toString();

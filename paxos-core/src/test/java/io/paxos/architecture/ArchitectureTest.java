@@ -54,8 +54,7 @@ class ArchitectureTest {
 
     @Test
     void oneClassAssemblesAHost() {
-        for (String part :
-                List.of("HostAgent", "HostLinks", "HostTicks", "HostLimits", "SeparateJournals", "TickGate")) {
+        for (String part : List.of("HostAgent", "HostLinks", "HostTicks", "HostLimits", "HostJournals", "TickGate")) {
             assertEquals(List.of("HostCore"), creatorsOf("io.paxos.host." + part), part);
         }
         assertEquals(List.of("HostRuntime", "SimulatedHostProcess"), creatorsOf(HostCore.class.getName()));

@@ -34,7 +34,8 @@ final class LayerTable {
         MAY_USE.put("synod", Set.of("model"));
         MAY_USE.put("figures", Set.of("message"));
         MAY_USE.put("storage", Set.of());
-        MAY_USE.put("journal", Set.of("model", "storage"));
+        MAY_USE.put("hostlog", Set.of("storage"));
+        MAY_USE.put("journal", Set.of("model", "storage", "hostlog"));
         MAY_USE.put("snapshot", Set.of("model", "storage"));
         MAY_USE.put("backup", Set.of("model", "storage", "journal", "snapshot"));
         MAY_USE.put("session", Set.of("model"));
@@ -43,7 +44,17 @@ final class LayerTable {
         MAY_USE.put("driver", Set.of("model", "message", "protocol", "session", "transport", "apply"));
         MAY_USE.put(
                 "node",
-                Set.of("model", "message", "protocol", "session", "storage", "journal", "snapshot", "apply", "driver"));
+                Set.of(
+                        "model",
+                        "message",
+                        "protocol",
+                        "session",
+                        "storage",
+                        "hostlog",
+                        "journal",
+                        "snapshot",
+                        "apply",
+                        "driver"));
         // The simulator and the runtime both run the node, and do not know each other.
         MAY_USE.put("placement", Set.of("model"));
         MAY_USE.put(
@@ -53,6 +64,7 @@ final class LayerTable {
                         "message",
                         "protocol",
                         "storage",
+                        "hostlog",
                         "journal",
                         "transport",
                         "apply",

@@ -62,8 +62,11 @@ public final class HostParts {
     public static HostAgent newAgent(
             HostIdentity identity, Storage root, HostStorage storage, HostPorts ports, RandomGenerator random)
             throws IOException {
-        var directories = new ReplicaDirectories(
-                storage, new SeparateJournals(JournalOptions.DEFAULT), identity.cluster(), identity.node());
+        var directories = new ReplicaDirectories(storage, newJournals(storage), identity.cluster(), identity.node());
         return new HostAgent(new AgentSettings(null, 100, 1, 100), identity, root, directories, ports, random);
+    }
+
+    static HostJournals newJournals(HostStorage storage) throws IOException {
+        return new HostJournals(storage, JournalOptions.DEFAULT, HostLogSettlement.openWithoutWriter(storage));
     }
 }

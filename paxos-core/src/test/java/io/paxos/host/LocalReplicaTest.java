@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.paxos.journal.JournalOptions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.placement.Placement;
@@ -46,10 +45,10 @@ class LocalReplicaTest {
     private LocalReplica replica;
 
     @BeforeEach
-    void createReplica(@TempDir Path root) {
+    void createReplica(@TempDir Path root) throws IOException {
         files = new FileHostStorage(root);
-        directories = new ReplicaDirectories(
-                new FailingStorage(), new SeparateJournals(JournalOptions.DEFAULT), new ClusterId("c"), n(1));
+        directories =
+                new ReplicaDirectories(new FailingStorage(), HostParts.newJournals(files), new ClusterId("c"), n(1));
         replica = new LocalReplica(1, n(1), null, new ReplicaWork(directories, new Ports()), starts, 100);
     }
 

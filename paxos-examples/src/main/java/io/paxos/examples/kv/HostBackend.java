@@ -50,7 +50,7 @@ final class HostBackend implements KvBackend {
 
     @Override
     public KvLog log() {
-        return new HostLog(() -> layout);
+        return new HostKvLog(() -> layout);
     }
 
     @Override

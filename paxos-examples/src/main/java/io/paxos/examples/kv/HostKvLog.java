@@ -10,11 +10,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the requests that need a single log on a host, which has many. {@link ClusterRequests} takes all keys. */
-final class HostLog implements KvLog {
+final class HostKvLog implements KvLog {
     private final Supplier<@Nullable RedisLayout> layout;
 
     /** @param layout returns null until the host has started */
-    HostLog(Supplier<@Nullable RedisLayout> layout) {
+    HostKvLog(Supplier<@Nullable RedisLayout> layout) {
         this.layout = layout;
     }
 

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.journal;
+
+import io.paxos.hostlog.HostLog;
+import io.paxos.hostlog.ReplicaEntry;
+import io.paxos.hostlog.SegmentPiece;
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageFile;
+import io.paxos.storage.StorageIo;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Opens and settles the journals that share a {@link HostLog}. To <em>settle</em> a directory is to move its records
+ * out of that log. Internal: applications must not depend on this class. Thread-safe.
+ */
+public final class SharingJournals {
+    private final HostLog log;
+    private final WriteBuffers buffers = new WriteBuffers();
+
+    public SharingJournals(HostLog log) {
+        this.log = log;
+    }
+
+    /** Settles the directory, and then opens it like {@link SegmentedJournal#open}. */
+    public Journal open(Storage storage, ClusterId cluster, NodeId node, JournalOptions options, long coveredSlot)
+            throws IOException {
+        JournalDirectory directory = JournalDirectory.open(storage, cluster, node);
+        try {
+            settle(directory);
+            return new SharingJournal(new SegmentedJournal(directory, options, coveredSlot, buffers), directory, log);
+        } catch (Throwable failed) {
+            directory.close();
+            throw failed;
+        }
+    }
+
+    /** Settles a closed journal. Throws if it needs entries that the log has lost. */
+    public void settle(Storage storage) throws IOException {
+        Identity identity = JournalDirectory.readIdentity(storage);
+        if (log.entryOf(identity.self().incarnation().bits()) == null) {
+            identity.requireSettled(storage);
+            return;
+        }
+        try (JournalDirectory directory = JournalDirectory.open(
+                storage, identity.cluster(), identity.self().node())) {
+            settle(directory);
+        }
+    }
+
+    private void settle(JournalDirectory directory) throws IOException {
+        Identity identity = directory.identity();
+        ReplicaEntry entry = log.entryOf(identity.self().incarnation().bits());
+        if (entry == null) {
+            return; // The recovery refuses a directory that needs one.
+        }
+        if (identity.needsHostLog()) {
+            replay(entry, directory.storage(), identity.lastSegment());
+            directory.writeIdentity(identity.withHostLog(false, entry.lastRecord()));
+        } else {
+            directory.storage().force(); // The last process may have died before the cleared flag was durable.
+        }
+        log.leave(entry.incarnation());
+    }
+
+    /** Also writes pieces that are readable in the segment, because a failed force leaves them only in the cache. */
+    private static void replay(ReplicaEntry entry, Storage storage, long lastSegment) throws IOException {
+        try (StorageFile file = storage.openToWrite(SegmentHeader.fileName(lastSegment))) {
+            for (SegmentPiece piece : entry.pieces()) {
+                if (piece.segment() == lastSegment) { // Earlier segments are forced.
+                    StorageIo.writeFully(file, ByteBuffer.wrap(piece.bytes()), piece.offset());
+                }
+            }
+            file.force();
+        }
+    }
+}
