@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.hostlog.HostLogOptions;
+import io.paxos.journal.Journal;
+import io.paxos.journal.JournalException;
+import io.paxos.journal.JournalInspection;
+import io.paxos.journal.JournalOptions;
+import io.paxos.journal.SurvivingLog;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.SlotRange;
+import io.paxos.storage.StorageIo;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** Each test begins with three replicas whose last votes are only in the host log. */
+class HostLogScenesTest {
+    private HostLogRig rig;
+    private HostLogRig.Voter a;
+    private HostLogRig.Voter b;
+    private HostLogRig.Voter c;
+
+    @BeforeEach
+    void makeAllBusy() throws IOException {
+        rig = new HostLogRig(1, HostLogOptions.Sharing.WHEN_CROWDED, 128 << 10, new JournalOptions(64 << 10, true));
+        a = rig.voters.get(0);
+        b = rig.voters.get(1);
+        c = rig.voters.get(2);
+        for (int round = 0; round < 6; round++) {
+            for (HostLogRig.Voter voter : rig.voters) {
+                voter.vote(10);
+            }
+            rig.writeBatch();
+        }
+        batchOf(a, b, c);
+    }
+
+    private void batchOf(HostLogRig.Voter... voters) throws IOException {
+        for (HostLogRig.Voter voter : voters) {
+            assertTrue(voter.vote(10));
+        }
+        rig.writeBatch();
+    }
+
+    private String logFile() {
+        return rig.logDisk.list().stream()
+                .filter(name -> name.startsWith("log-"))
+                .max(String::compareTo)
+                .orElseThrow();
+    }
+
+    /** Restarts with damaged batches. The last one before the idle mark has the age 1. */
+    private void restartWithDamage(int... ages) throws IOException {
+        rig.advance(Journal.IDLE_MARK_MILLIS);
+        rig.crash(true);
+        SortedMap<String, byte[]> files = rig.logDisk.copy();
+        byte[] file = files.get(logFile());
+        int mark = 0;
+        while (file[mark + StorageIo.BLOCK_BYTES] != 0) {
+            mark += StorageIo.BLOCK_BYTES;
+        }
+        for (int age : ages) {
+            file[mark - age * StorageIo.BLOCK_BYTES + 40] ^= 1;
+        }
+        rig.logDisk.rollBack(files);
+        rig.openLog();
+    }
+
+    private static void assertPromiseLost(Executable start) {
+        assertEquals(
+                JournalException.Kind.PROMISE_LOST,
+                assertThrows(JournalException.class, start).kind());
+    }
+
+    @Test
+    void oneWriteAndOneForceServeAllReplicas() throws IOException {
+        rig.voters.forEach(voter -> voter.disk.losePowerAtCall(1));
+        rig.logDisk.losePowerAtCall(3);
+        batchOf(a, b, c);
+        rig.voters.forEach(voter -> assertEquals(voter.lastSlot, voter.acknowledged.lastKey()));
+    }
+
+    @Test
+    void singleBusyReplicaBypassesTheLog() throws IOException {
+        for (int i = 0; i < 64; i++) {
+            a.vote(1);
+        }
+        assertFalse(a.vote(1));
+        assertFalse(a.vote(1));
+    }
+
+    @Test
+    void idleReplicaLeavesTheLogAndNeedsNoTimer() throws IOException {
+        assertTrue(a.journal.needsIdleChecks());
+        rig.advance(HostLogRig.LEAVE_MILLIS);
+        a.journal.prepare();
+        assertFalse(a.journal.needsIdleChecks());
+        rig.crash(true);
+        rig.logDisk.wipe();
+        rig.openLog();
+        a.openAndCheck();
+        assertPromiseLost(b::open);
+    }
+
+    @Test
+    void directoryOpensAloneOnlyAfterItIsSettled() throws IOException {
+        b.journal.close();
+        rig.crash(true);
+        assertPromiseLost(() -> a.start.open(JournalOptions.DEFAULT, false));
+        rig.openLog();
+        rig.journals.settle(a.disk);
+        for (HostLogRig.Voter voter : List.of(a, b)) {
+            assertEquals(
+                    List.copyOf(voter.acknowledged.values()),
+                    voter.start.open(JournalOptions.DEFAULT, false).recovered().votes());
+        }
+    }
+
+    @Test
+    void checkpointsKeepTheVotesOfAStoppedReplica() throws IOException {
+        a.stop();
+        for (int i = 0; i < 70; i++) {
+            batchOf(b, c);
+        }
+        assertTrue(logFile().startsWith("log-0000000000000003"));
+        rig.crash(true);
+        rig.openLog();
+        a.openAndCheck();
+    }
+
+    @Test
+    void lossOfTheNewestFileIsDetected() throws IOException {
+        for (int i = 0; i < 35; i++) {
+            batchOf(a, b);
+        }
+        rig.crash(true);
+        rig.logDisk.delete(logFile());
+        rig.openLog();
+        assertPromiseLost(a::open);
+    }
+
+    @Test
+    void shortenedFileIsDetected() throws IOException {
+        rig.crash(true);
+        rig.logDisk.rollBack(Map.of(logFile(), Arrays.copyOf(rig.logDisk.copy().get(logFile()), 16 << 10)));
+        rig.openLog();
+        assertPromiseLost(a::open);
+    }
+
+    @Test
+    void damagedBatchHarmsOnlyReplicasWithoutAnotherCopy() throws IOException {
+        batchOf(a, b);
+        b.journal.markIdle();
+        restartWithDamage(1);
+        assertPromiseLost(a::open);
+        assertPromiseLost(a::open);
+        b.openAndCheck();
+        c.openAndCheck();
+    }
+
+    @Test
+    void afterTwoDamagedBatchesOnlyALaterEntryKeepsTheVote() throws IOException {
+        batchOf(a, b);
+        batchOf(b);
+        batchOf(b);
+        restartWithDamage(2, 3);
+        assertPromiseLost(a::open);
+        assertPromiseLost(c::open);
+        assertEquals(List.of(new SlotRange(1, b.lastSlot - 1)), b.open().unknown());
+    }
+
+    @Test
+    void readSeesStagedRecords() throws IOException {
+        assertTrue(a.write(new DurableRecord.KnownChosen(a.lastSlot), () -> {}));
+        rig.writeBatch();
+        assertEquals(List.copyOf(a.acknowledged.values()), a.journal.readChosen(new SlotRange(1, a.lastSlot), 1 << 20));
+    }
+
+    @Test
+    void toolsSeeStagedRecordsOrReportTheirLoss() throws IOException {
+        assertTrue(a.write(new DurableRecord.KnownChosen(a.lastSlot), () -> {}));
+        rig.writeBatch();
+        var complete = new SurvivingLog(a.disk, bytes -> {});
+        assertEquals(List.copyOf(a.acknowledged.values()), complete.chosenFrom(1));
+        assertEquals(List.of(), complete.damage());
+        assertFalse(complete.isOutdated());
+        rig.crash(true);
+        assertEquals(JournalInspection.Verdict.SOUND, verdictOf(b));
+        rig.logDisk.wipe();
+        assertEquals(JournalInspection.Verdict.REFUSED, verdictOf(b));
+        assertTrue(new SurvivingLog(a.disk, bytes -> {}).isEndUnknown());
+    }
+
+    private static JournalInspection.Verdict verdictOf(HostLogRig.Voter voter) throws IOException {
+        return JournalInspection.of(voter.disk, () -> 0, new JournalInspection.Listener() {})
+                .verdict();
+    }
+
+    @Test
+    void replicasForceAloneUntilAFailedLogRecovers() throws IOException {
+        rig.logDisk.failForce(1);
+        batchOf(a);
+        assertEquals(a.lastSlot - 1, a.acknowledged.lastKey());
+        assertFalse(b.vote(10));
+        rig.advance(HostLogRig.LEAVE_MILLIS);
+        batchOf(a, b);
+        assertEquals(a.lastSlot, a.acknowledged.lastKey());
+    }
+}
