@@ -14,6 +14,7 @@ import io.paxos.model.SlotRange;
 import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -207,10 +208,11 @@ final class SlotWindow {
             return;
         }
         SlotRange slots = accepted.slots();
-        List<OpenSlot> votedSlots = new ArrayList<>(
-                inFlight.subMap(slots.first(), true, slots.last(), true).values());
-        for (OpenSlot openSlot : votedSlots) {
+        Map.Entry<Long, OpenSlot> voted = inFlight.ceilingEntry(slots.first());
+        while (voted != null && voted.getKey() <= slots.last()) {
+            OpenSlot openSlot = voted.getValue();
             long slot = openSlot.proposal.slot();
+            voted = slot < slots.last() ? inFlight.higherEntry(slot) : null;
             openSlot.votes = scope.membership().add(openSlot.votes, from);
             retransmitter.onVote(voter, openSlot);
             if (scope.membership().isPhase2Quorum(openSlot.votes)) {

@@ -132,7 +132,7 @@ final class LogClient implements RemoteReads.Port {
      */
     void flush(Denials denials, long nowMillis) {
         denial = denials.ofAll();
-        if (denial != null) {
+        if (denial != null && (reads.isBusy() || !watches.isEmpty())) {
             reads.abandon(PendingRead.denial(denial));
             watches.failAll(RemoteReadException.permanent(denial));
         }

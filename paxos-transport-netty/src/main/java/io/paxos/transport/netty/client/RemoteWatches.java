@@ -120,6 +120,10 @@ final class RemoteWatches {
         }
     }
 
+    boolean isEmpty() {
+        return stateByWatch.isEmpty();
+    }
+
     private int chooseSource() {
         int leader = selector.leader();
         if (leader != NONE) {
