@@ -8,6 +8,7 @@ import io.paxos.host.HostPlatform;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
 import io.paxos.instance.UsedMachines;
+import io.paxos.journal.Journal;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.pass.Pass;
@@ -21,6 +22,8 @@ import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.SharedThreads;
 import io.paxos.runtime.StatusObserver;
 import io.paxos.storage.IoFailures;
+import io.paxos.storage.Storage;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
@@ -62,8 +65,9 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     /** Receives each replica after its start. */
     volatile Consumer<HostedGroup<?>> startListener = group -> {};
 
-    // Only the agent's thread uses this field.
+    // Only the agent's thread uses these fields.
     private boolean hasCheckedSettings;
+    private long lockRenewalMillis;
 
     private HostRuntime(HostConfiguration<M> configuration, HostDirectory directory) throws IOException {
         this.configuration = configuration;
@@ -254,7 +258,8 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
                 .transport(parts.link())
                 .stateMachine(stateMachine)
                 .build();
-        NodeRuntime started = NodeStarter.startReplica(ofReplica, parts, placementNode::diskFreeBytes, threads);
+        Storage files = directory.replicas().directory(start.directory(), ofReplica.directWrites());
+        NodeRuntime started = NodeStarter.startReplica(ofReplica, files, parts, placementNode::diskFreeBytes, threads);
         return new NodeHandle<>(
                 new HostedGroup<>(start.group(), new PaxosNode(ofReplica, started, true), stateMachine));
     }
@@ -311,7 +316,11 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     // ---- the agent's thread ----
 
     @Override
-    public void afterStep(long nowMillis) {
+    public void afterStep(long nowMillis) throws IOException {
+        if (nowMillis >= lockRenewalMillis) {
+            lockRenewalMillis = nowMillis + Journal.OWNERSHIP_CHECK_MILLIS;
+            directory.replicas().renewLock();
+        }
         if (!readiness.hasLoaded()) {
             readiness.observe(core.agent().isWorking(), nowMillis);
         }
@@ -372,8 +381,9 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     }
 
     private void unlock() {
-        try {
-            directory.lock().close();
+        Closeable lock = directory.lock();
+        try (lock) {
+            directory.replicas().deleteUnusedLocks();
         } catch (IOException failed) {
             LOG.warn("{}: cannot unlock {}: {}", configuration.node, directory.root(), IoFailures.describe(failed));
         }

@@ -54,14 +54,21 @@ final class NodeStarter {
             NodeEnvironment environment,
             JournalOptions options,
             Path measuredDirectory) {
-        Journal journal = openJournal(configuration, (start, hasStore) -> {
+        Storage storage = new FileStorage(configuration.directory(), configuration.directWrites());
+        Journal journal = openJournal(configuration, storage, (start, hasStore) -> {
             prepare(start, configuration);
             return start.open(options, hasStore);
         });
         return run(configuration, journal, () -> {
             checkMembers(configuration, journal.recovered());
             var freeSpace = new FreeSpaceGauge(DirectoryProbes.freeBytes(measuredDirectory));
-            NodeRuntime runtime = assemble(configuration, journal, freeSpace, environment, ThreadSource.OWN);
+            NodeRuntime runtime = assemble(
+                    configuration,
+                    new FileStorage(configuration.directory()),
+                    journal,
+                    freeSpace,
+                    environment,
+                    ThreadSource.OWN);
             recordStoreVolume(configuration);
             return runtime;
         });
@@ -70,14 +77,15 @@ final class NodeStarter {
     /** Starts a node on a directory that its host has prepared. */
     static NodeRuntime startReplica(
             NodeConfiguration configuration,
+            Storage storage,
             HostPlatform.ReplicaParts parts,
             FreeSpace freeSpace,
             ThreadSource threads) {
-        Journal journal = openJournal(configuration, parts.journal());
+        Journal journal = openJournal(configuration, storage, parts.journal());
         return run(
                 configuration,
                 journal,
-                () -> assemble(configuration, journal, freeSpace, parts.environment(), threads));
+                () -> assemble(configuration, storage, journal, freeSpace, parts.environment(), threads));
     }
 
     private static NodeRuntime run(NodeConfiguration configuration, Journal journal, Supplier<NodeRuntime> assembly) {
@@ -133,6 +141,7 @@ final class NodeStarter {
 
     private static NodeRuntime assemble(
             NodeConfiguration configuration,
+            Storage storage,
             Journal journal,
             FreeSpace freeSpace,
             NodeEnvironment environment,
@@ -141,7 +150,7 @@ final class NodeStarter {
             return new NodeRuntime(new NodeComponents(
                     configuration.settings(),
                     journal,
-                    new FileStorage(configuration.directory()),
+                    storage,
                     configuration.transport(),
                     StateMachineAdapter.of(configuration.stateMachine(), configuration.directory()),
                     configuration.completionExecutor(),
@@ -168,9 +177,10 @@ final class NodeStarter {
         }
     }
 
-    private static Journal openJournal(NodeConfiguration configuration, HostPlatform.JournalOpener opener) {
+    private static Journal openJournal(
+            NodeConfiguration configuration, Storage storage, HostPlatform.JournalOpener opener) {
         Path directory = configuration.directory();
-        FileStorage storage = new FileStorage(directory, configuration.directWrites());
+
         try {
             boolean formatted = SegmentedJournal.isFormatted(storage);
             boolean hasStore = DirectoryProbes.hasStore(directory);

@@ -54,6 +54,7 @@ public final class HostCore<N extends HostedNode> {
     private final HostJournals journals;
     private final MemoryFailures memory;
     private final HostAgent agent;
+    private final ReplicaFiles files;
     private final AbandonedHoldWarnings holdWarnings = new AbandonedHoldWarnings();
 
     // Guarded by this object.
@@ -83,6 +84,7 @@ public final class HostCore<N extends HostedNode> {
             throws IOException {
         this.self = identity.node();
         this.storage = storage;
+        this.files = new ReplicaFiles(storage.openFilesMax());
         this.transport = transport;
         this.platform = platform;
         this.links = new HostLinks(transport, platform, platform::nowNanos);
@@ -124,7 +126,7 @@ public final class HostCore<N extends HostedNode> {
         var environment =
                 new NodeEnvironment(nameOf(start.group()), "", IDLE_CHECK_MILLIS, gate, limits.newShare(gate));
         return new HostPlatform.ReplicaParts(
-                environment, links.replicaTransport(start.group(), start.founding()), journals::open);
+                environment, links.replicaTransport(start.group(), start.founding()), files.pooling(journals::open));
     }
 
     private String nameOf(int group) {
@@ -134,6 +136,7 @@ public final class HostCore<N extends HostedNode> {
     /** Begins all work that is due. The platform passes anything that this method throws to {@link #onFailure}. */
     public void step(long nowMillis) throws IOException {
         agent.step(nowMillis);
+        files.step(platform, nowMillis);
         holdWarnings.poll(platform.placement()).forEach(warning -> platform.logger()
                 .warn("{}: {}", self, warning));
         HostedNode.Failure ofPlacement = platform.placementNode().failure();

@@ -19,6 +19,11 @@ public interface HostStorage {
         return directory(HostLog.DIRECTORY);
     }
 
+    /** Returns how many files all replicas together may keep open for writing. Each takes up to two descriptors. */
+    default int openFilesMax() {
+        return 1_024;
+    }
+
     /** Renames a directory atomically. The new name must be free. */
     void rename(String from, String to) throws IOException;
 

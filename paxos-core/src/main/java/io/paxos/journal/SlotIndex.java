@@ -94,10 +94,10 @@ final class SlotIndex {
 
     private static final class SegmentBlocks {
 
-        private long[] from = new long[16];
-        private long[] to = new long[16];
-        private long[] slotFirst = new long[16];
-        private long[] slotLast = new long[16];
+        private long[] from = new long[1];
+        private long[] to = new long[1];
+        private long[] slotFirst = new long[1];
+        private long[] slotLast = new long[1];
         private int count;
         private long end;
         private long segmentSlotFirst = Long.MAX_VALUE;

@@ -3,6 +3,7 @@ package io.paxos.runtime;
 
 import io.paxos.host.HostAgent;
 import io.paxos.host.HostCore;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -33,7 +34,7 @@ public final class AgentThread {
 
     /** The parts of the host that the thread calls. */
     public interface Host {
-        void afterStep(long nowMillis);
+        void afterStep(long nowMillis) throws IOException;
 
         /** Runs once, after the last step and the last background work. */
         void shutDown();

@@ -2,12 +2,14 @@
 package io.paxos.runtime;
 
 import io.paxos.host.HostStorage;
+import io.paxos.host.ReplicaDirectory;
 import io.paxos.hostlog.HostLog;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.FileStorage;
 import io.paxos.storage.FileTree;
 import io.paxos.storage.PathCheck;
 import io.paxos.storage.Storage;
+import io.paxos.storage.Subdirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,9 +24,11 @@ public final class FileHostStorage implements HostStorage {
     private static final String MARK = ".mounted";
 
     private final FileTree tree;
+    private final Subdirectories subdirectories;
 
     public FileHostStorage(Path hostDirectory) {
         this.tree = new FileTree(PathCheck.locate(hostDirectory).resolve(NAME));
+        this.subdirectories = new Subdirectories(tree.resolve(DirectoryTree.ROOT));
     }
 
     public Path pathOf(String name) {
@@ -39,6 +43,7 @@ public final class FileHostStorage implements HostStorage {
         try (Stream<Path> entries = Files.list(pathOf(DirectoryTree.ROOT))) {
             return entries.map(entry -> entry.getFileName().toString())
                     .filter(name -> !name.equals(MARK) && !name.equals(HostLog.DIRECTORY))
+                    .filter(name -> !name.equals(Subdirectories.LOCK))
                     .sorted()
                     .toList();
         }
@@ -46,7 +51,25 @@ public final class FileHostStorage implements HostStorage {
 
     @Override
     public Storage directory(String name) {
-        return new FileStorage(pathOf(name));
+        return directory(name, true);
+    }
+
+    public FileStorage directory(String name, boolean directWrites) {
+        return subdirectories.get(name, directWrites);
+    }
+
+    /** See {@link Subdirectories#renewLock}. */
+    public void renewLock() throws IOException {
+        subdirectories.renewLock();
+    }
+
+    /** Deletes the lock files that a crash has left, so that an earlier release can start. Needs the host's lock. */
+    public void deleteUnusedLocks() throws IOException {
+        for (String name : list()) {
+            if (ReplicaDirectory.named(name).isPresent()) {
+                subdirectories.deleteUnusedLock(name, "lock");
+            }
+        }
     }
 
     @Override

@@ -26,8 +26,11 @@ public final class ProtocolMeter {
     private final AtomicLong elections = new AtomicLong();
     private final AtomicLong proposals = new AtomicLong();
     private final AtomicLong rejections = new AtomicLong();
-    private final long[] timedSlots = new long[TIMED_SLOTS_MAX];
-    private final long[] proposedNanos = new long[TIMED_SLOTS_MAX];
+
+    // Both grow with the slots in flight. Their length is a power of two.
+    private long[] timedSlots = new long[1];
+    private long[] proposedNanos = new long[1];
+
     private long lastChosenSlot;
     private long iterationNanos;
     private Ballot lastLeader = Ballot.NONE;
@@ -79,6 +82,9 @@ public final class ProtocolMeter {
         }
         for (int i = 0; i < records.size(); i++) {
             if (records.get(i) instanceof DurableRecord.Accepted vote) {
+                while (timedSlots.length < TIMED_SLOTS_MAX && isTakenByOther(vote.proposal())) {
+                    grow();
+                }
                 int index = indexOf(vote.proposal());
                 if (timedSlots[index] <= lastChosenSlot) {
                     timedSlots[index] = vote.proposal().slot();
@@ -99,8 +105,27 @@ public final class ProtocolMeter {
         }
     }
 
-    private static int indexOf(Proposal proposal) {
-        return (int) (proposal.slot() % TIMED_SLOTS_MAX);
+    private boolean isTakenByOther(Proposal proposal) {
+        long timed = timedSlots[indexOf(proposal)];
+        return timed > lastChosenSlot && timed != proposal.slot();
+    }
+
+    private void grow() {
+        long[] slots = new long[2 * timedSlots.length];
+        long[] nanos = new long[slots.length];
+        for (int i = 0; i < timedSlots.length; i++) {
+            if (timedSlots[i] > lastChosenSlot) {
+                int index = (int) (timedSlots[i] % slots.length);
+                slots[index] = timedSlots[i];
+                nanos[index] = proposedNanos[i];
+            }
+        }
+        timedSlots = slots;
+        proposedNanos = nanos;
+    }
+
+    private int indexOf(Proposal proposal) {
+        return (int) (proposal.slot() & (timedSlots.length - 1));
     }
 
     /**

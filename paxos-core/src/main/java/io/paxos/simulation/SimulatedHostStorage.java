@@ -182,4 +182,10 @@ final class SimulatedHostStorage implements HostStorage {
     private Stream<SimulatedDisk> allDirectories() {
         return Stream.concat(current().values().stream(), Stream.of(log));
     }
+
+    /** So few that replicas close the files of each other. */
+    @Override
+    public int openFilesMax() {
+        return 2;
+    }
 }

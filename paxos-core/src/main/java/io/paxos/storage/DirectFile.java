@@ -47,7 +47,7 @@ public final class DirectFile implements StorageFile {
     /** Opens an existing file. Returns null if the file system, the device or the Java runtime lacks direct writes. */
     public static @Nullable DirectFile openIfPossible(Path path) {
         try {
-            return FILE_SYSTEMS.contains(Files.getFileStore(path).type()) ? open(path) : null;
+            return FILE_SYSTEMS.contains(Files.getFileStore(path).type()) ? open(path, true) : null;
         } catch (IOException | UnsupportedOperationException refused) {
             LOG.warn(
                     "{} is written through the page cache, because direct writes are unavailable: {}",
@@ -72,14 +72,17 @@ public final class DirectFile implements StorageFile {
         }
     }
 
-    private static DirectFile open(Path path) throws IOException {
+    /** @param needsTest false if the device is known to accept direct writes */
+    static DirectFile open(Path path, boolean needsTest) throws IOException {
         OpenOption direct = directOption();
         FileChannel reader = FileChannel.open(path, StandardOpenOption.READ);
         try {
             FileChannel writer = FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, direct);
             try {
                 DirectFile file = new DirectFile(new ChannelFile(reader), new ChannelFile(writer));
-                file.rewriteFirstBlock();
+                if (needsTest) {
+                    file.rewriteFirstBlock();
+                }
                 return file;
             } catch (IOException | RuntimeException refused) {
                 writer.close();

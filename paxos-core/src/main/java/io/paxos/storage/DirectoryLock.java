@@ -39,7 +39,7 @@ final class DirectoryLock implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryLock.class);
 
     private static final String HELD_BY_THIS_PROCESS = "this process has it open already";
-    private static final String HELD_BY_OTHER_PROCESS = "another process has it open";
+    static final String HELD_BY_OTHER_PROCESS = "another process has it open";
 
     /**
      * Maximum number of attempts to lock a region. An attempt can fail because {@link #isHeld} in another process locks
@@ -81,6 +81,9 @@ final class DirectoryLock implements Closeable {
      * @throws DirectoryLockedException if this process or another one holds the lock
      */
     static DirectoryLock acquire(Path directory, String name) throws IOException {
+        if (SharedLock.behind(directory.resolve(name)) != null) {
+            throw new DirectoryLockedException(HELD_BY_THIS_PROCESS);
+        }
         DirectoryLock lock = new DirectoryLock(directory, name);
         try {
             lock.takeGuard();
@@ -96,6 +99,10 @@ final class DirectoryLock implements Closeable {
     static boolean isHeld(Path directory, String name) throws IOException {
         if (Files.notExists(directory.resolve(name))) {
             return false;
+        }
+        SharedLock shared = SharedLock.behind(directory.resolve(name));
+        if (shared != null) {
+            return shared.covers(directory);
         }
         try (DirectoryLock probe = new DirectoryLock(directory, name)) {
             probe.takeGuard();

@@ -142,7 +142,8 @@ public class FileStorage implements Storage {
      * Returns the directory's file system, or null if the mount table cannot be read. Caches the result, because the
      * lookup needs a file descriptor.
      */
-    private @Nullable FileStore fileStore() {
+    @Nullable
+    FileStore fileStore() {
         if (fileStore == null) {
             try {
                 fileStore = Files.getFileStore(directory);

@@ -21,6 +21,7 @@ final class HostMutants {
     static List<Mutant> all() {
         List<Mutant> all = new ArrayList<>(safetyRules());
         all.addAll(sharedParts());
+        all.addAll(ScaleMutants.all());
         all.addAll(others());
         all.addAll(PlanningMutants.all());
         return all.stream().map(Mutant::inRunsWithHosts).toList();

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.storage;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** A directory whose writable files belong to a {@link FilePool}. It follows their names, to open them again. */
+final class PooledStorage implements Storage {
+    private final Storage storage;
+    private final FilePool pool;
+    private final List<PooledFile> files = new CopyOnWriteArrayList<>();
+
+    PooledStorage(Storage storage, FilePool pool) {
+        this.storage = storage;
+        this.pool = pool;
+    }
+
+    FilePool pool() {
+        return pool;
+    }
+
+    private StorageFile add(String name, StorageFile open) {
+        PooledFile file = new PooledFile(this, name, open);
+        files.add(file);
+        pool.add(file);
+        return file;
+    }
+
+    void forget(PooledFile file) {
+        files.remove(file);
+        pool.remove(file);
+    }
+
+    StorageFile reopen(String name, boolean inBlocks) throws IOException {
+        pool.beforeOpen();
+        try {
+            return openUnpooled(name, inBlocks);
+        } catch (IOException possibleShortage) {
+            pool.onFailedOpen();
+            return openUnpooled(name, inBlocks);
+        }
+    }
+
+    private StorageFile openUnpooled(String name, boolean inBlocks) throws IOException {
+        return inBlocks ? storage.openInBlocks(name) : storage.openToWrite(name);
+    }
+
+    @Override
+    public StorageFile create(String name) throws IOException {
+        pool.beforeOpen();
+        return add(name, storage.create(name));
+    }
+
+    @Override
+    public StorageFile openToWrite(String name) throws IOException {
+        pool.beforeOpen();
+        return add(name, storage.openToWrite(name));
+    }
+
+    @Override
+    public StorageFile openInBlocks(String name) throws IOException {
+        pool.beforeOpen();
+        return add(name, storage.openInBlocks(name));
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        storage.rename(from, to);
+        for (PooledFile file : files) {
+            file.onRenamed(to, null);
+            file.onRenamed(from, to);
+        }
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        storage.delete(name);
+        files.forEach(file -> file.onRenamed(name, null));
+    }
+
+    @Override
+    public List<String> list() throws IOException {
+        return storage.list();
+    }
+
+    @Override
+    public StorageFile open(String name) throws IOException {
+        return storage.open(name);
+    }
+
+    @Override
+    public void force() throws IOException {
+        storage.force();
+    }
+
+    @Override
+    public Closeable lock(String name) throws IOException {
+        return storage.lock(name);
+    }
+
+    @Override
+    public boolean isLocked(String name) throws IOException {
+        return storage.isLocked(name);
+    }
+
+    @Override
+    public void renewLock() throws IOException {
+        storage.renewLock();
+    }
+
+    @Override
+    public @Nullable FileStatus status(String name) throws IOException {
+        return storage.status(name);
+    }
+
+    @Override
+    public boolean isCopyOnWrite() {
+        return storage.isCopyOnWrite();
+    }
+
+    @Override
+    public long usableBytes() throws IOException {
+        return storage.usableBytes();
+    }
+
+    @Override
+    public long totalBytes() {
+        return storage.totalBytes();
+    }
+
+    @Override
+    public @Nullable Storage sibling(String name) throws IOException {
+        return storage.sibling(name);
+    }
+
+    @Override
+    public String toString() {
+        return storage.toString();
+    }
+}
