@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,17 +32,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterLayout {
     private final long revision;
+    private final Placement source;
     private final int hashSlotGroups;
     private final SortedMap<NodeId, HostLayout> hosts = new TreeMap<>();
     private final SortedMap<Integer, GroupLayout> groups = new TreeMap<>();
     private final KeyRanges<GroupLayout> keys;
-    private final List<String> pendingWork = new ArrayList<>();
+    private final List<String> workOfHosts = new ArrayList<>();
     private final Map<Integer, String> capacityWaits;
     private final List<NodeId> fullHosts;
     private final List<String> zoneWarnings;
 
-    /** @param members the members of group 0; null if this host has not joined it */
-    ClusterLayout(Placement placement, @Nullable MembershipHistory members) {
+    /** Computed on demand, because it can have a sentence for each group. */
+    private volatile @Nullable List<String> pendingWork;
+
+    /**
+     * @param members the members of group 0; null if this host has not joined it
+     * @param earlier supplies the groups that have not changed
+     */
+    ClusterLayout(Placement placement, @Nullable MembershipHistory members, @Nullable ClusterLayout earlier) {
+        this.source = placement;
         this.revision = placement.revision();
         PlacementSettings settings = placement.settings();
         this.hashSlotGroups = settings == null ? 0 : settings.groups();
@@ -50,22 +59,34 @@ public final class ClusterLayout {
         this.fullHosts = capacities.fullHosts();
         this.zoneWarnings = List.copyOf(ZoneWarnings.of(placement));
         if (settings == null || members == null) {
-            pendingWork.add("this host waits for the first plan, which needs all of the cluster's first hosts");
+            workOfHosts.add("this host waits for the first plan, which needs all of the cluster's first hosts");
         } else {
-            addAll(placement, members);
+            addGroups(placement, earlier);
+            addHosts(placement, members);
         }
         this.keys = new KeyRanges<>(groups.values(), GroupLayout::firstHashSlot, GroupLayout::hashSlotCount);
     }
 
-    private void addAll(Placement placement, MembershipHistory members) {
-        placement.groups().values().forEach(this::add);
+    private void addGroups(Placement placement, @Nullable ClusterLayout earlier) {
+        Placement base = Placement.EMPTY;
+        if (earlier != null && !earlier.groups.isEmpty()) {
+            base = earlier.source;
+            groups.putAll(earlier.groups);
+        }
+        for (int number : placement.groupsChangedSince(base)) {
+            GroupRecord group = placement.groups().get(number);
+            groups.compute(number, (key, old) -> group == null ? null : layoutOf(group));
+        }
+    }
+
+    private void addHosts(Placement placement, MembershipHistory members) {
         for (NodeId member : MemberTable.nodesOf(members.current())) {
             boolean votes = members.voterNodes().contains(member);
             hosts.put(member, new HostLayout(member, "", HostLayout.State.DRAINING, votes, Map.of()));
         }
         placement.hosts().values().forEach(host -> add(host, members));
         if (!PlacementMembers.isSettled(placement, members)) {
-            pendingWork.add("the members of the placement are changing");
+            workOfHosts.add("the members of the placement are changing");
         }
     }
 
@@ -76,15 +97,15 @@ public final class ClusterLayout {
         boolean votes = members.voterNodes().contains(host.node());
         hosts.put(host.node(), new HostLayout(host.node(), host.plan().zone(), state, votes, host.addresses()));
         if (state == HostLayout.State.REPLACING) {
-            pendingWork.add(host.node() + " is getting its votes back");
+            workOfHosts.add(host.node() + " is getting its votes back");
         }
     }
 
-    private void add(GroupRecord group) {
+    private static GroupLayout layoutOf(GroupRecord group) {
         GroupRecord.Log log = group.log();
         List<NodeId> voters = group.voters();
         List<NodeId> replicas = List.copyOf(group.replicas().keySet());
-        GroupLayout layout = new GroupLayout(
+        return new GroupLayout(
                 group.number(),
                 group.hashSlots().first(),
                 group.hashSlots().count(),
@@ -102,7 +123,10 @@ public final class ClusterLayout {
                         group.holds().reported(),
                         group.holds().blocking(),
                         log == null ? Map.of() : log.abandonedHolds()));
-        groups.put(group.number(), layout);
+    }
+
+    private void addWork(GroupLayout layout, List<String> work) {
+        GroupRecord group = Objects.requireNonNull(source.groups().get(layout.number()));
         if (layout.state() == GroupLayout.State.MOVING) {
             String wait = layout.holds().blocking().entrySet().stream()
                     .map(host -> ", and waits for the holds " + host.getValue() + " on " + host.getKey())
@@ -110,9 +134,9 @@ public final class ClusterLayout {
             if (capacityWaits.containsKey(group.number())) {
                 wait += ", and waits for capacity: " + capacityWaits.get(group.number());
             }
-            pendingWork.add("group " + group.number() + " moves from " + voters + " to " + group.target() + wait);
+            work.add("group " + group.number() + " moves from " + layout.voters() + " to " + group.target() + wait);
         } else if (layout.state() == GroupLayout.State.FOUNDING) {
-            pendingWork.add("group " + group.number() + " waits for its first start on " + group.unreportedHosts());
+            work.add("group " + group.number() + " waits for its first start on " + group.unreportedHosts());
         }
     }
 
@@ -160,7 +184,15 @@ public final class ClusterLayout {
 
     /** Returns a sentence for each move, founding or replacement in progress. Leaders spread afterwards. */
     public List<String> pendingWork() {
-        return Collections.unmodifiableList(pendingWork);
+        List<String> known = pendingWork;
+        if (known == null) {
+            List<String> work = new ArrayList<>();
+            groups.values().forEach(group -> addWork(group, work));
+            work.addAll(workOfHosts);
+            known = Collections.unmodifiableList(work);
+            pendingWork = known;
+        }
+        return known;
     }
 
     /**

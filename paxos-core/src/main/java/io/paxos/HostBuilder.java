@@ -104,7 +104,7 @@ public final class HostBuilder<M extends StateMachine> {
     }
 
     /**
-     * Sets how many groups share the keys, 0 to 4,096. Required; founding. Choose twice the number of hosts that you
+     * Sets how many groups share the keys, 0 to 16,384. Required; founding. Choose twice the number of hosts that you
      * expect to reach, because the number never changes.
      */
     public HostBuilder<M> groups(int groups) {

@@ -38,7 +38,7 @@ final class HostConfiguration<M extends StateMachine> {
     /** A restart replays at most this much of the placement's log. */
     private static final long PLACEMENT_SNAPSHOT_EVERY_SLOTS = 1_000;
 
-    /** Holds the largest plan, which has about 200 KiB, and fits into small frames. */
+    /** Holds the largest plan, which has about 220 KiB, and fits into small frames. */
     private static final int PLACEMENT_PAGE_BYTES_MAX = 256 << 10;
 
     private static final int PLACEMENT_PAGE_SLOTS_MAX = 256;

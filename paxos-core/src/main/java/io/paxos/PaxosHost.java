@@ -132,7 +132,8 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
         if (cached == null
                 || cached.layout.revision() != placement.revision()
                 || !Objects.equals(cached.members, members)) {
-            cached = new CachedLayout(members, new ClusterLayout(placement, members));
+            cached = new CachedLayout(
+                    members, new ClusterLayout(placement, members, cached == null ? null : cached.layout));
             cachedLayout = cached;
         }
         return cached.layout;

@@ -2,11 +2,15 @@
 package io.paxos;
 
 import io.paxos.host.PlacementMachine;
+import io.paxos.message.FrameCodec;
 import io.paxos.model.NodeId;
+import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCodec;
 import io.paxos.placement.PlacementPlanner;
+import io.paxos.placement.PlacementSettings;
 import io.paxos.placement.Plan;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -33,6 +37,9 @@ record PlanSubmitter(PaxosNode node, PlacementMachine machine, Predicate<NodeId>
             if (plan.isEmpty()) {
                 return CompletableFuture.completedFuture(false);
             }
+            if (plan.isLarge() && read.value().groups().size() <= PlacementSettings.LEVEL_1_GROUPS_MAX) {
+                requireLargePlans(read.value());
+            }
             return node.submit(PlacementCodec.encode(plan), timeout).thenCompose(result -> {
                 if (PlacementMachine.isAccepted(result)) {
                     return CompletableFuture.completedFuture(true);
@@ -43,5 +50,23 @@ record PlanSubmitter(PaxosNode node, PlacementMachine machine, Predicate<NodeId>
                 return attempt(command, timeout, left - 1);
             });
         });
+    }
+
+    /** Large plans came in the same release as this frame version. */
+    private boolean readsLargePlans(NodeId host) {
+        return host.equals(node.configuration().node())
+                || (isReachable.test(host)
+                        && node.configuration().transport().frameVersion(host) >= FrameCodec.HOST_VERSION);
+    }
+
+    /** The first large plan would stop each host of an earlier release. */
+    private void requireLargePlans(Placement placement) {
+        List<NodeId> unsure = placement.hosts().keySet().stream()
+                .filter(host -> !placement.isAbandoned(host) && !readsLargePlans(host))
+                .toList();
+        if (!unsure.isEmpty()) {
+            throw new IllegalArgumentException("more than " + PlacementSettings.LEVEL_1_GROUPS_MAX
+                    + " groups need this release on all hosts; start or upgrade " + unsure);
+        }
     }
 }

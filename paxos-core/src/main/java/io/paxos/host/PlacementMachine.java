@@ -15,8 +15,8 @@ import java.io.IOException;
  * subclass declares it as a {@code StateMachine}.
  */
 public class PlacementMachine {
-    /** The largest placement has a few megabytes, or about 50 MB if each replica reports all the holds it can. */
-    private static final int SNAPSHOT_BYTES_MAX = 64 << 20;
+    /** The largest placement has a few megabytes, or about 200 MB if each replica reports all the holds it can. */
+    private static final int SNAPSHOT_BYTES_MAX = 256 << 20;
 
     private final Runnable onChange;
     private volatile Placement placement = Placement.EMPTY;

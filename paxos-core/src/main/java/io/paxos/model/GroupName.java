@@ -18,12 +18,12 @@ public record GroupName(ClusterId cluster, int group, int hashSlotGroups) {
     /** Maximum length of the name of a cluster with groups. */
     public static final int CLUSTER_LENGTH_MAX = 48;
 
-    private static final Pattern FORM = Pattern.compile("(.{1,48})\\.g([1-9]\\d{0,6})of(0|[1-9]\\d{0,3})");
+    private static final Pattern FORM = Pattern.compile("(.{1,48})\\.g([1-9]\\d{0,6})of(0|[1-9]\\d{0,4})");
 
     public GroupName {
         AllowedRange.require("cluster name", cluster.name().length(), "characters", 1, CLUSTER_LENGTH_MAX);
         AllowedRange.require("group", group, 1, 9_999_999);
-        AllowedRange.require("groups", hashSlotGroups, 0, 9_999);
+        AllowedRange.require("groups", hashSlotGroups, 0, 99_999);
     }
 
     /** Returns the group that a directory or a backup names, or empty if it belongs to a cluster with one log. */

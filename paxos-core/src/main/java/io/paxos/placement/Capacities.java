@@ -15,10 +15,12 @@ import java.util.TreeMap;
 public final class Capacities {
     private final Placement placement;
     private final Map<NodeId, HostUsage> usages = new TreeMap<>();
+    private final boolean isAnyReported;
 
     public Capacities(Placement placement) {
         this.placement = placement;
         placement.hosts().forEach((node, host) -> usages.put(node, host.usage()));
+        this.isAnyReported = !usages.values().stream().allMatch(HostUsage.UNKNOWN::equals);
     }
 
     /** Like {@link #Capacities(Placement)}, for a host that knows its own usage better than the placement does. */
@@ -29,10 +31,11 @@ public final class Capacities {
 
     /** Returns the largest state size that a voter of the group has reported, or 0. */
     long bytesOf(GroupRecord group) {
-        return group.voters().stream()
-                .mapToLong(voter -> usageOf(voter).bytesOf(group.number()))
-                .max()
-                .orElse(0);
+        long bytes = 0;
+        for (NodeId voter : group.voters()) {
+            bytes = Math.max(bytes, usageOf(voter).bytesOf(group.number()));
+        }
+        return bytes;
     }
 
     HostUsage usageOf(NodeId host) {
@@ -95,6 +98,9 @@ public final class Capacities {
 
     /** Returns the hosts whose voters have reached the host's limit, by its own report. */
     public List<NodeId> fullHosts() {
+        if (!isAnyReported) {
+            return List.of();
+        }
         Map<NodeId, Long> used = new TreeMap<>();
         for (GroupRecord group : placement.groups().values()) {
             group.voters().forEach(voter -> used.merge(voter, usageOf(voter).bytesOf(group.number()), Long::sum));

@@ -7,6 +7,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.range.AllowedRange;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,9 @@ public record GroupRecord(
     public record Log(
             Founding founding, Membership settled, Ballot leader, SortedMap<NodeId, List<String>> abandonedHolds) {
         public Log {
-            abandonedHolds = Collections.unmodifiableSortedMap(new TreeMap<>(abandonedHolds));
+            abandonedHolds = abandonedHolds.isEmpty()
+                    ? Collections.emptySortedMap()
+                    : Collections.unmodifiableSortedMap(new TreeMap<>(abandonedHolds));
             abandonedHolds.values().forEach(ReplicaHolds::requireNames);
         }
 
@@ -98,9 +101,10 @@ public record GroupRecord(
 
     /** Returns the nodes of the settled voters, or none if the group does not run. */
     public List<NodeId> voters() {
-        return log == null
-                ? List.of()
-                : log.settled().voters().stream().map(MemberId::node).toList();
+        List<MemberId> voters = log == null ? List.of() : log.settled().voters();
+        NodeId[] nodes = new NodeId[voters.size()];
+        Arrays.setAll(nodes, index -> voters.get(index).node());
+        return List.of(nodes);
     }
 
     /** Returns whether the host is a voter, but has reported another directory than the one with the vote. */

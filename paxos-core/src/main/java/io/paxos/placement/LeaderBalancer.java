@@ -60,13 +60,14 @@ final class LeaderBalancer {
         Deque<NodeId> open = new ArrayDeque<>(List.of(start));
         while (!open.isEmpty()) {
             NodeId from = open.remove();
-            if (countOf(from) <= countMax) {
-                applyChain(from, reachedBy);
-                return true;
-            }
+
             for (List<NodeId> target : ledBy(from)) {
                 for (NodeId to : target) {
                     if (!to.equals(start) && reachedBy.putIfAbsent(to, new Transfer(from, target)) == null) {
+                        if (countOf(to) <= countMax) {
+                            applyChain(to, reachedBy);
+                            return true;
+                        }
                         open.add(to);
                     }
                 }

@@ -6,7 +6,7 @@ import io.paxos.model.Incarnation;
 import java.nio.BufferUnderflowException;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Encodes the commands and the snapshot of the placement ({@code docs/placement-format.md}). Both begin with a format
@@ -14,6 +14,9 @@ import java.util.function.Function;
  */
 public final class PlacementCodec {
     private static final int LEVEL = 1;
+
+    /** The level of plans and snapshots with more groups than level 1 allows. */
+    private static final int LARGE_LEVEL = 2;
 
     private static final int PLAN = 1;
     private static final int REPORTS = 2;
@@ -30,15 +33,22 @@ public final class PlacementCodec {
     private PlacementCodec() {}
 
     public static byte[] encode(PlacementCommand command) {
-        PlacementWriter out = new PlacementWriter().u8(LEVEL);
+        PlacementWriter out = new PlacementWriter();
         if (command instanceof Plan plan) {
+            out.u8(plan.isLarge() ? LARGE_LEVEL : LEVEL);
             out.u8(PLAN).u64(plan.baseVersion()).optional(plan.settings(), out::settings);
             out.list(plan.hosts(), out::host).list(plan.replacedHosts(), out::node);
-            out.list(
-                    plan.edits(),
-                    edit -> out.u32(edit.group()).constant(edit.kind()).list(edit.hosts(), out::node));
+            if (plan.isLarge()) {
+                PackedEdits.write(plan.edits(), out);
+            } else {
+                out.list(
+                        plan.edits(),
+                        edit -> out.u32(edit.group()).constant(edit.kind()).list(edit.hosts(), out::node));
+            }
         } else {
-            out.u8(REPORTS).list(((PlacementCommand.Reports) command).reports(), report -> write(report, out));
+            out.u8(LEVEL)
+                    .u8(REPORTS)
+                    .list(((PlacementCommand.Reports) command).reports(), report -> write(report, out));
         }
         return out.toBytes();
     }
@@ -69,18 +79,26 @@ public final class PlacementCodec {
     }
 
     public static PlacementCommand decodeCommand(byte[] bytes) {
-        return decode(bytes, in -> switch (in.u8()) {
-            case PLAN ->
-                new Plan(
+        return decode(bytes, (in, isLarge) -> {
+            int kind = in.u8();
+            if (kind == PLAN) {
+                return new Plan(
                         in.u64(),
                         in.optional(in::settings),
                         in.list(in::host),
                         in.list(in::node),
-                        in.list(() ->
-                                new Plan.GroupEdit(in.u32(), in.constant(Plan.Kind.values()), in.list(in::node))));
-            case REPORTS -> new PlacementCommand.Reports(in.list(() -> readReport(in)));
-            default -> throw new IllegalArgumentException("unknown kind of command");
+                        isLarge ? PackedEdits.read(in) : in.list(() -> readEdit(in)),
+                        isLarge);
+            }
+            if (kind != REPORTS || isLarge) {
+                throw new IllegalArgumentException("unknown kind of command");
+            }
+            return new PlacementCommand.Reports(in.list(() -> readReport(in)));
         });
+    }
+
+    private static Plan.GroupEdit readEdit(PlacementReader in) {
+        return new Plan.GroupEdit(in.u32(), in.constant(Plan.Kind.values()), in.list(in::node));
     }
 
     private static Report readReport(PlacementReader in) {
@@ -98,7 +116,8 @@ public final class PlacementCodec {
     }
 
     public static byte[] encode(Placement placement) {
-        PlacementWriter out = new PlacementWriter().u8(LEVEL);
+        boolean isLarge = placement.groups().size() > PlacementSettings.LEVEL_1_GROUPS_MAX;
+        PlacementWriter out = new PlacementWriter().u8(isLarge ? LARGE_LEVEL : LEVEL);
         out.u64(placement.revision()).u64(placement.planVersion()).optional(placement.settings(), out::settings);
         out.list(
                 placement.hosts().values(),
@@ -127,7 +146,7 @@ public final class PlacementCodec {
     public static Placement decodePlacement(byte[] bytes) {
         return decode(
                 bytes,
-                in -> new Placement(
+                (in, isLarge) -> new Placement(
                         in.u64(),
                         in.u64(),
                         in.optional(in::settings),
@@ -154,14 +173,14 @@ public final class PlacementCodec {
                 in.map(() -> Map.entry(in.node(), new ReplicaRecord(in.u64(), new Incarnation(in.u64()), in.holds()))));
     }
 
-    private static <T> T decode(byte[] bytes, Function<PlacementReader, T> body) {
+    private static <T> T decode(byte[] bytes, BiFunction<PlacementReader, Boolean, T> body) {
         try {
             PlacementReader in = new PlacementReader(bytes);
             int level = in.u8();
-            if (level != LEVEL) {
+            if (level != LEVEL && level != LARGE_LEVEL) {
                 throw new IllegalArgumentException("format level " + level + " is unknown to this release");
             }
-            T result = body.apply(in);
+            T result = body.apply(in, level == LARGE_LEVEL);
             in.requireEnd();
             return result;
         } catch (BufferUnderflowException cutShort) {

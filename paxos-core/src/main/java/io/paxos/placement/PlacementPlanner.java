@@ -59,7 +59,7 @@ public final class PlacementPlanner {
                 edits.add(new GroupEdit(group, Kind.STOP, List.of()));
             }
         });
-        return new Plan(0, settings, hosts, List.of(), edits);
+        return new Plan(0, settings, hosts, List.of(), edits, settings.groups() > PlacementSettings.LEVEL_1_GROUPS_MAX);
     }
 
     /** Adds a host, changes its zone or address, or cancels its drain. An empty zone or address keeps the known one. */
@@ -105,7 +105,7 @@ public final class PlacementPlanner {
     /** Lets the new directories of a host vote. */
     public Plan replaceHost(NodeId node) {
         requireServing(node);
-        return new Plan(placement.planVersion(), null, List.of(), List.of(node), List.of());
+        return new Plan(placement.planVersion(), null, List.of(), List.of(node), List.of(), isLargeWith(0));
     }
 
     /** Gives all replicas of a host to a new one, and drains the old host. The zone defaults to the old host's. */
@@ -159,8 +159,8 @@ public final class PlacementPlanner {
                 placement.groups().size() < PlacementSettings.GROUPS_MAX,
                 "the cluster has " + PlacementSettings.GROUPS_MAX + " groups, which is the limit");
         TargetBalancer balancer = balancerWith(List.of(), unreachableHosts());
-        balancer.create(group);
-        return plan(List.of(), editsOf(balancer));
+        List<GroupEdit> edits = List.of(new GroupEdit(group, Kind.TARGET, balancer.create(group)));
+        return new Plan(placement.planVersion(), null, List.of(), List.of(), edits, isLargeWith(1));
     }
 
     public Plan deleteGroup(int group) {
@@ -246,7 +246,11 @@ public final class PlacementPlanner {
     }
 
     private Plan plan(List<PlannedHost> hosts, List<GroupEdit> edits) {
-        return new Plan(placement.planVersion(), null, hosts, List.of(), edits);
+        return new Plan(placement.planVersion(), null, hosts, List.of(), edits, isLargeWith(0));
+    }
+
+    private boolean isLargeWith(int newGroups) {
+        return placement.groups().size() + newGroups > PlacementSettings.LEVEL_1_GROUPS_MAX;
     }
 
     private PlannedHost requireServing(NodeId node) {

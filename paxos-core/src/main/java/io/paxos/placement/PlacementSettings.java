@@ -13,7 +13,10 @@ import io.paxos.model.range.AllowedRange;
  */
 public record PlacementSettings(int groups, int replicas, int alpha) {
     /** Maximum number of groups, with or without hash slots. */
-    public static final int GROUPS_MAX = 4_096;
+    public static final int GROUPS_MAX = 16_384;
+
+    /** Maximum number of groups at format level 1, which all releases read. */
+    public static final int LEVEL_1_GROUPS_MAX = 4_096;
 
     /** The highest number of a group. */
     public static final int GROUP_NUMBER_MAX = 1_000_000;

@@ -74,11 +74,20 @@ final class PlacementUpdate {
                 return false;
             }
         }
-        groups.replaceAll((number, group) -> followPlan(group));
+        // Without a change of the hosts, the other groups already follow the plans, and have valid targets.
+        List<Integer> affected = plan.hosts().isEmpty()
+                ? plan.edits().stream().map(Plan.GroupEdit::group).toList()
+                : List.copyOf(groups.keySet());
+        for (int number : affected) {
+            GroupRecord group = groups.computeIfPresent(number, (key, known) -> followPlan(known));
+            if (group != null && !isValidTarget(group.target(), fixed)) {
+                return false;
+            }
+        }
         return hosts.size() <= Membership.MEMBERS_MAX
-                && groups.size() <= PlacementSettings.GROUPS_MAX
-                && groups.headMap(fixed.groups() + 1).size() == fixed.groups()
-                && groups.values().stream().allMatch(group -> isValidTarget(group.target(), fixed));
+                && groups.size()
+                        <= (plan.isLarge() ? PlacementSettings.GROUPS_MAX : PlacementSettings.LEVEL_1_GROUPS_MAX)
+                && groups.headMap(fixed.groups() + 1).size() == fixed.groups();
     }
 
     private boolean isValidTarget(List<NodeId> target, PlacementSettings fixed) {

@@ -14,19 +14,32 @@ import org.jspecify.annotations.Nullable;
  * @param settings present only in the first plan
  * @param hosts the hosts that are new or changed
  * @param replacedHosts the hosts whose new directories may vote
+ * @param isLarge whether it may result in more than {@link PlacementSettings#LEVEL_1_GROUPS_MAX} groups. An earlier
+ *     release stops at such a plan. If it only refused it, its placement would differ from the others
  */
 public record Plan(
         long baseVersion,
         @Nullable PlacementSettings settings,
         List<PlannedHost> hosts,
         List<NodeId> replacedHosts,
-        List<GroupEdit> edits)
+        List<GroupEdit> edits,
+        boolean isLarge)
         implements PlacementCommand {
 
     public Plan {
         hosts = List.copyOf(hosts);
         replacedHosts = List.copyOf(replacedHosts);
         edits = List.copyOf(edits);
+    }
+
+    /** Creates a plan that all releases read. */
+    public Plan(
+            long baseVersion,
+            @Nullable PlacementSettings settings,
+            List<PlannedHost> hosts,
+            List<NodeId> replacedHosts,
+            List<GroupEdit> edits) {
+        this(baseVersion, settings, hosts, replacedHosts, edits, false);
     }
 
     /** Returns whether the plan would change nothing. */

@@ -30,7 +30,9 @@ public record ReplicaHolds(long firstSlot, SortedMap<String, Long> slots) {
 
     public ReplicaHolds {
         requireNames(slots.keySet());
-        slots = Collections.unmodifiableSortedMap(new TreeMap<>(slots));
+        slots = slots.isEmpty()
+                ? Collections.emptySortedMap()
+                : Collections.unmodifiableSortedMap(new TreeMap<>(slots));
     }
 
     static void requireNames(Collection<String> names) {

@@ -12,9 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Computes the targets of all groups. Its goals, in this order: replicas go to hosts that run and have capacity, each
@@ -22,6 +21,9 @@ import java.util.TreeSet;
  * {@link LeaderBalancer} then spreads the leaders.
  */
 final class TargetBalancer {
+    /** Above this many groups, a search resumes at the last move. Beginning again would take quadratic time. */
+    private static final int RESCANNED_GROUPS_MAX = 256;
+
     private static final class Host {
         private final NodeId node;
         private final String zone;
@@ -91,8 +93,8 @@ final class TargetBalancer {
         }
     }
 
-    /** Places a new group on the hosts with the fewest replicas. */
-    void create(int number) {
+    /** Places a new group on the hosts with the fewest replicas, and returns them. */
+    List<NodeId> create(int number) {
         Group group = new Group(List.of(), List.of(), 0, false);
         while (group.target.size() < replicas) {
             NodeId chosen = bestAddition(group, group.target).node;
@@ -104,6 +106,7 @@ final class TargetBalancer {
         leader.leaders++;
         Collections.swap(group.target, 0, group.target.indexOf(leader.node));
         groups.put(number, group);
+        return group.target;
     }
 
     void substitute(NodeId old, NodeId successor) {
@@ -187,18 +190,28 @@ final class TargetBalancer {
 
     /** Moves replicas away from the fullest hosts first, so that no host gives one and later takes one. */
     private boolean relieveFullestHosts(List<Group> movable) {
-        SortedSet<Integer> levels = new TreeSet<>(Comparator.reverseOrder());
-        hosts.values().forEach(host -> levels.add(host.replicas));
-        for (int level : levels) {
-            boolean hasMoved = false;
-            for (int i = 0; i < movable.size() && level - levels.last() >= 2; i++) {
-                hasMoved |= relieve(movable.get(i), level);
-            }
-            if (hasMoved) {
-                return true;
+        boolean hasMoved = false;
+        int lastMoved = 0;
+        for (int level = replicaCounts().max().orElse(0);
+                level - replicaCounts().min().orElse(0) >= 2;
+                level--) {
+            int current = level;
+            long fullest = replicaCounts().filter(count -> count == current).count();
+            int first = movable.size() > RESCANNED_GROUPS_MAX ? lastMoved : 0;
+            for (int i = 0; i < movable.size() && fullest > 0; i++) {
+                int index = (first + i) % movable.size();
+                if (relieve(movable.get(index), level)) {
+                    hasMoved = true;
+                    lastMoved = index;
+                    fullest--;
+                }
             }
         }
-        return false;
+        return hasMoved;
+    }
+
+    private IntStream replicaCounts() {
+        return hosts.values().stream().mapToInt(host -> host.replicas);
     }
 
     /**

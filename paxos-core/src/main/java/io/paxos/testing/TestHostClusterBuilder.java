@@ -42,7 +42,7 @@ public final class TestHostClusterBuilder<M extends StateMachine> {
         return this;
     }
 
-    /** Sets the number of groups, which count from 1. Default: 2. Range: 0 to 4,096, which each start checks. */
+    /** Sets the number of groups, which count from 1. Default: 2. Range: 0 to 16,384, which each start checks. */
     public TestHostClusterBuilder<M> groups(int count) {
         groups = count;
         return this;

@@ -28,6 +28,7 @@ final class PlacementFuzzTest {
     static Stream<byte[]> samples() throws IOException {
         return Stream.of(
                 GoldenFile.read("placement", "plan-v1.hex"),
+                GoldenFile.read("placement", "plan-v2.hex"),
                 GoldenFile.read("placement", "reports-v1.hex"),
                 GoldenFile.read("placement", "snapshot-v1.hex"),
                 GoldenFile.read("placement", "identity-v2.hex"),

@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The sample files are of format level 1. Every later release must read them. */
+/** The sample files are of format levels 1 and 2. Every later release must read them. */
 class PlacementFormatTest {
     private static final Placement RUNNING = founded(planned(4, 2, 2, 3));
     private static final Founding FOUNDING = RUNNING.groups().get(1).log().founding();
@@ -102,8 +102,56 @@ class PlacementFormatTest {
     @Test
     void aLaterFormatLevelIsNamed() {
         assertEquals(
-                "placement: format level 2 is unknown to this release",
-                assertThrows(CorruptValueException.class, () -> PlacementCodec.decodeCommand(new byte[] {2, 1}))
+                "placement: format level 3 is unknown to this release",
+                assertThrows(CorruptValueException.class, () -> PlacementCodec.decodeCommand(new byte[] {3, 1}))
                         .getMessage());
+    }
+
+    @Test
+    void aLargePlanKeepsItsEncoding() throws IOException {
+        List<Plan.GroupEdit> edits = List.of(
+                new Plan.GroupEdit(16_384, Plan.Kind.PIN, nodes(3, 1)),
+                new Plan.GroupEdit(1_000_000, Plan.Kind.STOP, nodes()));
+        Plan large = new Plan(7, null, List.of(), List.of(), edits, true);
+
+        assertArrayEquals(sample("plan-v2.hex"), PlacementCodec.encode(large));
+        assertEquals(large, PlacementCodec.decodeCommand(sample("plan-v2.hex")));
+    }
+
+    @Test
+    void onlyLevel2ExceedsTheLimitOfEarlierReleases() {
+        Placement full = planned(1, 0, 4_096, 1);
+        Plan growth = new PlacementPlanner(full).createGroup(5_000);
+        Placement large = accepted(full, growth);
+
+        assertEquals(1, PlacementCodec.encode(full)[0]);
+        assertEquals(1, PlacementCodec.encode(new PlacementPlanner(full).stopGroup(1))[0]);
+        assertEquals(2, PlacementCodec.encode(growth)[0]);
+        assertEquals(2, PlacementCodec.encode(large)[0]);
+        assertEquals(
+                large.groups(),
+                PlacementCodec.decodePlacement(PlacementCodec.encode(large)).groups());
+        assertEquals(
+                1,
+                full.after(new Plan(1, null, List.of(), List.of(), growth.edits()))
+                        .revision());
+        assertEquals(List.of(5_000), large.groupsChangedSince(full));
+        assertEquals(
+                List.of(5_000),
+                plan(large, planner -> planner.deleteGroup(5_000)).groupsChangedSince(large));
+    }
+
+    @Test
+    void theLargestPlanFitsIntoOneCommand() {
+        var settings = new PlacementSettings(PlacementSettings.GROUPS_MAX, 5, 8);
+        Plan first = PlacementPlanner.firstPlan(settings, planned(5, 0, 1, 5).servingHosts(), true);
+        Placement grown = plan(accepted(Placement.EMPTY, first), planner -> planner.addHost(n(6), "", ""));
+
+        assertEquals(208, PlacementCodec.encode(first).length / 1_024);
+        assertEquals(
+                5 * 16_384 / 6,
+                grown.groups().values().stream()
+                        .filter(group -> group.target().contains(n(6)))
+                        .count());
     }
 }
