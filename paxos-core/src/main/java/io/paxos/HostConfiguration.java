@@ -18,6 +18,7 @@ import io.paxos.model.range.AllowedRange;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.placement.PlannedHost;
+import io.paxos.protocol.Timing;
 import io.paxos.transport.Transport;
 import java.nio.file.Path;
 import java.util.List;
@@ -152,8 +153,19 @@ final class HostConfiguration<M extends StateMachine> {
     }
 
     HostSettings coreSettings() {
+        var timing = new Timing(
+                heartbeatMillis(),
+                template.electionTimeoutMin.toMillis(),
+                template.electionTimeoutMax.toMillis(),
+                template.retransmit.toMillis());
         return new HostSettings(
-                agentSettings, heartbeatMillis(), backlogBytesMax, snapshotWritersMax, JOURNAL, hostLog);
+                agentSettings,
+                timing,
+                HostSettings.UNCROWDED_REPLICAS_MAX,
+                backlogBytesMax,
+                snapshotWritersMax,
+                JOURNAL,
+                hostLog);
     }
 
     long heartbeatMillis() {

@@ -29,6 +29,7 @@ final class BacklogMonitor {
     private final Consumer<NodeId> listener;
     private final Map<NodeId, Period> periods = new TreeMap<>();
     private long pollAtMillis;
+    private boolean isCrowded;
 
     /** @param listener receives the peer of each report */
     BacklogMonitor(
@@ -40,13 +41,22 @@ final class BacklogMonitor {
         this.listener = listener;
     }
 
-    /** Asks the transport, twice per heartbeat interval. */
-    void pollIfDue() {
+    void setCrowded(boolean isHostCrowded) {
+        isCrowded = isHostCrowded;
+    }
+
+    /** Asks the transport twice per heartbeat interval, or twice per election timeout on a crowded host. */
+    void pollIfDue(boolean expectsNoMessage) {
+        if (expectsNoMessage) {
+            periods.clear();
+            return;
+        }
         long nowMillis = clock.iterationMillis();
         if (nowMillis < pollAtMillis) {
             return;
         }
-        pollAtMillis = nowMillis + Math.max(1, timing.heartbeatMillis() / 2);
+        pollAtMillis =
+                nowMillis + Math.max(1, (isCrowded ? timing.electionTimeoutMinMillis() : timing.heartbeatMillis()) / 2);
         if (!periods.isEmpty()) {
             periods.values().removeIf(period -> nowMillis - period.lastMillis >= timing.electionTimeoutMinMillis());
         }

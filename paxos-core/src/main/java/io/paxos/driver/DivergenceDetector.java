@@ -57,6 +57,7 @@ final class DivergenceDetector {
     private final AwaitedHashes awaited = new AwaitedHashes();
     private @Nullable MemberTable members;
     private long repeatAtMillis = Long.MIN_VALUE;
+    private boolean hasUncheckedHashes;
     private long floor;
 
     /** {@link #own} contains every applied comparison slot above this slot. */
@@ -131,6 +132,7 @@ final class DivergenceDetector {
         if (membership == null || !membership.isVoter(from)) {
             return;
         }
+        hasUncheckedHashes = true;
         awaited.onReceived(from, message.slot());
         TreeMap<Long, StateDigest> senderHashes = received.computeIfAbsent(from, member -> new TreeMap<>());
         senderHashes.put(message.slot(), fromMessage(message));
@@ -157,6 +159,7 @@ final class DivergenceDetector {
             return;
         }
         repeatAtMillis = nowMillis + repeatMillis;
+        hasUncheckedHashes = false;
         for (OwnHashes hashes : own.tailMap(floor, false).values()) {
             if (hashes.repeatsLeft > 0) {
                 hashes.repeatsLeft--;
@@ -228,5 +231,11 @@ final class DivergenceDetector {
 
     private static StateDigest fromMessage(StateHashes message) {
         return new StateDigest(message.slot(), message.release(), message.log(), message.results(), message.digest());
+    }
+
+    /** See {@link HostedDriver.Timed}. */
+    long dueMillis() {
+        boolean repeats = own.tailMap(floor, false).values().stream().anyMatch(hashes -> hashes.repeatsLeft > 0);
+        return repeats || hasUncheckedHashes ? repeatAtMillis : Long.MAX_VALUE;
     }
 }

@@ -70,6 +70,7 @@ public final class Driver {
     private final ChosenValueDispatcher chosenDispatcher;
     private final MemberDuties duties;
     private final MessageRouter messages;
+    private final HostedDriver hosted;
 
     /**
      * The reason to stop because this node's state has diverged, or null. The stop waits for the next iteration, so
@@ -133,6 +134,15 @@ public final class Driver {
         this.duties =
                 new MemberDuties(parts, recovered, restored, release, options, snapshots, divergenceDetector, reads);
         this.messages = new MessageRouter(parts, snapshots, divergenceDetector, duties, options.timing());
+        this.hosted = new HostedDriver(
+                parts,
+                messages.backlogs(),
+                List.of(
+                        this::dueMillis,
+                        session::dueMillis,
+                        snapshots::dueMillis,
+                        logReads::dueMillis,
+                        divergenceDetector::dueMillis));
         core.setHost(new EffectRouter(parts, snapshots, chosenDispatcher, reads, duties));
         parts.outbox.setSnapshotStatusSource(snapshots::status);
     }
@@ -162,6 +172,7 @@ public final class Driver {
         if (timeAdvanced && !clock.wasPaused()) {
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }
+        hosted.beginIteration();
         if (isFirst && feed.applied() < snapshots.floor()) {
             core.stepAndDrain(new Event.SnapshotLost());
         }
@@ -170,7 +181,8 @@ public final class Driver {
     /** Ends an iteration. Each step may stop the core, so the later steps check that again. */
     public void endIteration() {
         if (!core.isStopped()) {
-            messages.backlogs().pollIfDue();
+            hosted.endIteration();
+            messages.backlogs().pollIfDue(hosted.expectsNoMessage());
             duties.pollRivals();
         }
         if (clock.wasPaused()) {
@@ -235,6 +247,17 @@ public final class Driver {
                 leaderMonitor.freshAsOfMillis(feed.applied()));
     }
 
+    private long dueMillis() {
+        boolean hasWork = divergedReason != null
+                || backlogBytes() > 0
+                || feed.applied() < feed.knownChosen()
+                || !reads.isEmpty()
+                || !outcomeQueries.isEmpty()
+                || parts.mark.isAwaited();
+        long loadedMillis = load.dueMillis(clock);
+        return hasWork ? 0 : Math.min(loadedMillis, duties.dueMillis(hosted.runningVoters()));
+    }
+
     private void checkDisk() {
         disk.observe();
         duties.reportHealth();
@@ -246,9 +269,8 @@ public final class Driver {
 
     // ---- input ----------------------------------------------------------------------------------------------
 
-    /** Reports that no input waited at this time, although no iteration ran. Call this method between iterations. */
-    public void onTickSkipped(long tickMillis) {
-        leaderMonitor.onTickSkipped(tickMillis);
+    public HostedDriver hosted() {
+        return hosted;
     }
 
     /** Processes a received frame. */
@@ -377,6 +399,7 @@ public final class Driver {
 
     /** Submits a command through this node's session. */
     public void submit(SubmittedCommand submission) {
+        hosted.onRequest();
         if (duties.rivals().isAnyKnown()) {
             limiter.release(submission.payload().length);
             submission.completion().complete(RivalClusters.REFUSED);
@@ -415,11 +438,13 @@ public final class Driver {
      * retried. The applying thread reports outcomes, and {@link DriverPorts#onNotice} reports refusals.
      */
     public void submitForClients(List<Command> commands) {
+        hosted.onRequest();
         parts.commandFeeder.addClientCommands(commands);
     }
 
     /** Schedules a read. */
     public void read(ReadTask read) {
+        hosted.onRequest();
         reads.add(read, clock.iterationMillis());
     }
 
@@ -509,7 +534,7 @@ public final class Driver {
                 snapshots.floor(),
                 snapshots.status(),
                 divergenceDetector.divergence(),
-                leaderMonitor.longestGapMillis(),
+                parts.replica.isAsleep() ? 0 : leaderMonitor.longestGapMillis(),
                 leaderMonitor.lateHeartbeats(),
                 parts.filter.dropped(),
                 duties.clusterView(messages.backlogs().slowPeers()),

@@ -65,4 +65,8 @@ final class ForcedMark {
             }
         }
     }
+
+    boolean isAwaited() {
+        return !waiters.isEmpty();
+    }
 }

@@ -47,6 +47,10 @@ final class HeartbeatGaps {
         }
     }
 
+    void skipTo(long nowMillis) {
+        lastContactMillis = nowMillis;
+    }
+
     private void recordGap(long gapMillis, long nowMillis) {
         forgetOld(nowMillis);
         int index = (int) (newestSecond % WINDOW_SECONDS);

@@ -47,6 +47,11 @@ final class LeaderMonitor {
         }
     }
 
+    /** Records that claims replace heartbeats, so that their absence is no gap. */
+    void onHeartbeatsReplaced() {
+        gaps.skipTo(clock.iterationMillis());
+    }
+
     void onTickSkipped(long tickMillis) {
         skippedTickMillis = tickMillis;
     }

@@ -68,4 +68,10 @@ final class LoadTracker {
     boolean isLoading() {
         return loading;
     }
+
+    /** See {@link HostedDriver.Timed}. */
+    long dueMillis(PauseAwareClock clock) {
+        boolean waits = loading && leaderDeadlineMillis != Long.MAX_VALUE && clock.coreMillis() < leaderDeadlineMillis;
+        return waits ? clock.iterationMillis() + leaderDeadlineMillis - clock.coreMillis() : Long.MAX_VALUE;
+    }
 }

@@ -32,6 +32,9 @@ final class LogReads {
 
     private static final long RETRY_MILLIS = 10;
 
+    /** A sleeping replica notices within this time that a reader has stopped waiting. */
+    private static final long ABANDONED_MILLIS_MAX = 1_000;
+
     private static final class OpenRead {
         private final LogRead request;
         private final long waitEndMillis;
@@ -202,5 +205,16 @@ final class LogReads {
                 each.retryAtMillis = clock.iterationMillis() + RETRY_MILLIS;
             }
         }
+    }
+
+    /** See {@link HostedDriver.Timed}. */
+    long dueMillis() {
+        long dueMillis = recent == null
+                ? Long.MAX_VALUE
+                : lastUsedMillis + (open.isEmpty() ? IDLE_MILLIS : ABANDONED_MILLIS_MAX);
+        for (OpenRead read : open) {
+            dueMillis = Math.min(dueMillis, read.request.slot() > feed.applied() ? read.waitEndMillis : 0);
+        }
+        return dueMillis;
     }
 }

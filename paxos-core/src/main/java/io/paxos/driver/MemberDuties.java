@@ -12,6 +12,7 @@ import io.paxos.protocol.Notice;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,11 @@ final class MemberDuties {
     private final FutureVoters futureVoters;
     private final ApplyLag applyLag;
 
+    private final long reportMillisMax;
+
+    /** When the status no longer shows any member's report as recent. */
+    private long reportsEndMillis;
+
     private boolean removed;
     private @Nullable MemberId refusedBy;
     private @Nullable Membership refusingMembership;
@@ -63,6 +69,7 @@ final class MemberDuties {
         this.reads = reads;
         this.release = release;
         Timing timing = options.timing();
+        this.reportMillisMax = MemberStates.RECENT_POLLS * timing.electionTimeoutMaxMillis();
         this.heartbeatMillis = timing.heartbeatMillis();
         var reports = new ProgressReports(parts.self, clock, 2 * timing.electionTimeoutMaxMillis());
         var exchange = new AddressExchange(parts.ports, parts.outbox::send, timing);
@@ -110,6 +117,7 @@ final class MemberDuties {
             return message instanceof Message.ChangeRequest request
                     && changes.deferIfUpgradeRequired(from.node(), request);
         }
+        reportsEndMillis = clock.iterationMillis() + reportMillisMax;
         return true;
     }
 
@@ -174,6 +182,13 @@ final class MemberDuties {
         if (leaderMonitor.isKnown() && !removed && memberStates.isPollDue(clock.iterationMillis())) {
             pollMemberStates(clock.iterationMillis());
         }
+    }
+
+    /** See {@link HostedDriver.Timed}. */
+    long dueMillis(Set<NodeId> runningVoters) {
+        long pollMillis = leaderMonitor.isKnown() ? memberStates.dueMillis(runningVoters) : Long.MAX_VALUE;
+        long statusMillis = reportsEndMillis > clock.iterationMillis() ? reportsEndMillis : Long.MAX_VALUE;
+        return changes.isEmpty() ? Math.min(pollMillis, statusMillis) : 0;
     }
 
     private void pollMemberStates(long nowMillis) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -33,7 +34,7 @@ final class MemberStates {
     }
 
     /** For how many poll intervals a report counts as recent. */
-    private static final int RECENT_POLLS = 3;
+    static final int RECENT_POLLS = 3;
 
     private final DriverPorts ports;
     private final BiConsumer<NodeId, Message> outbox;
@@ -148,5 +149,10 @@ final class MemberStates {
 
     MemberReleases releases() {
         return releases;
+    }
+
+    /** Returns the time of the next poll, or {@code Long.MAX_VALUE} if the releases of these members are known. */
+    long dueMillis(Set<NodeId> running) {
+        return reports.keySet().containsAll(running) ? Long.MAX_VALUE : pollAtMillis;
     }
 }

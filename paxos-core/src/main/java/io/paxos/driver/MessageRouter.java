@@ -59,7 +59,7 @@ final class MessageRouter {
         }
     }
 
-    /** Passes a message to its handler. Some bypass the core, and {@link AppliedDigest} is ignored. */
+    /** Passes a message to its handler. Some bypass the core, and a node ignores beats and {@link AppliedDigest}. */
     private void route(MemberId from, Message message) {
         if (message instanceof SnapshotRequest request) {
             if (!snapshots.onRequest(from.node(), request)) {
@@ -76,7 +76,8 @@ final class MessageRouter {
         } else if (message instanceof Message.Receiving) {
             backlogs.report(from.node());
             parts.commandFeeder.onOutboundBacklog(from.node());
-        } else if (!(message instanceof AppliedDigest) && !duties.take(from, message)) {
+        } else if (!(message instanceof AppliedDigest || message instanceof Message.Beat)
+                && !duties.take(from, message)) {
             if (message instanceof Heartbeat heartbeat) {
                 parts.leaderMonitor.onHeartbeatReceived(heartbeat);
             } else if (message instanceof Message.CatchUpPage page) {

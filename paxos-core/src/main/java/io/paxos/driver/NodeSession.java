@@ -304,4 +304,14 @@ final class NodeSession {
     boolean isOpen() {
         return open;
     }
+
+    /** Whether commands are in flight to a leader, or wait for their next attempt. */
+    boolean awaitsLeader() {
+        return leaderTakesCommands && !commands.isEmpty();
+    }
+
+    /** See {@link HostedDriver.Timed}. */
+    long dueMillis() {
+        return awaitsLeader() ? 0 : commands.nextDeadlineMillis();
+    }
 }

@@ -62,4 +62,8 @@ final class OutcomeQueries {
             }
         }
     }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
 }

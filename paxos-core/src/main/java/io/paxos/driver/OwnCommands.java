@@ -291,6 +291,15 @@ final class OwnCommands {
         return nextSequence;
     }
 
+    boolean isEmpty() {
+        return sent.isEmpty() && waiting.isEmpty();
+    }
+
+    /** Returns the earliest time at which {@link #expire} can have an effect. */
+    long nextDeadlineMillis() {
+        return isEmpty() ? Long.MAX_VALUE : nextDeadlineMillis;
+    }
+
     boolean hasSent() {
         return !sent.isEmpty();
     }

@@ -14,6 +14,7 @@ final class PauseAwareClock {
     private long coreMillis;
     private boolean started;
     private boolean paused;
+    private boolean hasSlept;
 
     /**
      * @param pauseThresholdMillis a longer time between two iterations is a pause
@@ -42,11 +43,17 @@ final class PauseAwareClock {
         if (elapsedMillis < 0) {
             throw new IllegalArgumentException("time went back by " + -elapsedMillis + " ms");
         }
-        paused = elapsedMillis > pauseThresholdMillis;
+        paused = elapsedMillis > pauseThresholdMillis && !hasSlept;
+        hasSlept = false;
         previousIterationMillis = iterationMillis;
         iterationMillis = nowMillis;
         coreMillis += paused ? advancePerPauseMillis : elapsedMillis;
         return elapsedMillis > 0;
+    }
+
+    /** Lets the time until the next iteration count in full. */
+    void onSlept() {
+        hasSlept = true;
     }
 
     /** Whether a pause preceded this iteration. */

@@ -283,4 +283,8 @@ final class PendingChanges {
         waiting.clear();
         all.forEach(each -> each.completion.accept(ChangeMessages.NODE_CLOSED));
     }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
 }

@@ -317,4 +317,8 @@ final class ReadScheduler {
         parked.clear();
         dispatched.clear();
     }
+
+    boolean isEmpty() {
+        return local.isEmpty() && arrived.isEmpty() && asking.isEmpty() && parked.isEmpty() && dispatched.isEmpty();
+    }
 }

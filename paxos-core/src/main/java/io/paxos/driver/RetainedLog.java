@@ -266,6 +266,13 @@ public final class RetainedLog {
         return limits.poll(nowMillis, sampled.newestSample().bytes() - trimmedBytes, snapshotBytes);
     }
 
+    /** Returns when a sleeping replica must check the volume. Only a log that can give way needs that. */
+    long dueMillis() {
+        return sampled.newestSample().bytes() > sampled.sampleUpTo(floor).bytes()
+                ? limits.sleeperPollMillis()
+                : Long.MAX_VALUE;
+    }
+
     VolumeLimits.Shortage shortage() {
         return limits.shortage();
     }

@@ -167,6 +167,12 @@ public final class SnapshotCoordinator {
         retainServed();
     }
 
+    /** See {@link HostedDriver.Timed}. */
+    long dueMillis() {
+        boolean hasWork = !trimmedPeers.isEmpty() || fetch.isActive() || schedule.isTaking() || !heldSnapshot.isNone();
+        return hasWork ? 0 : Math.min(policy.expiryMillis(), log.dueMillis());
+    }
+
     void setFounding(Founding adopted) {
         founding = adopted;
     }

@@ -466,4 +466,8 @@ final class SnapshotFetch {
     long bytesPerSecond(long nowMillis) {
         return id.isNone() ? 0 : (stored - startOffset) * 1_000 / Math.max(1, nowMillis - startedMillis);
     }
+
+    boolean isActive() {
+        return state != State.NONE || floor > 0;
+    }
 }

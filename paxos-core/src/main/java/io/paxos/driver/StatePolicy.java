@@ -95,4 +95,9 @@ interface StatePolicy {
 
     /** Records that another member reads the log from the given slot. */
     void onLogRead(long first, long nowMillis);
+
+    /** Returns when {@link #expireSnapshots} has work, or {@code Long.MAX_VALUE}. */
+    default long expiryMillis() {
+        return Long.MAX_VALUE;
+    }
 }

@@ -141,4 +141,8 @@ final class StoreCopies {
         onUsed(nowMillis);
         return true;
     }
+
+    long expiryMillis() {
+        return expiryMillis;
+    }
 }

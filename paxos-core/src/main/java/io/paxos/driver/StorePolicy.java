@@ -163,4 +163,9 @@ final class StorePolicy implements StatePolicy {
     public void onLogRead(long first, long nowMillis) {
         schedule.onLogReadAfterCopy(first, flushedSlot, nowMillis);
     }
+
+    @Override
+    public long expiryMillis() {
+        return copies.expiryMillis();
+    }
 }

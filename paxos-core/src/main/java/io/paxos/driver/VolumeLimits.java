@@ -20,6 +20,10 @@ final class VolumeLimits {
     }
 
     private static final long POLL_MILLIS = 1_000;
+
+    /** All sleeping replicas of a host together poll at most 50 times a second. */
+    private static final long SLEEPER_POLL_MILLIS_PER_LOG = 20;
+
     private static final long RESERVE_BYTES_MAX = 1L << 30;
 
     // Each of these is at most this fraction of the volume.
@@ -67,6 +71,10 @@ final class VolumeLimits {
     /** Returns the part of a budget that the other logs do not use, but at least an equal share. */
     private long availableOf(long budgetBytes) {
         return Math.max(budgetBytes / volume.logs(), budgetBytes - volume.bytesOfOtherLogs());
+    }
+
+    long sleeperPollMillis() {
+        return pollDueMillis + volume.logs() * SLEEPER_POLL_MILLIS_PER_LOG;
     }
 
     boolean isPollDue(long nowMillis) {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.beat.HostBeats;
 import io.paxos.hostlog.HostLog;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalException;
 import io.paxos.model.NodeId;
 import io.paxos.node.NodeEnvironment;
+import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
 import io.paxos.storage.IoFailures;
@@ -91,7 +93,8 @@ public final class HostCore<N extends HostedNode> {
         LongSupplier clockMillis = () -> TimeUnit.NANOSECONDS.toMillis(platform.nowNanos());
         this.limits =
                 new HostLimits(settings.backlogBytesMax(), new WritePermits(settings.stateWritersMax(), clockMillis));
-        this.ticks = new HostTicks(settings.heartbeatMillis(), links, limits);
+        var beats = new HostBeats(settings.timing(), transport, random.nextLong(1, Long.MAX_VALUE));
+        this.ticks = new HostTicks(settings.timing(), settings.uncrowdedReplicasMax(), links, limits, beats);
         var log = new HostLog(
                 storage.logDirectory(), settings.hostLog(), platform, new SplittableRandom(random.nextLong()));
         this.journals = new HostJournals(storage, settings.journal(), log);
@@ -118,11 +121,12 @@ public final class HostCore<N extends HostedNode> {
 
     /** The node of group 0 shares only the links, so that overloaded replicas cannot stall the placement. */
     public NodeEnvironment placementEnvironment() {
-        return NodeEnvironment.unshared(nameOf(0), "host");
+        return NodeEnvironment.unshared(nameOf(0), "host", ticks.ofPlacement());
     }
 
     private HostPlatform.ReplicaParts partsFor(HostPorts.ReplicaStart start) {
-        TickGate gate = new TickGate();
+        GroupRecord group = platform.placement().groups().get(start.group());
+        var gate = new TickGate(ticks, ticks.newPresence(start.group(), group == null ? List.of() : group.target()));
         var environment =
                 new NodeEnvironment(nameOf(start.group()), "", IDLE_CHECK_MILLIS, gate, limits.newShare(gate));
         return new HostPlatform.ReplicaParts(

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.beat.HostBeats;
 import io.paxos.message.Frame;
+import io.paxos.message.Message;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.pass.Pass;
@@ -42,6 +44,8 @@ public final class HostLinks implements Transport.Receiver {
     private long unroutedFrames;
 
     private volatile boolean hasUnflushedFrames;
+    private volatile @Nullable Introduction introduction;
+    private volatile @Nullable HostBeats beats;
     private volatile Transport.Receiver placementReceiver = frame -> {};
 
     HostLinks(Transport transport, Senders senders, LongSupplier clockNanos) {
@@ -63,6 +67,11 @@ public final class HostLinks implements Transport.Receiver {
     void start(Introduction self, Transport.Receiver receiver) throws IOException {
         placementReceiver = receiver;
         transport.start(self, this);
+        introduction = self;
+    }
+
+    void passBeatsTo(HostBeats receiver) {
+        beats = receiver;
     }
 
     synchronized void add(int group, FoundingId founding, ReplicaTransport replica) {
@@ -90,6 +99,14 @@ public final class HostLinks implements Transport.Receiver {
             hasUnflushedFrames = true;
         } finally {
             senders.unlockTransport();
+        }
+    }
+
+    void sendBeats(List<HostBeats.Addressed> due) {
+        Introduction self = introduction;
+        if (self != null) {
+            due.forEach(each -> send(each.to(), new Frame(FoundingId.NONE, 0, self.self(), self.boot(), each.beat())));
+            flush();
         }
     }
 
@@ -124,6 +141,10 @@ public final class HostLinks implements Transport.Receiver {
 
     @Override
     public void receive(Frame frame) {
+        if (frame.message() instanceof Message.Beat beat && beats != null) {
+            beats.receive(frame.sender().node(), frame.boot(), beat);
+            return;
+        }
         Transport.Receiver receiver = receiverOf(frame);
         if (receiver != null) {
             receiver.receive(FrameRouter.inGroup(0, frame));

@@ -1,23 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.beat.ElectionPermits;
+import io.paxos.beat.HostBeats;
+import io.paxos.beat.LagMeter;
+import io.paxos.beat.ReplicaPresence;
+import io.paxos.model.NodeId;
 import io.paxos.node.NodeTicks;
+import io.paxos.protocol.HostView;
+import io.paxos.protocol.Timing;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which tasks of a host's replicas run in each tick. All cores get their tick together, and the frames of one
- * <em>pass</em> leave with one flush. So the heartbeats of many idle groups share few system calls.
+ * Decides which tasks of a host's replicas run in each tick, and sends the host's beats. A tick visits only the tasks
+ * that are due. Their cores run together, and the frames of one <em>pass</em> leave with one flush.
  */
 public final class HostTicks {
-
     /** A core or a worker that needs the timer. */
     public interface TimedTask {
         boolean hasEnded();
 
-        /** Returns the tick from which the task must run again. */
+        /** Returns the tick from which the task must run again, or {@code Long.MAX_VALUE}. */
         long dueTick();
 
         NodeTicks ticks();
@@ -26,38 +36,132 @@ public final class HostTicks {
         void onDue(List<Runnable> pass);
     }
 
+    /** The entry of one task. If the task's tick moves to a later one, the entry follows when it is due. */
+    public final class Timer {
+        private final TimedTask task;
+        private final boolean isCore;
+        private final @Nullable TickGate gate;
+        private volatile long scheduledTick = Long.MAX_VALUE;
+
+        private Timer(TimedTask task, boolean isCore) {
+            this.task = task;
+            this.isCore = isCore;
+            this.gate = task.ticks() instanceof TickGate ofReplica ? ofReplica : null;
+        }
+
+        private long dueTick() {
+            return Math.max(task.dueTick(), gate == null ? 0 : gate.dueTick(isCore));
+        }
+
+        /** Call this method, on any thread, after the task's tick has changed. */
+        public void update() {
+            long due = Math.max(dueTick(), tick + 1);
+            if (due < scheduledTick) {
+                schedule(this, due);
+            }
+        }
+    }
+
     private final long intervalNanos;
+    private final long excusedTicks;
+    private final int uncrowdedReplicasMax;
     private final HostLinks links;
     private final HostLimits limits;
-    private final List<TimedTask> newTasks = new ArrayList<>();
+    private final HostBeats beats;
+    private final ElectionPermits permits;
+    private final LagMeter lag;
+    private final ReplicaPresence placement;
     private volatile long tick;
+    private volatile long lastTickNanos;
 
-    // Only the timer uses this field.
-    private final List<TimedTask> tasks = new ArrayList<>();
+    // Guarded by this object.
+    private final TreeMap<Long, Set<Timer>> timers = new TreeMap<>();
+    private int awakeReplicas;
 
-    HostTicks(long heartbeatMillis, HostLinks links, HostLimits limits) {
-        this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(NodeTicks.intervalMillis(heartbeatMillis));
+    /** @param uncrowdedReplicasMax see {@link HostSettings#uncrowdedReplicasMax} */
+    HostTicks(Timing timing, int uncrowdedReplicasMax, HostLinks links, HostLimits limits, HostBeats beats) {
+        long intervalMillis = NodeTicks.intervalMillis(timing.heartbeatMillis());
+        this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
+        this.excusedTicks = HostView.EXCUSED_TIMEOUTS * timing.electionTimeoutMaxMillis() / intervalMillis;
+        this.uncrowdedReplicasMax = uncrowdedReplicasMax;
         this.links = links;
         this.limits = limits;
+        this.beats = beats;
+        this.permits = new ElectionPermits(
+                Math.max(1, 2 * uncrowdedReplicasMax), timing, () -> TimeUnit.NANOSECONDS.toMillis(lastTickNanos));
+        this.lag = new LagMeter(timing);
+        this.placement = newPresence(0, List.of());
+        links.passBeatsTo(beats);
+    }
+
+    ReplicaPresence newPresence(int group, List<NodeId> leaderOrder) {
+        return new ReplicaPresence(group, leaderOrder, beats, permits);
+    }
+
+    /** Returns the ticks of the node of group 0, which has its own thread. */
+    NodeTicks ofPlacement() {
+        return placement;
     }
 
     public long intervalNanos() {
         return intervalNanos;
     }
 
-    /** Returns the last tick within this time, and at least the next one. */
+    long lastTickNanos() {
+        return lastTickNanos;
+    }
+
+    /** Returns the last tick within this time, and at least the next one. {@code Long.MAX_VALUE} means never. */
     public long tickAfter(long nanos) {
-        return tick + Math.max(1, nanos / intervalNanos);
+        return nanos == Long.MAX_VALUE ? nanos : tick + Math.max(1, nanos / intervalNanos);
+    }
+
+    /** Returns the time between an iteration of an awake replica and its next tick, or 0 for each tick. */
+    long pauseMillis(Timing ofReplica) {
+        HostView.Load load = beats.load();
+        return load.isCrowded()
+                ? Math.min(load.stretch(ofReplica.heartbeatMillis()), ofReplica.electionTimeoutMinMillis() / 2)
+                : 0;
+    }
+
+    synchronized void countAwake(int more) {
+        awakeReplicas += more;
+    }
+
+    public synchronized int awakeReplicas() {
+        return awakeReplicas;
     }
 
     /** Any thread may add a task. It stays until it has ended. */
-    public synchronized void add(TimedTask task) {
-        newTasks.add(task);
+    public Timer add(TimedTask task, boolean isCore) {
+        Timer timer = new Timer(task, isCore);
+        if (timer.gate != null) {
+            timer.gate.add(timer);
+        }
+        timer.update();
+        return timer;
     }
 
-    private synchronized void takeNewTasks() {
-        tasks.addAll(newTasks);
-        newTasks.clear();
+    private synchronized void schedule(Timer timer, long due) {
+        if (due < timer.scheduledTick) {
+            Set<Timer> later = timers.get(timer.scheduledTick);
+            if (later != null && later.remove(timer) && later.isEmpty()) {
+                timers.remove(timer.scheduledTick);
+            }
+            timer.scheduledTick = due;
+            timers.computeIfAbsent(due, absent -> new LinkedHashSet<>()).add(timer);
+        }
+    }
+
+    private synchronized List<Timer> advance() {
+        long current = tick + 1;
+        tick = current;
+        List<Timer> due = new ArrayList<>();
+        while (!timers.isEmpty() && timers.firstKey() <= current) {
+            due.addAll(timers.pollFirstEntry().getValue());
+        }
+        due.forEach(timer -> timer.scheduledTick = Long.MAX_VALUE);
+        return due;
     }
 
     /**
@@ -66,20 +170,36 @@ public final class HostTicks {
      * @param cores runs each pass, now or on another thread
      */
     public void tick(long nowNanos, Consumer<Runnable> cores) {
-        long current = tick + 1;
-        tick = current;
-        takeNewTasks();
-        tasks.removeIf(TimedTask::hasEnded);
+        lastTickNanos = nowNanos;
+        lag.onTick(TimeUnit.NANOSECONDS.toMillis(nowNanos), cores);
+        sendBeats();
+        long missedTicksMax = beats.load().stretch(excusedTicks);
+        placement.onTickDue(missedTicksMax);
         List<Runnable> due = new ArrayList<>();
-        for (TimedTask task : tasks) {
-            if (current >= task.dueTick() && !task.ticks().trySkip(nowNanos)) {
-                task.onDue(due);
+        for (Timer timer : advance()) {
+            if (timer.task.hasEnded()) {
+                continue;
             }
+            if (timer.dueTick() <= tick) {
+                if (timer.isCore && timer.gate != null) {
+                    timer.gate.onCoreDue(missedTicksMax);
+                }
+                timer.task.onDue(due);
+            }
+            timer.update();
         }
         for (int from = 0; from < due.size(); from += HostLinks.PASS_CORES_MAX) {
             List<Runnable> pass = due.subList(from, Math.min(due.size(), from + HostLinks.PASS_CORES_MAX));
             cores.accept(() -> links.runPass(pass));
         }
         limits.measure();
+    }
+
+    private void sendBeats() {
+        boolean isCrowded = awakeReplicas() + permits.waiting() > uncrowdedReplicasMax;
+        List<HostBeats.Addressed> due = beats.poll(lag.millis(), new HostView.Load(isCrowded, lag.isLagging()));
+        if (!due.isEmpty() && !lag.isStuck()) {
+            links.sendBeats(due);
+        }
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.host;
 
 import io.paxos.message.Frame;
+import io.paxos.message.Message;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
@@ -55,7 +56,7 @@ final class ReplicaTransport extends SharedTransport {
 
     @Override
     public void send(NodeId to, Frame frame) {
-        if (!isClosed) {
+        if (!isClosed && !(frame.message() instanceof Message.Addresses)) {
             links.send(to, FrameRouter.inGroup(group, frame));
         }
     }

@@ -1,98 +1,152 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.beat.ReplicaPresence;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverOptions;
-import io.paxos.message.Message;
 import io.paxos.node.NodeLoad;
 import io.paxos.node.NodeTicks;
-import io.paxos.protocol.LeaseTerms;
+import io.paxos.protocol.Timing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Lets an idle core skip the ticks of its host. The core closes the gate until a deadline, and each input opens it. */
+/**
+ * Decides in which tick a replica runs next. The core closes the gate until a deadline, and each input opens it.
+ * <pre>
+ *   open ── an iteration on a crowded host ──▶ closed for some ticks ── input or deadline ──▶ open
+ *     └──── a tick finds no work ────────────▶ asleep ──────────────── input or deadline ──▶ open
+ * </pre>
+ *
+ * <p>Only a sleep also stops the replica's watchdog.
+ */
 final class TickGate implements NodeTicks {
-    private volatile boolean isClosed;
-    private volatile long deadlineNanos;
+    private final HostTicks ticks;
+    private final ReplicaPresence presence;
 
-    /** The time of the last skipped tick, or of the core's start. No input waited then. */
-    private volatile long lastSkippedNanos;
+    /** The first tick that the core needs; 0 while the gate is open. */
+    private volatile long dueTick;
 
-    /** Null with leases, whose renewal needs every tick. */
-    private @Nullable IdleDetector idle;
+    private volatile boolean isAsleep;
+    private volatile long wokeNanos;
 
-    private @Nullable NodeLoad load;
+    // Guarded by this object.
+    private final List<HostTicks.Timer> timers = new ArrayList<>(2);
     private long originNanos;
+    private boolean isCounted;
+    private boolean hasEnded;
+
+    // Only the thread that runs the core uses these fields.
+    private Timing timing = Timing.DEFAULT;
+    private @Nullable NodeLoad load;
+    private long sleepMillis;
+
+    TickGate(HostTicks ticks, ReplicaPresence presence) {
+        this.ticks = ticks;
+        this.presence = presence;
+        presence.wakeWith(this::onInput);
+    }
 
     @Override
-    public void begin(DriverOptions options, NodeLoad load, long originNanos) {
+    public synchronized void begin(DriverOptions options, NodeLoad load, long originNanos) {
+        this.timing = options.timing();
         this.load = load;
         this.originNanos = originNanos;
-        this.lastSkippedNanos = originNanos;
-        if (options.leases().equals(LeaseTerms.OFF)) {
-            idle = new IdleDetector(
-                    options.timing(), NodeTicks.intervalMillis(options.timing().heartbeatMillis()));
-        }
+    }
+
+    synchronized void add(HostTicks.Timer timer) {
+        timers.add(timer);
+        set(dueTick, isAsleep);
     }
 
     @Override
     public void onInput() {
-        if (isClosed) {
-            isClosed = false;
+        if (dueTick != 0) {
+            set(0, false);
         }
     }
 
     @Override
     public void beforeIteration(Driver driver) {
-        onInput();
-        driver.onTickSkipped(TimeUnit.NANOSECONDS.toMillis(lastSkippedNanos - originNanos));
-    }
-
-    @Override
-    public void onReceived(Message message) {
-        if (idle != null) {
-            idle.onReceived(message);
-        }
-    }
-
-    @Override
-    public void onSent(Message message) {
-        if (idle != null) {
-            idle.onSent(message);
-        }
-    }
-
-    @Override
-    public void afterIteration(Driver driver, long nowNanos, int inputs) {
-        if (idle == null || load == null) {
-            return;
-        }
-        boolean hasWork = !driver.isReady() || driver.backlogBytes() > 0 || load.hasOpenRequests();
-        long sleepMillis = idle.endIteration(TimeUnit.NANOSECONDS.toMillis(nowNanos), inputs, hasWork);
         if (sleepMillis > 0) {
-            closeUntil(originNanos + nowNanos + TimeUnit.MILLISECONDS.toNanos(sleepMillis), load);
+            sleepMillis = 0;
+            set(0, false);
+            driver.hosted().onSlept(TimeUnit.NANOSECONDS.toMillis(wokeNanos));
+        }
+        presence.beforeIteration(driver);
+    }
+
+    /** Only a tick begins a sleep, so that frequent local reads do not publish a status each. */
+    @Override
+    public boolean prepareSleep(Driver driver, int inputs) {
+        long millis = inputs > 0 ? 0 : driver.hosted().millisUntilDue();
+        sleepMillis = millis == 0 || Objects.requireNonNull(load).needsTicks() ? 0 : millis;
+        return sleepMillis > 0;
+    }
+
+    @Override
+    public void afterIteration(Driver driver, int inputs) {
+        presence.afterIteration(driver, inputs);
+        long millis = sleepMillis > 0 ? sleepMillis : ticks.pauseMillis(timing);
+        if (millis > 0) {
+            close(millis, sleepMillis > 0, Objects.requireNonNull(load));
+            if (presence.hasInputs()) {
+                onInput();
+            }
         }
     }
 
-    void closeUntil(long nanos, NodeLoad waiting) {
-        deadlineNanos = nanos;
-        isClosed = true;
+    void close(long millis, boolean sleeps, NodeLoad waiting) {
+        set(ticks.tickAfter(TimeUnit.MILLISECONDS.toNanos(millis)), sleeps);
         if (waiting.hasInputs()) { // A producer may have opened the gate before it was closed.
-            isClosed = false;
+            onInput();
+        }
+    }
+
+    private synchronized void set(long tick, boolean sleeps) {
+        if (isAsleep && !sleeps) {
+            wokeNanos = ticks.lastTickNanos() - originNanos;
+        }
+        isAsleep = sleeps && !hasEnded;
+        dueTick = hasEnded ? 0 : tick;
+        boolean isAwake = !sleeps && !hasEnded;
+        if (isAwake != isCounted) {
+            isCounted = isAwake;
+            ticks.countAwake(isAwake ? 1 : -1);
+        }
+        for (int i = 0; i < timers.size(); i++) {
+            timers.get(i).update();
+        }
+    }
+
+    /** Returns the first tick in which the core or another task of the replica may run. */
+    long dueTick(boolean isCore) {
+        return isCore ? dueTick : isAsleep ? Long.MAX_VALUE : 0;
+    }
+
+    void onCoreDue(long missedTicksMax) {
+        onInput();
+        presence.onTickDue(missedTicksMax);
+    }
+
+    @Override
+    public void end() {
+        presence.end();
+        synchronized (this) {
+            hasEnded = true;
+            set(0, false);
         }
     }
 
     @Override
-    public boolean trySkip(long tickNanos) {
-        if (!isClosed || tickNanos - deadlineNanos >= 0) {
-            return false;
-        }
-        lastSkippedNanos = tickNanos;
-        return true;
+    public long wokeNanos() {
+        return wokeNanos;
     }
 
     @Override
     public boolean isAsleep() {
-        return isClosed;
+        return isAsleep;
     }
 }

@@ -99,4 +99,20 @@ interface FieldSink {
         commands.forEach(this::putCommand);
         return this;
     }
+
+    default FieldSink putCount(Message.Beat.Count count) {
+        return putLong(count.process()).putLong(count.beat()).putLong(count.change());
+    }
+
+    default FieldSink putClaims(List<Claim.OfGroup> claims) {
+        putInt(claims.size());
+        for (Claim.OfGroup each : claims) {
+            Claim claim = each.claim();
+            putInt(each.group())
+                    .putByte(claim.state().code)
+                    .putLong(claim.incarnation().bits());
+            putBallot(claim.ballot()).putLong(claim.knownChosen());
+        }
+        return this;
+    }
 }

@@ -36,6 +36,7 @@ import java.util.function.Supplier;
 final class FieldSource {
 
     private static final int RANGE_BYTES = 8 + 8;
+    private static final int CLAIM_BYTES = 4 + 1 + 8 + 8 + MembershipCodec.MEMBER_BYTES + 8;
     private static final int PROPOSAL_BYTES = 8 + 8 + MembershipCodec.MEMBER_BYTES + 4 + 4;
     private static final int ADDRESS_BYTES_MIN = MembershipCodec.MEMBER_BYTES + 8 + 1;
 
@@ -153,6 +154,18 @@ final class FieldSource {
 
     List<MemberAddress> getAddresses() {
         return getList("addresses", ADDRESS_BYTES_MIN, () -> new MemberAddress(getMember(), getLong(), getText()));
+    }
+
+    Message.Beat.Count getCount() {
+        return new Message.Beat.Count(getLong(), getLong(), getLong());
+    }
+
+    List<Claim.OfGroup> getClaims() {
+        return getList("claims", CLAIM_BYTES, () -> new Claim.OfGroup(getInt(), getClaim()));
+    }
+
+    private Claim getClaim() {
+        return new Claim(Claim.State.ofCode(getByte()), new Incarnation(getLong()), getBallot(), getLong());
     }
 
     private String getText() {

@@ -754,4 +754,40 @@ public sealed interface Message {
             }
         }
     }
+
+    // ---- between hosts: frame version 5 ----------------------------------------------------------------------
+
+    /**
+     * Shows that a host works, and carries changed claims of its replicas. A host numbers these changes for each peer.
+     *
+     * @param sent the sender's process, the number of this beat, and the last change that it covers
+     * @param received the receiver's process, its latest beat, and the change up to which the sender has all
+     * @param isCrowded whether many of the sender's replicas are awake
+     * @param isLagging whether the sender's threads or links have been late recently
+     * @param afterChange the change that precedes those in this beat
+     * @param claims the covered changes, except those that a later one has replaced
+     */
+    record Beat(
+            Count sent,
+            Count received,
+            boolean isCrowded,
+            boolean isLagging,
+            long afterChange,
+            List<Claim.OfGroup> claims)
+            implements Message {
+        /**
+         * A position in the beats from one process to one peer.
+         *
+         * @param process a random number that differs at each start; 0 if no beat has arrived
+         */
+        public record Count(long process, long beat, long change) {}
+
+        public Beat {
+            claims = List.copyOf(claims);
+            if (afterChange < 0 || afterChange > sent.change) {
+                throw new IllegalArgumentException(
+                        "beat: change " + afterChange + " is outside the allowed range 0.." + sent.change);
+            }
+        }
+    }
 }

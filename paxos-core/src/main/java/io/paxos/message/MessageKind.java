@@ -348,7 +348,19 @@ enum MessageKind {
             4,
             Message.SnapshotPending.class,
             (m, out) -> out.putLong(m.nonce()),
-            in -> new Message.SnapshotPending(in.getLong()));
+            in -> new Message.SnapshotPending(in.getLong())),
+    BEAT(
+            140,
+            FrameCodec.HOST_VERSION,
+            Message.Beat.class,
+            (m, out) -> out.putCount(m.sent())
+                    .putCount(m.received())
+                    .putBoolean(m.isCrowded())
+                    .putBoolean(m.isLagging())
+                    .putLong(m.afterChange())
+                    .putClaims(m.claims()),
+            in -> new Message.Beat(
+                    in.getCount(), in.getCount(), in.getBoolean(), in.getBoolean(), in.getLong(), in.getClaims()));
 
     private static final MessageKind[] ALL = values();
 

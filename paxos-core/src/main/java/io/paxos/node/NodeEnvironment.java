@@ -16,12 +16,11 @@ public record NodeEnvironment(
 
     /** Returns the environment of a lone node. */
     public static NodeEnvironment alone(NodeId node) {
-        return unshared(node.toString(), "member");
+        return unshared(node.toString(), "member", NodeTicks.ALL);
     }
 
-    /** Returns an environment in which the node gets every tick, and has only its own limits. */
-    public static NodeEnvironment unshared(String name, String operatorCommand) {
-        return new NodeEnvironment(
-                name, operatorCommand, Journal.OWNERSHIP_CHECK_MILLIS, NodeTicks.ALL, SharedLimits.NONE);
+    /** Returns an environment in which the node has only its own limits. */
+    public static NodeEnvironment unshared(String name, String operatorCommand, NodeTicks ticks) {
+        return new NodeEnvironment(name, operatorCommand, Journal.OWNERSHIP_CHECK_MILLIS, ticks, SharedLimits.NONE);
     }
 }

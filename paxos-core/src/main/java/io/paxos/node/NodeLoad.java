@@ -9,8 +9,10 @@ public interface NodeLoad {
     /** Returns the bytes of commands that wait for a slot or a result. */
     long commandBytes();
 
-    /** Returns whether a command, a read or a membership change waits for its outcome or its timeout. */
-    boolean hasOpenRequests();
+    /** Returns whether a periodic check outside the driver has unfinished work. */
+    default boolean needsTicks() {
+        return false;
+    }
 
     /** Returns whether an input waits for the next iteration. */
     boolean hasInputs();

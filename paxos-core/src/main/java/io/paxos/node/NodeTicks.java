@@ -3,13 +3,12 @@ package io.paxos.node;
 
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverOptions;
-import io.paxos.message.Message;
 
 /**
  * Decides which ticks a core may skip. A <em>tick</em> is a periodic iteration, which lets the core check its timers.
  *
- * <p>Any thread may call {@link #onInput}, {@link #trySkip} and {@link #isAsleep}. Only the thread that runs the core
- * calls the other methods.
+ * <p>Any thread may call {@link #onInput}, {@link #end}, {@link #wokeNanos} and {@link #isAsleep}. Only the thread that
+ * runs the core calls the other methods.
  */
 public interface NodeTicks {
     /** Skips no tick. */
@@ -32,19 +31,23 @@ public interface NodeTicks {
 
     default void beforeIteration(Driver driver) {}
 
-    default void onReceived(Message message) {}
+    /** Runs after an iteration with this many inputs. */
+    default void afterIteration(Driver driver, int inputs) {}
 
-    default void onSent(Message message) {}
-
-    /** Runs after the iteration that began at this time of the core's clock, and had this many inputs. */
-    default void afterIteration(Driver driver, long nowNanos, int inputs) {}
-
-    /** Skips the tick at this time of the timer's clock, unless the core needs it. Returns whether it did. */
-    default boolean trySkip(long tickNanos) {
+    /** Returns whether the core may sleep after the current iteration, which must then publish its status. */
+    default boolean prepareSleep(Driver driver, int inputs) {
         return false;
     }
 
-    /** Returns whether the core was idle in its last iteration, and has received no input since. */
+    /** Reports that the node has stopped. */
+    default void end() {}
+
+    /** Returns the time of the core's clock at which its last sleep ended, or 0. */
+    default long wokeNanos() {
+        return 0;
+    }
+
+    /** Returns whether the core gets no ticks. Its last status then stays valid. */
     default boolean isAsleep() {
         return false;
     }

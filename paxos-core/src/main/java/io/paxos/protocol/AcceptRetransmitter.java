@@ -64,13 +64,17 @@ final class AcceptRetransmitter {
     }
 
     /** @param openSlots in ascending order */
-    void resendOverdue(Collection<OpenSlot> openSlots, Backlogs backlogs, EffectsBuilder out) {
+    void resendOverdue(Collection<OpenSlot> openSlots, Backlogs backlogs, HostView.Load load, EffectsBuilder out) {
+        // On crowded hosts, a late vote usually waits in a queue.
+        long waitMillis = load.isCrowded()
+                ? load.stretch(Math.max(timeoutMillis, timing.electionTimeoutMinMillis()))
+                : timeoutMillis;
         int resends = 0;
         boolean isLowest = true;
         for (OpenSlot slot : openSlots) {
             boolean isCheap = isLowest && slot.proposal.value().length() <= Backlog.SMALL_BYTES_MAX;
             isLowest = false;
-            if (out.nowMillis() - slot.timeoutStartMillis >= timeoutMillis && resend(slot, isCheap, backlogs, out)) {
+            if (out.nowMillis() - slot.timeoutStartMillis >= waitMillis && resend(slot, isCheap, backlogs, out)) {
                 slot.timeoutStartMillis = out.nowMillis();
                 if (++resends >= RESENDS_PER_ITERATION_MAX) {
                     return;

@@ -35,11 +35,23 @@ final class Election {
     private final Proposer proposer;
     private final MemberHealth health;
     private final LeaseGrants grants;
+    private final PeerClaims peers;
     private final SplittableRandom random;
     private final ElectionBackoff backoff;
     private boolean started;
     private long dueMillis;
     private long failuresSeen;
+
+    private long postponedMillis;
+
+    /** When a leader or a candidate last reset the timer. */
+    private long contactMillis;
+
+    /** Whether the timeout has passed, and only the claim of a leader or candidate prevents a canvass. */
+    private boolean isHeldByClaim;
+
+    private boolean awaitsPermit;
+    private boolean wasRefused;
 
     /** The nonce of the canvass in progress, or 0. */
     private long nonce;
@@ -69,7 +81,9 @@ final class Election {
             Proposer proposer,
             MemberHealth health,
             LeaseGrants grants,
+            PeerClaims peers,
             SplittableRandom random) {
+        this.peers = peers;
         this.timing = timing;
         this.memberships = memberships;
         this.learner = learner;
@@ -85,6 +99,7 @@ final class Election {
     void onTime(EffectsBuilder out) {
         long now = out.nowMillis();
         followed.forgetIfSilent(now);
+        awaitsPermit = false;
         if (!started) {
             started = true;
             postpone(now);
@@ -98,9 +113,65 @@ final class Election {
             postpone(now); // only an idle replica that is able to lead starts an election
             return;
         }
-        if (now >= dueMillis && !grants.isBound(now)) {
-            canvass(out);
+        if (now >= dueMillis && !grants.isBound(now) && !leavesElectionToOthers(now)) {
+            awaitsPermit = peers.view().needsPermit();
+            if (!awaitsPermit) {
+                canvass(out);
+            }
         }
+    }
+
+    /** A lost host ends the timeouts of all its followers at once, so they canvass in an agreed order. */
+    private boolean leavesElectionToOthers(long nowMillis) {
+        boolean wasHeld = isHeldByClaim;
+        isHeldByClaim = peers.excusesAnyLeader(acceptor.promised(), contactMillis, nowMillis);
+        if (wasHeld && !isHeldByClaim) {
+            postpone(nowMillis);
+            if (peers.isFirstCandidate(false)) {
+                dueMillis = nowMillis + timing.heartbeatMillis(); // The other hosts must notice the loss too.
+            }
+        }
+        return wasHeld || isHeldByClaim;
+    }
+
+    /** Canvasses, unless the need has ended since the replica asked its host. */
+    void onPermit(EffectsBuilder out) {
+        onTime(out);
+        if (awaitsPermit) {
+            canvass(out);
+            dueMillis = out.nowMillis() + peers.load().stretch(dueMillis - out.nowMillis());
+        }
+    }
+
+    /** @param isRequested whether a caller waits for a leader */
+    ElectionNeed need(boolean isRequested, long nowMillis) {
+        if (!proposer.isIdle()) {
+            return proposer.isRecovered() ? ElectionNeed.NONE : ElectionNeed.RUNNING;
+        }
+        if (!awaitsPermit) {
+            return isCanvassing() && !wasRefused && !isHeldByClaim ? ElectionNeed.RUNNING : ElectionNeed.NONE;
+        }
+        if (!isRequested && yieldMillis(nowMillis) > 0) {
+            return ElectionNeed.NONE;
+        }
+        return peers.view().hasOldHost() || peers.haveQuorum(learner.knownChosen() + 1)
+                ? ElectionNeed.WAITING
+                : ElectionNeed.WAITING_WITHOUT_QUORUM;
+    }
+
+    /** Returns how much longer the first candidate may need, because it waits for a permit on a crowded host. */
+    private long yieldMillis(long nowMillis) {
+        boolean yields = peers.load().isCrowded()
+                && !peers.isFirstCandidate(acceptor.promised().isNone());
+        return yields ? postponedMillis + peers.excusedMillis() - nowMillis : 0;
+    }
+
+    /** Returns for how long a replica without a leader needs no tick. */
+    long millisUntilDue(long nowMillis) {
+        if (awaitsPermit) {
+            return yieldMillis(nowMillis) > 0 ? yieldMillis(nowMillis) : Long.MAX_VALUE;
+        }
+        return isHeldByClaim ? timing.electionTimeoutMaxMillis() : Math.max(0, dueMillis - nowMillis);
     }
 
     private void canvass(EffectsBuilder out) {
@@ -149,6 +220,7 @@ final class Election {
         if (reply.nonce() != nonce || !proposer.isIdle() || !health.canLead()) {
             return;
         }
+        wasRefused |= !reply.granted();
         if (reply.granted()) {
             supporters.add(from);
             campaignIfGranted(out);
@@ -170,6 +242,7 @@ final class Election {
     /** Resets the election timer after a heartbeat from a leader with a quorum. */
     void onLeaderContact(long nowMillis) {
         backoff.reset();
+        contactMillis = nowMillis;
         postpone(nowMillis);
     }
 
@@ -185,6 +258,7 @@ final class Election {
             lastPrepareBallot = prepare.ballot();
             lastPrepareSlot = prepare.from();
             lastPrepareMillis = nowMillis;
+            contactMillis = nowMillis;
             candidateIsPreparing = true;
             postpone(nowMillis);
         }
@@ -209,6 +283,10 @@ final class Election {
     }
 
     private void postpone(long nowMillis) {
+        postponedMillis = nowMillis;
+        isHeldByClaim = false;
+        awaitsPermit = false;
+        wasRefused = false;
         nonce = 0;
         dueMillis = nowMillis
                 + backoff.drawMillis(

@@ -183,4 +183,10 @@ public sealed interface Event {
      * @param isUncertain initially false
      */
     record VotersUncertain(boolean isUncertain) implements Event {}
+
+    /** The view of this replica's host has changed. A node without a host never gets this event. */
+    record HostViewChanged(HostView view) implements Event {}
+
+    /** The host allows one canvass. See {@link Replica#electionNeed}. */
+    record ElectionPermitted() implements Event {}
 }

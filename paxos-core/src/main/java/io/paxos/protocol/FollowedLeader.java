@@ -25,6 +25,7 @@ import io.paxos.model.NodeId;
 final class FollowedLeader {
 
     private final Timing timing;
+    private final PeerClaims peers;
     private Ballot ballot = Ballot.NONE;
     private NodeId nextHop = NodeId.NONE;
     private long lastContactMillis;
@@ -35,7 +36,8 @@ final class FollowedLeader {
     /** Whether the leader's last message has shown that it no longer leads with a quorum. */
     private boolean hasLostQuorum;
 
-    FollowedLeader(Timing timing) {
+    FollowedLeader(Timing timing, PeerClaims peers) {
+        this.peers = peers;
         this.timing = timing;
         this.backlog = new Backlog(timing.electionTimeoutMinMillis());
     }
@@ -106,11 +108,22 @@ final class FollowedLeader {
     /** Whether a heartbeat that reported a quorum arrived within the minimum election timeout, or is delayed. */
     boolean isLive(long nowMillis) {
         return (quorumReported && nowMillis - quorumReportedMillis < timing.electionTimeoutMinMillis())
-                || isDelayed(nowMillis);
+                || isDelayed(nowMillis)
+                || isClaimed(nowMillis);
+    }
+
+    /** Whether the leader's host reports that it still leads. */
+    private boolean isClaimed(long nowMillis) {
+        return quorumReported && !hasLostQuorum && peers.excusesLeader(ballot, quorumReportedMillis, nowMillis);
+    }
+
+    boolean hasLostQuorum() {
+        return hasLostQuorum;
     }
 
     private boolean isKnown(long nowMillis) {
-        boolean isRecent = nowMillis - lastContactMillis < 2 * timing.electionTimeoutMaxMillis();
+        boolean isRecent =
+                nowMillis - lastContactMillis < 2 * timing.electionTimeoutMaxMillis() || isClaimed(nowMillis);
         return !ballot.isNone() && (isRecent || (!hasLostQuorum && backlog.excuses(lastContactMillis, nowMillis)));
     }
 

@@ -26,6 +26,7 @@ final class Heartbeats {
     private final Timing timing;
     private final Memberships memberships;
     private final Backlogs backlogs;
+    private final PeerClaims peers;
     private final TreeMap<Long, Long> sentMillis = new TreeMap<>();
     private final TreeMap<MemberId, Confirmed> latestAcks = new TreeMap<>();
     private Ballot ballot = Ballot.NONE;
@@ -44,7 +45,8 @@ final class Heartbeats {
      */
     private record Confirmed(long sentMillis, long knownChosen, boolean canLead, long roundTripMillisMin) {}
 
-    Heartbeats(Timing timing, Memberships memberships, Backlogs backlogs) {
+    Heartbeats(Timing timing, Memberships memberships, Backlogs backlogs, PeerClaims peers) {
+        this.peers = peers;
         this.timing = timing;
         this.memberships = memberships;
         this.backlogs = backlogs;
@@ -72,6 +74,29 @@ final class Heartbeats {
     boolean hasLostQuorum(long slot, long nowMillis) {
         long timeoutMillis = timing.electionTimeoutMaxMillis();
         return nowMillis - startedMillis >= timeoutMillis && !hasQuorum(slot, timeoutMillis, nowMillis);
+    }
+
+    /** Whether a heartbeat is due, but claims replace it. On crowded hosts, one per election timeout remains. */
+    boolean isReplaced(long slot, long nowMillis) {
+        long sinceLastMillis = nowMillis - dueMillis + timing.heartbeatMillis();
+        return nowMillis >= dueMillis
+                && sequence > 0
+                && (peers.isAsleep()
+                        || (sinceLastMillis < timing.electionTimeoutMaxMillis() && peers.thinHeartbeats(slot)));
+    }
+
+    /** Takes the progress of the voters from their claims. Forgets the absent ones, whose silence no tick measures. */
+    void onAsleep(long knownChosen) {
+        for (MemberId voter : memberships.forSlot(knownChosen + 1).voters()) {
+            Confirmed latest = latestAcks.remove(voter);
+            if (peers.of(voter).votes()) {
+                latestAcks.put(
+                        voter,
+                        latest == null
+                                ? new Confirmed(startedMillis, knownChosen, true, ROUND_TRIP_UNKNOWN)
+                                : new Confirmed(latest.sentMillis, knownChosen, true, latest.roundTripMillisMin));
+            }
+        }
     }
 
     /** Sends a heartbeat to all other members if one is due. Returns whether it did. */
@@ -140,6 +165,9 @@ final class Heartbeats {
      */
     private boolean isRecentOrDelayed(MemberId voter, long withinMillis, long nowMillis) {
         Confirmed latest = latestAcks.get(voter);
+        if (peers.excusesVoter(voter, ballot, latest == null ? startedMillis : latest.sentMillis, nowMillis)) {
+            return true;
+        }
         if (latest == null) {
             return backlogs.excuses(voter.node(), startedMillis, nowMillis);
         }
@@ -195,7 +223,10 @@ final class Heartbeats {
         List<MemberProgress> progress = new ArrayList<>();
         latestAcks.forEach((member, latest) -> {
             if (!member.equals(memberships.self()) && memberships.isVoter(member)) {
-                progress.add(new MemberProgress(member.node(), latest.knownChosen, nowMillis - latest.sentMillis));
+                long silentMillis = peers.of(member).votes()
+                        ? peers.silenceMillis(latest.sentMillis, nowMillis)
+                        : nowMillis - latest.sentMillis;
+                progress.add(new MemberProgress(member.node(), latest.knownChosen, silentMillis));
             }
         });
         return progress;

@@ -46,6 +46,7 @@ final class LeadershipTransfer {
     private final Timing timing;
     private final Memberships memberships;
     private final MemberHealth health;
+    private final PeerClaims peers;
     private final LostValues lostValues;
     private final Learner learner;
     private final FollowedLeader followed;
@@ -70,6 +71,7 @@ final class LeadershipTransfer {
         this.timing = shared.timing;
         this.memberships = shared.memberships;
         this.health = shared.health;
+        this.peers = shared.peers;
         this.lostValues = shared.lostValues;
         this.learner = shared.learner;
         this.followed = shared.followed;
@@ -103,13 +105,13 @@ final class LeadershipTransfer {
     /** Starts a transfer if the leader is unhealthy. Also repeats the offer and enforces the timeout. */
     void onTime(EffectsBuilder out) {
         if (state == State.NONE) {
-            boolean cannotLead = proposer.isElected() && health.needsSuccessor();
+            boolean cannotLead = proposer.isElected() && health.needsSuccessor() && !isOnlyOverloaded();
             if (cannotLead && (!health.mayVote() || successor(null, out) != null)) {
                 begin(null, out);
             }
         } else if (!stillLeads()) {
             return; // finishStep ends the transfer
-        } else if (out.nowMillis() - beganMillis >= timing.electionTimeoutMaxMillis()) {
+        } else if (out.nowMillis() - beganMillis >= peers.load().stretch(timing.electionTimeoutMaxMillis())) {
             end(Result.NOT_TAKEN, out);
             proposer.stepDown();
         } else if (state == State.OFFERED && out.nowMillis() >= nextOfferMillis) {
@@ -187,6 +189,11 @@ final class LeadershipTransfer {
         long requiredPrefix = lostValues.servablePrefix(1, learner.knownChosen()); // excludes damaged values
         out.sendNow(target, new LeadershipOffer(ballot, nonce, requiredPrefix));
         nextOfferMillis = out.nowMillis() + timing.heartbeatMillis();
+    }
+
+    /** On overloaded hosts, every disk and state machine seems slow at times. A transfer would only add load. */
+    private boolean isOnlyOverloaded() {
+        return peers.load().isCrowded() && peers.load().isLagging() && health.canLeadSlowly();
     }
 
     private boolean stillLeads() {

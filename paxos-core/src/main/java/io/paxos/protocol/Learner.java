@@ -217,4 +217,8 @@ final class Learner {
             lastWrittenMark = knownChosen;
         }
     }
+
+    boolean isMarkWritten() {
+        return lastWrittenMark >= knownChosen;
+    }
 }

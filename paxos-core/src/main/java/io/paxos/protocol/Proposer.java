@@ -63,6 +63,8 @@ final class Proposer {
     private final CatchUp catchUp;
     private final PendingCommands pending;
     private final MemberHealth health;
+    private final PeerClaims peers;
+    private final SessionExpiry expiry;
     private final Backlogs backlogs;
     private final Heartbeats heartbeats;
     private final BallotScope scope;
@@ -109,7 +111,10 @@ final class Proposer {
             LearnerReplication replication,
             SessionExpiry expiry,
             MemberHealth health,
+            PeerClaims peers,
             SplittableRandom random) {
+        this.peers = peers;
+        this.expiry = expiry;
         this.timing = timing;
         this.memberships = memberships;
         this.acceptor = acceptor;
@@ -121,7 +126,7 @@ final class Proposer {
         this.random = random;
         this.restartBackoff = new ElectionBackoff(random);
         this.backlogs = new Backlogs(timing);
-        this.heartbeats = new Heartbeats(timing, memberships, backlogs);
+        this.heartbeats = new Heartbeats(timing, memberships, backlogs, peers);
         this.scope = new BallotScope(memberships);
         this.clock = new LeaderClock(learner);
         this.window = new SlotWindow(
@@ -166,7 +171,7 @@ final class Proposer {
                 out.sendAfterWrites(voter.node(), new Prepare(ballot, attempt, pages.nextPageSlot(voter)));
             }
         }
-        nextPrepareMillis = out.nowMillis() + prepareIntervalMillis;
+        nextPrepareMillis = out.nowMillis() + peers.load().stretch(prepareIntervalMillis);
         prepareIntervalMillis = Math.min(2 * prepareIntervalMillis, timing.electionTimeoutMinMillis());
     }
 
@@ -356,7 +361,7 @@ final class Proposer {
                     lastDelayMillis = now; // leaves time to ask again if the page was dropped at the end of its link
                 }
                 long silenceMillis = now - Math.max(lastProgressMillis, lastDelayMillis);
-                boolean isOverdue = silenceMillis >= timing.electionTimeoutMaxMillis();
+                boolean isOverdue = silenceMillis >= timing.electionTimeoutMaxMillis() && !awaitsLaggingVoter(now);
                 if (isOverdue || !mayPrepare()) {
                     fail();
                 } else if (now >= nextPrepareMillis) {
@@ -368,7 +373,8 @@ final class Proposer {
                     prefixAtLastProgress = learner.knownChosen();
                     lastProgressMillis = now;
                 }
-                if (now - lastProgressMillis >= 2 * timing.electionTimeoutMaxMillis() && !catchUp.isDelayed(now)) {
+                if (now - lastProgressMillis >= peers.load().stretch(2 * timing.electionTimeoutMaxMillis())
+                        && !catchUp.isDelayed(now)) {
                     fail();
                 } else {
                     keepLeading(out);
@@ -377,7 +383,7 @@ final class Proposer {
             case LEADING -> {
                 keepLeading(out);
                 if (state == State.LEADING) {
-                    window.retransmit(backlogs, out);
+                    window.retransmit(backlogs, peers.load(), out);
                 }
             }
         }
@@ -388,6 +394,13 @@ final class Proposer {
         if (state == State.IDLE) {
             heartbeats.announceEnd(highestSeen(), learner.knownChosen(), out);
         }
+    }
+
+    private boolean awaitsLaggingVoter(long nowMillis) {
+        return peers.load().isCrowded()
+                && scope.membership().voters().stream()
+                        .anyMatch(voter -> !requireTally().isComplete(voter)
+                                && peers.excusesVoter(voter, ballot, lastProgressMillis, nowMillis));
     }
 
     /** Whether a missing page of the voter's promise may still be on a slow link. */
@@ -420,7 +433,7 @@ final class Proposer {
 
     private void sendHeartbeatIfDue(EffectsBuilder out) {
         long slot = scope.firstSlot();
-        if (heartbeats.sendIfDue(slot, learner.knownChosen(), out)) {
+        if (heartbeats.isReplaced(slot, out.nowMillis()) || heartbeats.sendIfDue(slot, learner.knownChosen(), out)) {
             boolean quorum = heartbeats.hasQuorum(slot, timing.electionTimeoutMinMillis(), out.nowMillis());
             followed.onHeartbeat(ballot, quorum, out.nowMillis());
         }
@@ -513,6 +526,20 @@ final class Proposer {
     /** Whether the open slots of earlier leaders and one new slot of this ballot are known chosen. */
     boolean isRecovered() {
         return state == State.LEADING && window.isRecovered() && !hasLeftScope();
+    }
+
+    /** Whether this replica leads, and has nothing to propose, announce or transfer. */
+    boolean hasNoWork() {
+        return isRecovered() && !draining && restartMillis == Long.MAX_VALUE && pending.isEmpty() && window.isEmpty();
+    }
+
+    void onAsleep() {
+        heartbeats.onAsleep(learner.knownChosen());
+    }
+
+    /** Returns when a leader without work must propose a tick, or {@code Long.MAX_VALUE}. */
+    long millisUntilExpiry() {
+        return expiry.millisAfter(clock.peek(learner.knownChosen() + 1));
     }
 
     /** See {@link SlotWindow#firstOwnSlot}. */

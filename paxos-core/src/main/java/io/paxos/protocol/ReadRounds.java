@@ -48,6 +48,7 @@ final class ReadRounds {
     private final FollowedLeader followed;
     private final Proposer proposer;
     private final LeaseGrants grants;
+    private final PeerClaims peers;
 
     /** The latest request of each node, for the next round. */
     private final TreeMap<NodeId, Request> waiting = new TreeMap<>();
@@ -58,6 +59,7 @@ final class ReadRounds {
     private Ballot surrenderedBallot = Ballot.NONE;
     private @Nullable Round current;
     private long lastRound;
+    private long leaseWantedUntilMillis;
     private long renewalDueMillis;
     private @Nullable Round leaseRound;
 
@@ -98,7 +100,9 @@ final class ReadRounds {
             Learner learner,
             FollowedLeader followed,
             Proposer proposer,
-            LeaseGrants grants) {
+            LeaseGrants grants,
+            PeerClaims peers) {
+        this.peers = peers;
         this.timing = timing;
         this.terms = terms;
         this.memberships = memberships;
@@ -115,6 +119,7 @@ final class ReadRounds {
     void requestPoint(long nonce, boolean byLease, EffectsBuilder out) {
         NodeId self = memberships.self().node();
         if (byLease) {
+            leaseWantedUntilMillis = out.nowMillis() + peers.excusedMillis();
             if (holdsLease(out.nowMillis())) {
                 out.notice(new Notice.ReadPointReady(nonce, learner.knownChosen(), leaseEndMillis()));
             }
@@ -227,7 +232,7 @@ final class ReadRounds {
             waiting.clear(); // the senders retry with the new leader
         }
         boolean free = current == null || current.confirmed;
-        boolean isRenewalDue = mayLease() && out.nowMillis() >= renewalDueMillis;
+        boolean isRenewalDue = mayLease() && out.nowMillis() >= renewalDueMillis && isLeaseWanted(out.nowMillis());
         if (!ballot.isNone() && free && (isRenewalDue || !waiting.isEmpty())) {
             begin(out);
         }
@@ -261,6 +266,19 @@ final class ReadRounds {
     }
 
     // ---- leases ----------------------------------------------------------------------------------------------
+
+    /** A sleeper and a replica on a crowded host renew a lease only after a leased read. */
+    private boolean isLeaseWanted(long nowMillis) {
+        return nowMillis < leaseWantedUntilMillis
+                || !(peers.isAsleep() || peers.load().isCrowded());
+    }
+
+    /** Whether no read waits for a round, and none has asked for the lease recently. */
+    boolean isUnused(long nowMillis) {
+        return waiting.isEmpty()
+                && (current == null || current.confirmed || current.requests.isEmpty())
+                && (terms.areOff() || nowMillis >= leaseWantedUntilMillis);
+    }
 
     private boolean mayLease() {
         return !terms.areOff() && !surrenderedBallot.equals(proposer.ballot());

@@ -2,6 +2,7 @@
 package io.paxos.protocol;
 
 import io.paxos.message.ChangeObstacle;
+import io.paxos.message.Claim;
 import io.paxos.message.Message;
 import io.paxos.message.Message.ChangeAnswer;
 import io.paxos.message.Message.ChangeRequest;
@@ -160,6 +161,10 @@ public final class Replica {
                 shared.onSnapshotLost();
             } else if (event instanceof Event.MembershipApplied applied) {
                 shared.memberships.adoptIfNewer(applied.history(), out);
+            } else if (event instanceof Event.HostViewChanged changed) {
+                onHostView(changed.view(), out);
+            } else if (event instanceof Event.ElectionPermitted && voter != null) {
+                voter.election().onPermit(out);
             } else {
                 onTime(out);
             }
@@ -221,6 +226,14 @@ public final class Replica {
             nonVoter.onReadPointWanted(wanted, out);
         } else if (voter != null) {
             voter.readRounds().requestPoint(wanted.nonce(), wanted.byLease(), out);
+        }
+    }
+
+    private void onHostView(HostView view, EffectsBuilder out) {
+        shared.peers.setView(view, nowMillis);
+        if (voter != null) {
+            voter.sleep().update(nowMillis);
+            voter.onTime(out);
         }
     }
 
@@ -372,5 +385,29 @@ public final class Replica {
      */
     public long leadershipSlot() {
         return voter == null ? 0 : voter.leadershipSlot();
+    }
+
+    /** Returns what this replica's host reports to the {@link #otherVoters}. */
+    public Claim claim() {
+        return voter == null ? Claim.NONE : voter.sleep().claim();
+    }
+
+    public List<NodeId> otherVoters() {
+        return voter == null ? List.of() : shared.memberships.otherVoters();
+    }
+
+    /** Returns whether claims replace all heartbeats. */
+    public boolean isAsleep() {
+        return shared.peers.isAsleep();
+    }
+
+    /** Returns for how long no timer can fire without an event: 0 if unknown, or up to {@code Long.MAX_VALUE}. */
+    public long millisUntilDue() {
+        return voter == null ? 0 : voter.sleep().millisUntilDue(voter.election(), nowMillis);
+    }
+
+    /** Returns what the replica needs from its host, given whether a caller waits for a leader. */
+    public ElectionNeed electionNeed(boolean isRequested) {
+        return voter == null ? ElectionNeed.NONE : voter.election().need(isRequested, nowMillis);
     }
 }

@@ -34,4 +34,9 @@ final class SessionExpiry {
             dueMillis = Long.MAX_VALUE;
         }
     }
+
+    /** Returns the time from this timestamp until a tick is due, or {@code Long.MAX_VALUE}. */
+    long millisAfter(long timestampMillis) {
+        return dueMillis == Long.MAX_VALUE ? Long.MAX_VALUE : Math.max(0, dueMillis - timestampMillis);
+    }
 }

@@ -29,6 +29,7 @@ final class SharedState {
     final LostValues lostValues = new LostValues();
     final SessionExpiry expiry = new SessionExpiry();
     final Memberships memberships;
+    final PeerClaims peers;
     final OpenVotes votes;
     final Learner learner;
     final FollowedLeader followed;
@@ -51,7 +52,8 @@ final class SharedState {
         memberships = new Memberships(recovered);
         votes = new OpenVotes(recovered.votes());
         learner = new Learner(recovered, memberships, votes, limits.openVotesMax(), health);
-        followed = new FollowedLeader(timing);
+        peers = new PeerClaims(timing, memberships);
+        followed = new FollowedLeader(timing, peers);
         acceptor = new Acceptor(recovered, limits, votes, learner, followed, health, lostValues);
         catchUp = new CatchUp(timing, limits, recovered.self(), learner, random.split());
         grants = new LeaseGrants(leases);

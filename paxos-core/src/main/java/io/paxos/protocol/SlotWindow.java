@@ -252,8 +252,12 @@ final class SlotWindow {
     }
 
     /** Resends overdue accepts to the voters that have not voted. */
-    void retransmit(Backlogs backlogs, EffectsBuilder out) {
-        retransmitter.resendOverdue(inFlight.values(), backlogs, out);
+    void retransmit(Backlogs backlogs, HostView.Load load, EffectsBuilder out) {
+        retransmitter.resendOverdue(inFlight.values(), backlogs, load, out);
+    }
+
+    boolean isEmpty() {
+        return inFlight.isEmpty() && membershipCommand == null && !notifier.isDue(true, 0);
     }
 
     int openSlots() {

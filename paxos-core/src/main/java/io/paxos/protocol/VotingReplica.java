@@ -80,6 +80,7 @@ final class VotingReplica {
     private final ReadRounds readRounds;
     private final RollbackDetector rollbackDetector;
     private final LearnerReplication replication;
+    private final Sleep sleep;
     private final Invariants invariants;
     private final Reconfiguration reconfiguration;
 
@@ -115,10 +116,22 @@ final class VotingReplica {
                 replication,
                 shared.expiry,
                 health,
+                shared.peers,
                 shared.random.split());
-        readRounds = new ReadRounds(timing, shared.leases, memberships, acceptor, learner, followed, proposer, grants);
+        readRounds = new ReadRounds(
+                timing, shared.leases, memberships, acceptor, learner, followed, proposer, grants, shared.peers);
+        sleep = new Sleep(shared, proposer, readRounds);
         election = new Election(
-                timing, memberships, learner, acceptor, followed, proposer, health, grants, shared.random.split());
+                timing,
+                memberships,
+                learner,
+                acceptor,
+                followed,
+                proposer,
+                health,
+                grants,
+                shared.peers,
+                shared.random.split());
         transfer = new LeadershipTransfer(shared, proposer, readRounds);
         forwarder = new CommandForwarder(memberships, proposer, pending, followed, learner);
         repair = new LostValueRepair(shared);
@@ -132,6 +145,14 @@ final class VotingReplica {
 
     ReadRounds readRounds() {
         return readRounds;
+    }
+
+    Sleep sleep() {
+        return sleep;
+    }
+
+    Election election() {
+        return election;
     }
 
     void onTime(EffectsBuilder out) {
@@ -214,6 +235,7 @@ final class VotingReplica {
 
     /** Routes a message to its role. */
     void onMessage(MemberId from, Message message, EffectsBuilder out) {
+        sleep.onMessage(message, out.nowMillis());
         if (memberships.isVoter(from)) {
             if (from.equals(memberships.self()) || rollbackDetector.admits(from, message, out)) {
                 onVoterMessage(from, message, out);
@@ -372,6 +394,7 @@ final class VotingReplica {
         learner.writeMarkIfDue(out, timing.retransmitMillis());
         shared.reportLeader(
                 proposer.isElected() ? proposer.ballot() : followed.ballot(), proposer.takesCommands(), out);
+        sleep.update(out.nowMillis());
         invariants.check();
     }
 
@@ -394,6 +417,7 @@ final class VotingReplica {
 
     /** Ends any leadership, because this replica is no longer a voter. */
     void retire(EffectsBuilder out) {
+        shared.peers.setAsleep(false, out.nowMillis());
         proposer.stepDown();
         transfer.finishStep(out);
         shared.reportLeader(followed.ballot(), false, out);

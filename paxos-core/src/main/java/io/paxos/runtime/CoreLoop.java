@@ -145,7 +145,9 @@ final class CoreLoop implements SerialTask {
             driver.onFramesDropped(DropReason.INBOX_FULL, dropped);
         }
         iterations.incrementAndGet();
-        if (publisher.isDue(nowMillis, driver.isReady()) || callbacks.isAwaitingStatus()) {
+        if (ticks().prepareSleep(driver, inputs.size())
+                || publisher.isDue(nowMillis, driver.isReady())
+                || callbacks.isAwaitingStatus()) {
             DriverStatus status = driver.status();
             backlogBytes = driver.backlogBytes();
             instruments.stalls().onStatus(nowNanos);
@@ -155,7 +157,7 @@ final class CoreLoop implements SerialTask {
             ports.onStatus(status, nowMillis);
             callbacks.runDeferred();
         }
-        ticks().afterIteration(driver, nowNanos, inputs.size());
+        ticks().afterIteration(driver, inputs.size());
     }
 
     /** Returns the number of completed iterations. Any thread may use it to check the core's progress. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.node.NodeTicks;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -15,6 +16,7 @@ final class CoreWatchdog implements SerialTask {
 
     private final BatchQueue<Void> queue = new BatchQueue<>();
     private final StopSignal stop;
+    private final NodeTicks ticks;
     private final long checksMax;
     private final LongSupplier iterations;
     private final Runnable periodicWork;
@@ -24,8 +26,14 @@ final class CoreWatchdog implements SerialTask {
 
     /** @param iterations returns the number of iterations that the core has completed */
     CoreWatchdog(
-            StopSignal stop, long stopAfterMillis, LongSupplier iterations, Runnable periodicWork, Runnable shutdown) {
+            StopSignal stop,
+            NodeTicks ticks,
+            long stopAfterMillis,
+            LongSupplier iterations,
+            Runnable periodicWork,
+            Runnable shutdown) {
         this.stop = stop;
+        this.ticks = ticks;
         this.checksMax = Math.max(2, stopAfterMillis / INTERVAL_MILLIS);
         this.iterations = iterations;
         this.periodicWork = periodicWork;
@@ -36,6 +44,11 @@ final class CoreWatchdog implements SerialTask {
     @Override
     public BatchQueue<?> queue() {
         return queue;
+    }
+
+    @Override
+    public NodeTicks ticks() {
+        return ticks;
     }
 
     @Override
@@ -57,6 +70,7 @@ final class CoreWatchdog implements SerialTask {
 
     @Override
     public void finish() {
+        ticks.end();
         shutdown.run();
     }
 }

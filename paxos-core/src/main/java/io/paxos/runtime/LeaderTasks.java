@@ -132,6 +132,11 @@ public final class LeaderTasks implements StatusObserver {
         endedPeriods.forEach(period -> callbacks.execute(() -> period.ended.complete(null)));
     }
 
+    /** Returns whether a later {@link #check} may end a stall, or find a task that does not stop. */
+    synchronized boolean needsChecks() {
+        return coreStalled || runners.stream().anyMatch(runner -> runner.period != null && !runner.period.isActive);
+    }
+
     /** Returns a health reason if a task still runs long after its period. */
     public List<String> problems() {
         return runners.stream().anyMatch(Runner::isStuck) ? List.of(STUCK) : List.of();

@@ -11,7 +11,6 @@ import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.JournalDamage;
-import io.paxos.message.Message;
 import io.paxos.model.DurableState;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
@@ -100,7 +99,11 @@ public final class NodeRuntime {
                 node, components.completionExecutor(), resultsMax, components.listener(), stop, components.threads());
         this.reads = new OpenReads(settings.readsMax(), callbacks);
         this.inbox = new CoreInbox(
-                environment, settings.inboxBytesMax(), components.transport().lendsThreads(), stop, this::onReceived);
+                environment,
+                settings.inboxBytesMax(),
+                components.transport().lendsThreads(),
+                stop,
+                instruments.protocol()::onMessage);
         this.submissions = new OpenSubmissions(callbacks, instruments.commands(), inbox::runCore);
         WorkerThreads workers = WorkerThreads.assemble(components, inbox, callbacks, stop, instruments);
         this.snapshotWorker = workers.snapshots();
@@ -142,6 +145,7 @@ public final class NodeRuntime {
         threads.add(ThreadRole.STOP, newWatchdog(loop, workers.reader(), leaderReporter));
         NodeLoad load = loadOf(loop);
         environment.ticks().begin(settings.options(), load, instruments.clock().originNanos());
+        instruments.stalls().excuseSleepOf(environment.ticks());
         environment.limits().join(load);
         shutdown.runAtEnd(environment.limits()::leave);
     }
@@ -149,13 +153,22 @@ public final class NodeRuntime {
     private CoreWatchdog newWatchdog(CoreLoop loop, DiskReader reader, LeaderReporter leaderReporter) {
         NodeThreads.Body checks = () -> {
             instruments.stalls().check();
-            leaderReporter.setCoreStalled(instruments.isCoreStalled());
-            leaderTasks.check(instruments.isCoreStalled());
+            boolean isStalled = instruments.isCoreStalled();
+            leaderReporter.setCoreStalled(isStalled);
+            leaderTasks.check(isStalled);
+            if (isStalled && inbox.isEmpty()) {
+                inbox.put(driver -> {}); // The core may have fallen asleep since, and a later check must end the stall.
+            }
             components.freeSpace().refresh(task -> reader.enqueue(task::run));
         };
         long stopAfterMillis = settings.options().disk().stopAfterMillis();
         return new CoreWatchdog(
-                stop, stopAfterMillis, loop::iterations, () -> shutdown.attempt(checks), shutdown::shutDown);
+                stop,
+                inbox.ticks(),
+                stopAfterMillis,
+                loop::iterations,
+                () -> shutdown.attempt(checks),
+                shutdown::shutDown);
     }
 
     private NodeLoad loadOf(CoreLoop loop) {
@@ -171,8 +184,8 @@ public final class NodeRuntime {
             }
 
             @Override
-            public boolean hasOpenRequests() {
-                return waitingCommands() > 0 || !reads.isEmpty() || !changes.isEmpty();
+            public boolean needsTicks() {
+                return leaderTasks.needsChecks();
             }
 
             @Override
@@ -185,8 +198,7 @@ public final class NodeRuntime {
     private CoreLoop newCoreLoop(WorkerThreads workers, VolumeShare volume, long tickMillis) {
         Executor fileThread = task -> workers.reader().enqueue(task::run);
         var peers = new TransportPeers(settings.plan(), components.transport(), components.journal(), fileThread);
-        var ports =
-                new TransportPorts(components.transport(), peers, clients, reporter, stop, instruments, this::onSent);
+        var ports = new TransportPorts(components.transport(), peers, clients, reporter, stop, instruments);
         NodeCore core = new NodeCore(
                 workers.tasks(),
                 settings.plan(),
@@ -197,16 +209,6 @@ public final class NodeRuntime {
                 NodeSeeds.draw(new SecureRandom()));
         core.driver().log().useVolume(volume);
         return new CoreLoop(core, inbox, workers, ports, stop, callbacks, submissions, instruments, tickMillis);
-    }
-
-    private void onReceived(Message message) {
-        instruments.protocol().onMessage(message);
-        inbox.ticks().onReceived(message);
-    }
-
-    private void onSent(Message message) {
-        instruments.protocol().onMessage(message);
-        inbox.ticks().onSent(message);
     }
 
     /**

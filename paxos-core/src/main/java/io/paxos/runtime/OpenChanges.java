@@ -25,10 +25,6 @@ public final class OpenChanges {
         this.stop = stop;
     }
 
-    boolean isEmpty() {
-        return open.isEmpty();
-    }
-
     /**
      * Requests a change. The future completes once the node's published status shows the outcome. If the node stops
      * first, the result is an empty {@code Optional}.

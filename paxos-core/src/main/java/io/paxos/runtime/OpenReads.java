@@ -26,10 +26,6 @@ final class OpenReads {
         this.callbacks = callbacks;
     }
 
-    boolean isEmpty() {
-        return count.get() == 0;
-    }
-
     /**
      * Registers a read.
      *

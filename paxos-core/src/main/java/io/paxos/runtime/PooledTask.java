@@ -35,7 +35,7 @@ final class PooledTask implements TaskRunner, HostTicks.TimedTask, Runnable {
 
     // Only the thread that runs the task uses these fields.
     private boolean hasBegun;
-    private boolean isTimed;
+    private HostTicks.@Nullable Timer entry;
 
     PooledTask(String activity, SerialTask task, StopSignal stop, HostTicks timer, Executor pool, boolean isCore) {
         this.activity = activity;
@@ -95,9 +95,10 @@ final class PooledTask implements TaskRunner, HostTicks.TimedTask, Runnable {
         }
         runningThread = null;
         dueTick = waitNanos == SerialTask.UNTIL_WOKEN ? Long.MAX_VALUE : timer.tickAfter(waitNanos);
-        if (waitNanos != SerialTask.UNTIL_WOKEN && !isTimed) {
-            isTimed = true;
-            timer.add(this);
+        if (entry != null) {
+            entry.update();
+        } else if (waitNanos != SerialTask.UNTIL_WOKEN) {
+            entry = timer.add(this, isCore);
         }
         if (waitNanos <= 0 || !task.queue().park()) {
             submit();

@@ -2,6 +2,7 @@
 package io.paxos.runtime;
 
 import io.paxos.model.Proposal;
+import io.paxos.node.NodeTicks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,7 @@ final class StallDetector {
     private final FlightEvents events;
     private final long coreMillisMax;
     private volatile long lastStatusNanos;
+    private volatile NodeTicks ticks = NodeTicks.ALL;
 
     /** The start of the state machine's current work. Writing it publishes the three fields below. */
     private final AtomicLong workStartNanos = new AtomicLong(IDLE);
@@ -74,14 +76,25 @@ final class StallDetector {
         workStartNanos.setRelease(IDLE);
     }
 
+    void excuseSleepOf(NodeTicks ofCore) {
+        ticks = ofCore;
+    }
+
+    /** Returns for how long the core has been awake without publishing a status. */
+    private long coreMillis(long nowNanos) {
+        return ticks.isAsleep()
+                ? 0
+                : TimeUnit.NANOSECONDS.toMillis(nowNanos - Math.max(lastStatusNanos, ticks.wokeNanos()));
+    }
+
     boolean isCoreStalled() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nowNanos() - lastStatusNanos) >= coreMillisMax;
+        return coreMillis(clock.nowNanos()) >= coreMillisMax;
     }
 
     StallReport report() {
         long nowNanos = clock.nowNanos();
         long applyMillis = applyMillis(nowNanos);
-        long coreMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - lastStatusNanos);
+        long coreMillis = coreMillis(nowNanos);
         boolean coreHangs = coreMillis >= coreMillisMax;
         List<String> reasons = new ArrayList<>();
         // If the core hangs, report a shorter state machine stall too: with appliesQuickly, they can share a thread.

@@ -7,7 +7,6 @@ import io.paxos.driver.DriverStatus;
 import io.paxos.driver.PeerPorts;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
@@ -16,7 +15,6 @@ import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** Connects the driver to the transport, and passes its events to clients, listener and meters. Needs the core lock. */
 final class TransportPorts implements DriverPorts {
@@ -27,7 +25,7 @@ final class TransportPorts implements DriverPorts {
     private final EventReporter reporter;
     private final StopSignal stop;
     private final NodeInstruments instruments;
-    private final Consumer<Message> sentObserver;
+
     private boolean hasUnflushedFrames;
 
     TransportPorts(
@@ -36,15 +34,13 @@ final class TransportPorts implements DriverPorts {
             ClientSessions clients,
             EventReporter reporter,
             StopSignal stop,
-            NodeInstruments instruments,
-            Consumer<Message> sentObserver) {
+            NodeInstruments instruments) {
         this.transport = transport;
         this.peers = peers;
         this.clients = clients;
         this.reporter = reporter;
         this.stop = stop;
         this.instruments = instruments;
-        this.sentObserver = sentObserver;
     }
 
     /** Sends the frames that the transport has collected since the last call. */
@@ -65,7 +61,7 @@ final class TransportPorts implements DriverPorts {
     public void send(NodeId to, Frame frame) {
         // A stopping node sends nothing, not even frames that it has already prepared.
         if (!stop.isRequested()) {
-            sentObserver.accept(frame.message());
+            instruments.protocol().onMessage(frame.message());
             transport.send(to, frame);
             hasUnflushedFrames = true;
         }

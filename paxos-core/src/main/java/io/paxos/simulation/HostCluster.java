@@ -24,6 +24,7 @@ import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -44,6 +45,7 @@ final class HostCluster {
     private final HostSettings hostSettings;
     private final SimulatedCluster placementGroup;
     private final HostChecks checks;
+    private final BeatFaults beatFaults;
     private final List<SimulatedHost> hosts = new ArrayList<>();
 
     /** The zone of each host, in the order of their numbers. Empty in a run without zones. */
@@ -112,13 +114,15 @@ final class HostCluster {
                 allHosts - firstHosts);
         this.hostSettings = new HostSettings(
                 agentSettings,
-                config.driverOptions().timing().heartbeatMillis(),
+                config.driverOptions().timing(),
+                scheduler.independentRandom("crowds").nextInt(3) == 0 ? 0 : HostSettings.UNCROWDED_REPLICAS_MAX,
                 traits.nextInt(4) == 0 ? traits.nextLong(BACKLOG_BYTES_MIN, 8 * BACKLOG_BYTES_MIN) : Long.MAX_VALUE,
                 traits.nextInt(1, 3),
                 placementGroup.journalOptions(),
                 SimulatedHostLogWriter.drawOptions(scheduler.independentRandom("host log")));
         placementGroup.forbidStores();
         placementGroup.limitLossesTo(node -> isVictim(node.id()));
+        this.beatFaults = new BeatFaults(this);
         this.checks = new HostChecks(this, groups);
         placementGroup.nodes().forEach(node -> hosts.add(new SimulatedHost(this, node, random.split())));
     }
@@ -177,6 +181,17 @@ final class HostCluster {
         return hosts;
     }
 
+    BeatFaults beatFaults() {
+        return beatFaults;
+    }
+
+    List<SimulatedHostProcess> processes() {
+        return hosts.stream()
+                .map(SimulatedHost::process)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
     SimulatedHost host(NodeId id) {
         return hosts.get(id.number() - 1);
     }
@@ -221,6 +236,7 @@ final class HostCluster {
 
     void endFaults() {
         hasFaults = false;
+        beatFaults.end();
     }
 
     /** Returns the host's node in each group, whether it runs or not. */

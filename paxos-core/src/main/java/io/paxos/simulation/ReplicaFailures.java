@@ -2,11 +2,12 @@
 package io.paxos.simulation;
 
 import io.paxos.model.NodeId;
-import io.paxos.protocol.LeaseTerms;
+import io.paxos.protocol.HostView;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 
@@ -14,18 +15,29 @@ import java.util.function.BooleanSupplier;
  * Lets one replica or host of a healthy cluster fail, and checks the reaction of the others.
  *
  * <ul>
- *   <li>{@code IdleGroupsSleep}: without requests and leases, all replicas of a group skip ticks.
+ *   <li>{@code IdleGroupsSleep}: without requests, all replicas sleep, and those of a group have the same log.
+ *   <li>{@code QuietClustersSendOnlyBeats}: they then send no frame.
  *   <li>{@code IdleGroupsKeepALeader}: sleep causes no election, and a lost leader is replaced without a request.
  *   <li>{@code BacklogExcusesEnd}: other groups' data on a link hides a dead leader only for a limited time.
  *   <li>{@code CopiesStopTheirHost}: if a replica proves to be a copy, its host stops and does not start again.
  * </ul>
  */
 final class ReplicaFailures {
-    private static final int IDLE_ELECTION_TIMEOUTS = 3;
+    private static final int IDLE_ELECTION_TIMEOUTS = HostView.EXCUSED_TIMEOUTS + 2;
     private static final int SETTLE_ELECTION_TIMEOUTS = 40;
     private static final int ELECTION_TIMEOUTS_MAX = 10;
-    private static final int BACKLOG_ONE_IN = 6;
+    private static final int QUIET_ELECTION_TIMEOUTS = 2;
     private static final long EXCUSE_MILLIS_MAX = 10_000;
+
+    /** How a sleeping group loses its leader. */
+    private enum Loss {
+        HOST_CRASH,
+        HOST_RESTART,
+        REPLICA_FAILURE,
+        FAILURE_BEHIND_BACKLOG,
+        DEAF_HOST,
+        STUCK_CORES
+    }
 
     private final HostCluster cluster;
     private final List<SimulatedGroup<?, ?, ?>> groups;
@@ -43,38 +55,102 @@ final class ReplicaFailures {
 
     /** Leaves the leader's host down. */
     void loseIdleLeader() {
-        if (cluster.settings().replicas() == 1) {
-            return; // An only voter sends no heartbeats, so it never sleeps.
-        }
         groups.forEach(each -> each.setIdle(true));
         groups.forEach(each -> each.clients().silenceIdleSessions());
-        boolean isAsleep = group.driverOptions().leases().equals(LeaseTerms.OFF);
-        if (isAsleep) {
-            require("IdleGroupsSleep", SETTLE_ELECTION_TIMEOUTS, this::areAllAsleep, group.name() + " stays awake");
+        boolean sleeps = cluster.processes().stream()
+                .noneMatch(process -> process.transport().isOld());
+        if (sleeps) {
+            requireSleep();
         }
         SimulatedNode leader = group.leaderExcept(null);
-        if (leader == null) {
+        if (leader == null || cluster.settings().replicas() == 1) {
             return;
         }
-        if (isAsleep && clock.await(IDLE_ELECTION_TIMEOUTS, () -> !leader.equals(group.leaderExcept(null)))) {
+        if (sleeps && clock.await(IDLE_ELECTION_TIMEOUTS, () -> !leader.equals(group.leaderExcept(null)))) {
             cluster.checks().report("IdleGroupsKeepALeader", leader.id() + " has lost the lead of " + group.name());
         }
         SimulatedHost host = cluster.host(leader.id());
-        if (draws.oneIn(BACKLOG_ONE_IN)) {
-            stopBehindBacklog(leader, host);
-        }
+        lose(leader, host, draws.oneOf(List.of(Loss.values())));
         host.placementNode().crash(true);
         require(
                 "IdleGroupsKeepALeader",
-                ELECTION_TIMEOUTS_MAX,
+                ELECTION_TIMEOUTS_MAX + yieldTimeouts(),
                 () -> groups.stream().allMatch(each -> each.cluster().leaderExcept(null) != null),
                 "a group has no leader after the loss of " + host.id());
+        if (sleeps) {
+            requireSleep();
+        }
+    }
+
+    /** On crowded hosts, the groups elect in turn. */
+    private int yieldTimeouts() {
+        return groups.size() > cluster.hostSettings().uncrowdedReplicasMax() ? HostView.EXCUSED_TIMEOUTS : 0;
+    }
+
+    private void lose(SimulatedNode leader, SimulatedHost host, Loss loss) {
+        SimulatedHostProcess process = Objects.requireNonNull(host.process());
+        SimulatedNetwork links = cluster.placementGroup().network();
+        List<NodeId> others = cluster.hosts().stream()
+                .map(SimulatedHost::id)
+                .filter(id -> !id.equals(host.id()))
+                .toList();
+        switch (loss) {
+            case HOST_CRASH -> {}
+            case HOST_RESTART -> {
+                host.placementNode().crash(true);
+                host.placementNode().tryToStart();
+                Objects.requireNonNull(host.process()).threads().setStuck(true); // Its replicas are slow to start.
+                requireOtherLeader(leader, HostView.EXCUSED_TIMEOUTS + yieldTimeouts(), loss);
+            }
+            case REPLICA_FAILURE -> {
+                process.transport().loseBeatsTo(Set.copyOf(others));
+                Objects.requireNonNull(leader.process()).failPermanently("its state machine has thrown");
+                cluster.scheduler().after(1_200 * cluster.hostSettings().heartbeatMillis(), () -> process.transport()
+                        .loseBeatsTo(Set.of()));
+                requireOtherLeader(leader, ELECTION_TIMEOUTS_MAX + yieldTimeouts(), loss);
+            }
+            case FAILURE_BEHIND_BACKLOG -> stopBehindBacklog(leader, host);
+            case DEAF_HOST -> {
+                others.forEach(other -> links.cut(new TraceEvent.Link(other, host.id())));
+                requireOtherLeader(leader, ELECTION_TIMEOUTS_MAX + yieldTimeouts(), loss);
+                others.forEach(other -> links.restore(new TraceEvent.Link(other, host.id())));
+            }
+            case STUCK_CORES -> {
+                process.threads().setStuck(true);
+                requireOtherLeader(leader, SETTLE_ELECTION_TIMEOUTS, loss);
+            }
+        }
+    }
+
+    private void requireOtherLeader(SimulatedNode lost, int electionTimeouts, Loss loss) {
+        require(
+                "IdleGroupsKeepALeader",
+                electionTimeouts,
+                () -> group.leaderExcept(lost) != null,
+                group.name() + " has no leader after " + loss + " on " + lost.id());
+    }
+
+    private void requireSleep() {
+        require("IdleGroupsSleep", SETTLE_ELECTION_TIMEOUTS, this::areAllAsleep, group.name() + " stays awake");
+        long quietMicros = 1_000 * QUIET_ELECTION_TIMEOUTS * cluster.config().electionTimeoutMaxMillis();
+        require(
+                "QuietClustersSendOnlyBeats",
+                SETTLE_ELECTION_TIMEOUTS,
+                () -> cluster.processes().stream()
+                        .allMatch(process ->
+                                cluster.nowMicros() - process.transport().groupFrameMicros() > quietMicros),
+                "the replicas keep sending frames");
     }
 
     private boolean areAllAsleep() {
-        return group.liveMembers().stream()
+        List<SimulatedProcess> running = group.liveMembers().stream()
                 .map(SimulatedNode::process)
-                .allMatch(process -> process != null && process.ticks().isAsleep());
+                .filter(Objects::nonNull)
+                .toList();
+        return running.stream()
+                .allMatch(process -> process.ticks().isAsleep()
+                        && process.status().ready()
+                        && process.appliedSlot() == running.get(0).appliedSlot());
     }
 
     private void stopBehindBacklog(SimulatedNode leader, SimulatedHost host) {

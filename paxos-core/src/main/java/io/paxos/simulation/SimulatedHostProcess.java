@@ -75,6 +75,7 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
         if (started != null) {
             placementNode = new SimulatedHostedNode(cluster.placementGroup(), node, started);
             transport.setSender(0, started);
+            cluster.beatFaults().onStart(this);
             threads.runTimer();
             cluster.scheduler().after(1, this::runAgent);
         }
@@ -87,6 +88,10 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
 
     boolean isRunning() {
         return !hasEnded() && host.placementNode().pausedUntilMicros() <= cluster.nowMicros();
+    }
+
+    SimulatedHostThreads threads() {
+        return threads;
     }
 
     SimulatedHostTransport transport() {

@@ -10,6 +10,7 @@ final class SimulatedHostThreads {
     private final SimulatedHostProcess process;
     private final HostCluster cluster;
     private final ArrayDeque<Runnable> readyCores = new ArrayDeque<>();
+    private boolean isStuck;
 
     SimulatedHostThreads(SimulatedHostProcess process, HostCluster cluster) {
         this.process = process;
@@ -17,7 +18,12 @@ final class SimulatedHostThreads {
     }
 
     void addTimed(HostTicks.TimedTask core) {
-        process.core().ticks().add(core);
+        process.core().ticks().add(core, true);
+    }
+
+    /** Stops or resumes the cores. The timer and the node of group 0 continue. */
+    void setStuck(boolean stuck) {
+        isStuck = stuck;
     }
 
     /** Runs a tick now and periodically. */
@@ -25,7 +31,7 @@ final class SimulatedHostThreads {
         process.core().journals().log().tick();
         HostTicks ticks = process.core().ticks();
         if (process.isRunning()) {
-            ticks.tick(process.nowNanos(), Runnable::run);
+            ticks.tick(process.nowNanos(), readyCores::add);
             runReadyCores();
         }
         if (!process.hasEnded()) {
@@ -45,7 +51,7 @@ final class SimulatedHostThreads {
         Pass pass = process.passOfCurrentThread();
         pass.begin();
         try {
-            while (!readyCores.isEmpty() && process.isRunning()) {
+            while (!readyCores.isEmpty() && process.isRunning() && !isStuck) {
                 readyCores.removeFirst().run();
             }
         } finally {

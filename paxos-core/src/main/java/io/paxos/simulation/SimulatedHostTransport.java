@@ -3,6 +3,7 @@ package io.paxos.simulation;
 
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
@@ -29,6 +30,9 @@ final class SimulatedHostTransport implements Transport {
     private final List<Runnable> unflushed = new ArrayList<>();
     private final Map<NodeId, List<Frame>> unread = new HashMap<>();
     private long unflushedSinceMicros;
+    private long groupFrameMicros;
+    private boolean isOld;
+    private Set<NodeId> peersWithoutBeats = Set.of();
     private Receiver receiver = frame -> {};
 
     SimulatedHostTransport(SimulatedHostProcess process, HostCluster cluster, SimulatedNode placementNode) {
@@ -51,7 +55,52 @@ final class SimulatedHostTransport implements Transport {
         if (unflushed.isEmpty()) {
             unflushedSinceMicros = cluster.nowMicros();
         }
+        if (frame.message() instanceof Message.Beat) {
+            unflushed.add(() -> carryBeat(cluster.host(to), frame));
+            return;
+        }
+        if (frame.group() != 0) {
+            groupFrameMicros = cluster.nowMicros();
+        }
         unflushed.add(Objects.requireNonNull(senders.get(frame.group())).prepareSend(to, frame));
+    }
+
+    private void carryBeat(SimulatedHost to, Frame beat) {
+        if (!peersWithoutBeats.contains(to.id())) {
+            cluster.placementGroup()
+                    .network()
+                    .carryBetweenHosts(
+                            placementNode,
+                            to.placementNode(),
+                            FrameCodec.encodedLength(beat),
+                            () -> to.onArrival(beat));
+        }
+    }
+
+    void loseBeatsTo(Set<NodeId> peers) {
+        peersWithoutBeats = peers;
+    }
+
+    /** Announces the last frame version without beats. */
+    void runOldRelease() {
+        isOld = true;
+    }
+
+    boolean isOld() {
+        return isOld;
+    }
+
+    /** Returns when a replica last sent a frame. */
+    long groupFrameMicros() {
+        return groupFrameMicros;
+    }
+
+    @Override
+    public int frameVersion(NodeId peer) {
+        SimulatedHostProcess other = cluster.host(peer).process();
+        return isOld || (other != null && other.transport().isOld)
+                ? FrameCodec.HOST_VERSION - 1
+                : FrameCodec.VERSION_MAX;
     }
 
     @Override

@@ -25,6 +25,7 @@ final class SimulatedInbox implements Transport.Receiver, HostTicks.TimedTask {
     private final @Nullable SimulatedHostThreads threads;
     private List<DriverInput> inputs = new ArrayList<>();
     private List<DriverInput> spareInputs = new ArrayList<>();
+    private boolean isTickQueued;
     private long frameBytes;
     private long droppedFrames;
     private long nextIterationMicros = NEVER;
@@ -102,7 +103,7 @@ final class SimulatedInbox implements Transport.Receiver, HostTicks.TimedTask {
         frameBytes += bytes;
         put(driver -> {
             frameBytes -= bytes;
-            environment.ticks().onReceived(frame.message());
+
             driver.receive(frame);
         });
         return null;
@@ -138,6 +139,12 @@ final class SimulatedInbox implements Transport.Receiver, HostTicks.TimedTask {
 
     @Override
     public void onDue(List<Runnable> pass) {
-        pass.add(this::run);
+        if (!isTickQueued) {
+            isTickQueued = true;
+            pass.add(() -> {
+                isTickQueued = false;
+                run();
+            });
+        }
     }
 }

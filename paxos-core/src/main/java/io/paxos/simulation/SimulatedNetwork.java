@@ -254,6 +254,13 @@ final class SimulatedNetwork {
         }
     }
 
+    /** Sends a payload that belongs to no group, so that {@link #mute} does not drop it. */
+    void carryBetweenHosts(SimulatedNode from, SimulatedNode to, int bytes, Payload payload) {
+        if (!isCut(from.id(), to.id())) {
+            carry(new Packet(from, to, bytes, payload));
+        }
+    }
+
     private void carry(Packet packet) {
         if (conditions.lossPerMille > 0 && random.nextInt(1000) < conditions.lossPerMille) {
             packet.payload.onLoss(Loss.LOST);

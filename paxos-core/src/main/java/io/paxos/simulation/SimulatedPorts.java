@@ -45,7 +45,7 @@ final class SimulatedPorts implements DriverPorts {
                 && !cluster.config().has(FaultClass.MEMBERSHIP);
         if (!process.isDead() && !isLost) {
             cluster.logObserver().onSent(node, frame.message());
-            process.ticks().onSent(frame.message());
+
             if (link == null) {
                 process.prepareSend(to, frame).run();
             } else {

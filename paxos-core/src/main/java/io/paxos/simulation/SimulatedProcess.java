@@ -57,7 +57,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -221,7 +220,11 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
             checkFencingToken();
             statusListener.run();
             cluster.logObserver().onFirstSlot(node, driver.log().firstSlot());
-            ticks().afterIteration(driver, TimeUnit.MILLISECONDS.toNanos(nowMillis()), inputs.size());
+            if (ticks().prepareSleep(driver, inputs.size())
+                    && driver.replicaStatus().inFlightSlots() > 0) {
+                fail("it sleeps with an open slot", false);
+            }
+            ticks().afterIteration(driver, inputs.size());
         } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
             fail("the core threw " + thrown, false);
         }
@@ -263,13 +266,6 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
     @Override
     public long commandBytes() {
         return limiter.bytes() + (driver.isLeading() ? driver.replicaStatus().pendingBytes() : 0);
-    }
-
-    @Override
-    public boolean hasOpenRequests() {
-        return !pendingCommands.isEmpty()
-                || !operators.isEmpty()
-                || !readers.stream().allMatch(SimulatedReads.Caller::isCompleted);
     }
 
     @Override
@@ -494,6 +490,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
 
     private void markDead() {
         dead = true;
+        ticks().end();
         snapshots.releasePermit();
         volume.close();
         parts.environment().limits().leave();

@@ -56,6 +56,7 @@ final class LayerTable {
                         "apply",
                         "driver"));
         // The simulator and the runtime both run the node, and do not know each other.
+        MAY_USE.put("beat", Set.of("model", "message", "protocol", "transport", "driver", "node"));
         MAY_USE.put("placement", Set.of("model"));
         MAY_USE.put(
                 "host",
@@ -71,6 +72,7 @@ final class LayerTable {
                         "driver",
                         "node",
                         "pass",
+                        "beat",
                         "placement"));
         MAY_USE.put("instance", Set.of());
         Set<String> simulated = new HashSet<>(MAY_USE.keySet());

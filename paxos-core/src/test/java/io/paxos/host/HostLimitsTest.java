@@ -65,7 +65,7 @@ class HostLimitsTest {
     @Test
     void aReplicaThatHasSleptIsMeasuredAgainFromItsNextInput() {
         NodeEnvironment replica = host.newReplica(load);
-        HostParts.sleepUntil(replica.ticks(), Long.MAX_VALUE, load);
+        HostParts.sleepFor(replica.ticks(), Long.MAX_VALUE, load);
         host.limits.measure();
         host.limits.measure();
         replica.ticks().onInput();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.beat.HostBeats;
 import io.paxos.journal.JournalOptions;
 import io.paxos.model.NodeId;
 import io.paxos.node.NodeEnvironment;
@@ -8,18 +9,27 @@ import io.paxos.node.NodeLoad;
 import io.paxos.node.NodeTicks;
 import io.paxos.node.SharedLimits;
 import io.paxos.pass.Pass;
+import io.paxos.protocol.Timing;
 import io.paxos.storage.Storage;
 import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /** The parts of a {@link HostCore}, for tests of the threads and queues around them. */
 public final class HostParts {
+    private static final Timing TIMING = new Timing(10, 60, 90, 20);
+
     public final HostLinks links =
             new HostLinks(new InProcessNetwork().transport(new NodeId(1)), Pass::ofCurrentThread, System::nanoTime);
     final HostLimits limits = new HostLimits(300, new WritePermits(1, () -> 0));
-    public final HostTicks ticks = new HostTicks(10, links, limits);
+    public final HostTicks ticks = new HostTicks(
+            TIMING,
+            HostSettings.UNCROWDED_REPLICAS_MAX,
+            links,
+            limits,
+            new HostBeats(TIMING, links.placementTransport(), 1));
 
     /** A load that a test sets. */
     public static final class Load implements NodeLoad {
@@ -38,25 +48,20 @@ public final class HostParts {
         }
 
         @Override
-        public boolean hasOpenRequests() {
-            return false;
-        }
-
-        @Override
         public boolean hasInputs() {
             return hasInputs.getAsBoolean();
         }
     }
 
     public NodeEnvironment newReplica(Load load) {
-        TickGate gate = new TickGate();
+        TickGate gate = new TickGate(ticks, ticks.newPresence(1, List.of()));
         SharedLimits share = limits.newShare(gate);
         share.join(load);
         return new NodeEnvironment("n1/g1", "", 1, gate, share);
     }
 
-    public static void sleepUntil(NodeTicks ofReplica, long nanos, Load load) {
-        ((TickGate) ofReplica).closeUntil(nanos, load);
+    public static void sleepFor(NodeTicks ofReplica, long millis, Load load) {
+        ((TickGate) ofReplica).close(millis, true, load);
     }
 
     public static HostAgent newAgent(

@@ -189,6 +189,7 @@ class FrameRoundTripTest {
             case SNAPSHOT_ORDER ->
                 Combinators.combine(Arbitraries.longs(), prefixes()).as(Message.SnapshotOrder::new);
             case SNAPSHOT_PENDING -> Arbitraries.longs().map(Message.SnapshotPending::new);
+            case BEAT -> beats();
             case RECEIVING -> Arbitraries.just(new Message.Receiving());
             case ADDRESSES ->
                 Combinators.combine(addresses().list().ofMaxSize(5), Arbitraries.of(true, false))
@@ -342,5 +343,21 @@ class FrameRoundTripTest {
 
     private Arbitrary<OptionalLong> hashes() {
         return Arbitraries.oneOf(Arbitraries.just(OptionalLong.empty()), nonces().map(OptionalLong::of));
+    }
+
+    private Arbitrary<Message> beats() {
+        var counts =
+                Combinators.combine(Arbitraries.longs(), prefixes(), prefixes()).as(Message.Beat.Count::new);
+        var claims = Combinators.combine(
+                        Arbitraries.of(Claim.State.class), members().map(MemberId::incarnation), ballots(), prefixes())
+                .as(Claim::new);
+        var pages = Combinators.combine(Arbitraries.integers().greaterOrEqual(0), claims)
+                .as(Claim.OfGroup::new)
+                .list()
+                .ofMaxSize(5);
+        var flags = Arbitraries.of(true, false);
+        return Combinators.combine(counts, counts, flags, flags, pages)
+                .as((sent, received, isCrowded, isLagging, page) ->
+                        new Message.Beat(sent, received, isCrowded, isLagging, sent.change() / 2, page));
     }
 }

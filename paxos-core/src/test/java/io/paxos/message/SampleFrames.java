@@ -128,7 +128,17 @@ final class SampleFrames {
                         List.of(new MemberAddress(N2, 5, "kv2:7101"), new MemberAddress(N3, 6, "[::1]:7103")), true),
                 new Message.MemberState(7, 46, true, false),
                 new Message.SnapshotOrder(47, 48),
-                new Message.SnapshotPending(49));
+                new Message.SnapshotPending(49),
+                new Message.Beat(
+                        new Message.Beat.Count(50, 51, 54),
+                        new Message.Beat.Count(55, 56, 57),
+                        true,
+                        false,
+                        52,
+                        List.of(
+                                new Claim.OfGroup(
+                                        58, new Claim(Claim.State.IDLE, N2.incarnation(), new Ballot(59, N3), 60)),
+                                new Claim.OfGroup(61, Claim.NONE))));
     }
 
     static Frame frame(Message message) {

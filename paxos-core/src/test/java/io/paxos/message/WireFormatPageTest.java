@@ -41,6 +41,8 @@ class WireFormatPageTest {
             Map.entry("range", 16),
             Map.entry("proposal", 36),
             Map.entry("snapshot", 20),
+            Map.entry("count", 24),
+            Map.entry("claim", 41),
             Map.entry("value", 8)));
 
     @Test

@@ -61,7 +61,7 @@ class AcceptorTest {
     private static final class Bench {
         final Acceptor acceptor;
         final Learner learner;
-        final FollowedLeader followed = new FollowedLeader(Timing.DEFAULT);
+        final FollowedLeader followed = new FollowedLeader(Timing.DEFAULT, Given.noHost());
 
         Bench(Given.Memory memory, ProtocolLimits limits) {
             DurableState state = memory.state();

@@ -113,6 +113,10 @@ final class Given {
         return new Memberships(memory(self, membership).state());
     }
 
+    static PeerClaims noHost() {
+        return new PeerClaims(Timing.DEFAULT, memberships(A, members(1)));
+    }
+
     static Memory memory(MemberId self, Membership membership) {
         return new Memory(self, membership);
     }

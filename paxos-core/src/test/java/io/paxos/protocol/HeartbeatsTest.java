@@ -43,7 +43,8 @@ class HeartbeatsTest {
     private static final Ballot MINE = ballot(4, A);
 
     private static Heartbeats started(Membership membership, long nowMillis, MemberId... promisers) {
-        Heartbeats heartbeats = new Heartbeats(TIMING, Given.memberships(A, membership), new Backlogs(TIMING));
+        Heartbeats heartbeats =
+                new Heartbeats(TIMING, Given.memberships(A, membership), new Backlogs(TIMING), Given.noHost());
         heartbeats.start(MINE, List.of(promisers), nowMillis);
         return heartbeats;
     }

@@ -44,7 +44,7 @@ class InvariantsTest {
             SplittableRandom random = new SplittableRandom(1);
             Memberships memberships = Given.memberships(A, members(3));
             MemberHealth health = new MemberHealth();
-            FollowedLeader followed = new FollowedLeader(Timing.DEFAULT);
+            FollowedLeader followed = new FollowedLeader(Timing.DEFAULT, Given.noHost());
             votes = new OpenVotes(state.votes());
             learner = new Learner(state, new Memberships(state), votes, 16, health);
             acceptor = new Acceptor(state, ProtocolLimits.DEFAULT, votes, learner, followed, health, new LostValues());
@@ -61,6 +61,7 @@ class InvariantsTest {
                     new LearnerReplication(Timing.DEFAULT, ProtocolLimits.DEFAULT, memberships),
                     new SessionExpiry(),
                     health,
+                    Given.noHost(),
                     random);
         }
 

@@ -40,14 +40,14 @@ class CoreInboxTest {
                 () -> inbox.receive(FRAME),
                 () -> inbox.receive(List.of(FRAME)));
         load.hasInputs = () -> !inbox.isEmpty();
-        long now = System.nanoTime();
+
         for (Runnable producer : producers) {
-            HostParts.sleepUntil(inbox.ticks(), now + 1, load);
-            assertTrue(inbox.ticks().trySkip(now));
+            HostParts.sleepFor(inbox.ticks(), 1, load);
+            assertTrue(inbox.ticks().isAsleep());
             producer.run();
-            assertFalse(inbox.ticks().trySkip(now));
-            HostParts.sleepUntil(inbox.ticks(), now + 1, load);
-            assertFalse(inbox.ticks().trySkip(now), "the input still waits");
+            assertFalse(inbox.ticks().isAsleep());
+            HostParts.sleepFor(inbox.ticks(), 1, load);
+            assertFalse(inbox.ticks().isAsleep(), "the input still waits");
             assertEquals(1, inbox.poll().size());
         }
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import io.paxos.driver.DriverOptions;
 import io.paxos.model.NodeId;
 import io.paxos.node.NodeEnvironment;
+import io.paxos.node.NodeTicks;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import java.util.List;
@@ -41,7 +42,8 @@ class NodeShutdownTest {
             throw planted;
         };
 
-        DedicatedThread.run("stop", new CoreWatchdog(stop, 30_000, iterations, () -> {}, shutdown::shutDown), stop);
+        DedicatedThread.run(
+                "stop", new CoreWatchdog(stop, NodeTicks.ALL, 30_000, iterations, () -> {}, shutdown::shutDown), stop);
 
         assertSame(planted, stop.reason().cause());
         assertEquals(0, stop.endedLatch().getCount());

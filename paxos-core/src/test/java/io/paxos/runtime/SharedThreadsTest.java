@@ -118,7 +118,7 @@ class SharedThreadsTest {
     void aTaskBehindAClosedGateGetsItemsButNoTicks() {
         Task sleeping = new Task(1);
         Task awake = new Task(1);
-        HostParts.sleepUntil(sleeping.gate, System.nanoTime() + TimeUnit.HOURS.toNanos(1), new HostParts.Load());
+        HostParts.sleepFor(sleeping.gate, TimeUnit.HOURS.toMillis(1), new HostParts.Load());
         start(sleeping, false);
         start(awake, false);
         eventually("ticks of the other task", () -> awake.runs.get() > 5);
@@ -126,7 +126,7 @@ class SharedThreadsTest {
 
         sleeping.queue.put(() -> {});
         eventually("the item", () -> sleeping.runs.get() == 1);
-        HostParts.sleepUntil(sleeping.gate, System.nanoTime(), new HostParts.Load());
+        HostParts.sleepFor(sleeping.gate, 1, new HostParts.Load());
         eventually("ticks after the deadline", () -> sleeping.runs.get() > 3);
     }
 

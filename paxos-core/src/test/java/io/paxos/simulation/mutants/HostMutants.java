@@ -23,6 +23,7 @@ final class HostMutants {
         all.addAll(sharedParts());
         all.addAll(ScaleMutants.all());
         all.addAll(others());
+        all.addAll(SleepMutants.all());
         all.addAll(PlanningMutants.all());
         return all.stream().map(Mutant::inRunsWithHosts).toList();
     }
@@ -67,10 +68,7 @@ final class HostMutants {
     private static List<Mutant> sharedParts() {
         return List.of(
                 Mutant.of("sleep-outlasts-timeout", "V8", "an idle follower sleeps through its election timeout")
-                        .in(
-                                "host/IdleDetector",
-                                "return Math.max(0, Math.min(",
-                                "return !isOwnHeartbeat ? 60_000 : Math.max(0, Math.min("),
+                        .in("protocol/Sleep", "? election.millisUntilDue(nowMillis)", "? 60_000"),
                 Mutant.of("deferred-flush-lost", "V14", "the answers to a batch of frames wait for a later flush")
                         .in("pass/Pass", "actions.add(action);", "if (depth == 1) actions.add(action);"),
                 Mutant.of("bundle-mixes-groups", "S20", "a bundle delivers a message to the group of its neighbour")

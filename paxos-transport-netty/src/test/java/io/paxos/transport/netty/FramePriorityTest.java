@@ -76,6 +76,7 @@ class FramePriorityTest {
                         Message.MemberState.class,
                         Message.SnapshotOrder.class,
                         Message.SnapshotPending.class,
+                        Message.Beat.class,
                         Message.ProgressRequest.class,
                         Message.DurableProgress.class,
                         Message.Remembered.class));

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.beat;
+
+import io.paxos.beat.ElectionPermits.Rank;
+import io.paxos.driver.Driver;
+import io.paxos.driver.HostedDriver;
+import io.paxos.message.Claim;
+import io.paxos.model.NodeId;
+import io.paxos.node.NodeTicks;
+import io.paxos.protocol.ElectionNeed;
+import io.paxos.protocol.HostView;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects one start of a replica to its host's beats and election permits. It skips no tick itself. Thread-safe.
+ */
+public final class ReplicaPresence implements NodeTicks {
+    private final int group;
+    private final List<NodeId> leaderOrder;
+    private final HostBeats beats;
+    private final ElectionPermits permits;
+    private final Runnable onChange = this::onChange;
+    private final Runnable onPermit = this::onPermit;
+    private volatile Runnable wake = () -> {};
+    private volatile boolean isViewStale = true;
+    private volatile boolean hasNewPermit;
+
+    // Guarded by this object.
+    private HostView.Load load = HostView.Load.LIGHT;
+    private Claim claim = Claim.NONE;
+    private List<NodeId> peers = List.of();
+    private @Nullable Rank queuedAs;
+    private boolean holdsPermit;
+    private long missedTicks;
+    private boolean hasEnded;
+
+    /** @param leaderOrder see {@link HostView#leaderOrder} */
+    public ReplicaPresence(int group, List<NodeId> leaderOrder, HostBeats beats, ElectionPermits permits) {
+        this.group = group;
+        this.leaderOrder = leaderOrder;
+        this.beats = beats;
+        this.permits = permits;
+    }
+
+    /** Sets the action that requests an iteration. It must not block. */
+    public void wakeWith(Runnable action) {
+        wake = action;
+    }
+
+    private void onChange() {
+        isViewStale = true;
+        wake.run();
+    }
+
+    private void onPermit() {
+        hasNewPermit = true;
+        wake.run();
+    }
+
+    /** Returns whether a view or a permit waits for the next iteration. */
+    public boolean hasInputs() {
+        return isViewStale || hasNewPermit;
+    }
+
+    @Override
+    public synchronized void beforeIteration(Driver driver) {
+        missedTicks = 0;
+        if (isViewStale || !load.equals(beats.load())) {
+            isViewStale = false;
+            HostView view = beats.view(group, driver.hosted().otherVoters(), leaderOrder);
+            load = view.load();
+            driver.hosted().setView(view);
+        }
+        if (hasNewPermit) {
+            hasNewPermit = false;
+            holdsPermit = true;
+            driver.hosted().permitElection();
+        }
+    }
+
+    @Override
+    public synchronized void afterIteration(Driver driver, int inputs) {
+        if (!hasEnded) {
+            HostedDriver hosted = driver.hosted();
+            publish(hosted.claim(), hosted.otherVoters());
+            queue(hosted.electionNeed(), hosted.isRequested());
+        }
+    }
+
+    private void publish(Claim next, List<NodeId> voters) {
+        boolean hasOtherPeers = !voters.equals(peers);
+        if (hasOtherPeers || !next.equals(claim)) {
+            claim = next;
+            peers = voters;
+            beats.publish(group, next, voters, onChange);
+        }
+        if (hasOtherPeers) {
+            isViewStale = true;
+        }
+    }
+
+    private void queue(ElectionNeed need, boolean isRequested) {
+        Rank rank =
+                switch (need) {
+                    case NONE, RUNNING -> null;
+                    case WAITING -> isRequested ? Rank.REQUESTED : Rank.ORDINARY;
+                    case WAITING_WITHOUT_QUORUM -> Rank.WITHOUT_QUORUM;
+                };
+        if (holdsPermit ? need != ElectionNeed.RUNNING : rank != queuedAs) {
+            permits.release(onPermit);
+            hasNewPermit = false;
+            holdsPermit = false;
+            queuedAs = rank;
+            if (rank != null) {
+                permits.request(onPermit, rank);
+            }
+        }
+    }
+
+    /** Counts a tick in which the core should run. A core that hangs loses its claim until its next iteration. */
+    public synchronized void onTickDue(long missedTicksMax) {
+        if (++missedTicks > missedTicksMax) {
+            withdraw();
+        }
+    }
+
+    @Override
+    public synchronized void end() {
+        hasEnded = true;
+        withdraw();
+    }
+
+    private void withdraw() {
+        publish(Claim.NONE, List.of());
+        queue(ElectionNeed.NONE, false);
+    }
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.message.Claim;
+import io.paxos.model.NodeId;
+import io.paxos.protocol.ElectionNeed;
+import io.paxos.protocol.Event;
+import io.paxos.protocol.HostView;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What a host exchanges with the {@link Driver} of a replica. Use it between iterations, on the driver's thread. */
+public final class HostedDriver {
+    /** A part of the driver with timers. A part that is not listed loses them while its replica sleeps. */
+    interface Timed {
+        /** Returns when the part needs an iteration: 0 for each tick, {@code Long.MAX_VALUE} for none. */
+        long dueMillis();
+    }
+
+    private final DriverParts parts;
+    private final BacklogMonitor backlogs;
+    private final List<Timed> timed;
+    private @Nullable HostView view;
+    private boolean isViewNew;
+    private boolean hasPermit;
+    private boolean isRequested;
+
+    HostedDriver(DriverParts parts, BacklogMonitor backlogs, List<Timed> timed) {
+        this.parts = parts;
+        this.backlogs = backlogs;
+        this.timed = timed;
+    }
+
+    /** Sets the view for the next iteration. */
+    public void setView(HostView next) {
+        view = next;
+        isViewNew = true;
+    }
+
+    /** Allows one canvass in the next iteration. */
+    public void permitElection() {
+        hasPermit = true;
+    }
+
+    /** Reports that the driver has needed no iteration until this time. That is no pause of the process. */
+    public void onSlept(long untilMillis) {
+        parts.clock.onSlept();
+        parts.leaderMonitor.onTickSkipped(untilMillis);
+    }
+
+    /** Records a command or a read. */
+    void onRequest() {
+        isRequested = true;
+    }
+
+    /** Precedes the inputs of an iteration. */
+    void beginIteration() {
+        HostView current = view;
+        if (current == null) {
+            return;
+        }
+        if (parts.replica.isAsleep() || current.load().isCrowded()) {
+            parts.leaderMonitor.onHeartbeatsReplaced();
+        }
+        if (isViewNew) {
+            isViewNew = false;
+            backlogs.setCrowded(current.load().isCrowded());
+            parts.core.stepAndDrain(new Event.HostViewChanged(current));
+        }
+    }
+
+    /** Follows the inputs, which may have made a canvass needless. */
+    void endIteration() {
+        if (view == null) {
+            return;
+        }
+        if (hasPermit) {
+            hasPermit = false;
+            parts.core.stepAndDrain(new Event.ElectionPermitted());
+        }
+        isRequested &= !parts.leaderMonitor.isKnown();
+    }
+
+    /** Whether the replica expects no message, so that a slow link does not concern it. */
+    boolean expectsNoMessage() {
+        return view != null && parts.replica.millisUntilDue() > 0 && !parts.session.awaitsLeader();
+    }
+
+    /** Returns the other voters that are known to run. */
+    Set<NodeId> runningVoters() {
+        return view == null ? Set.of() : view.claims().keySet();
+    }
+
+    public Claim claim() {
+        return parts.core.isStopped() ? Claim.NONE : parts.replica.claim();
+    }
+
+    public List<NodeId> otherVoters() {
+        return parts.replica.otherVoters();
+    }
+
+    /** Returns whether a caller has found no leader here. */
+    public boolean isRequested() {
+        return isRequested;
+    }
+
+    public ElectionNeed electionNeed() {
+        return parts.replica.electionNeed(isRequested);
+    }
+
+    /** Returns for how long the driver needs no iteration without an input: 0, or up to {@code Long.MAX_VALUE}. */
+    public long millisUntilDue() {
+        long millis = parts.replica.millisUntilDue();
+        for (int i = 0; i < timed.size() && millis > 0; i++) {
+            long dueMillis = timed.get(i).dueMillis();
+            if (dueMillis != Long.MAX_VALUE) {
+                millis = Math.min(millis, Math.max(0, dueMillis) - parts.clock.iterationMillis());
+            }
+        }
+        return Math.max(0, millis);
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.message;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.Incarnation;
+import io.paxos.model.Slots;
+
+/**
+ * The state of one replica, as its host reports it in a {@link Message.Beat}. Safety never depends on a claim.
+ *
+ * @param state what the replica does
+ * @param incarnation the replica's directory
+ * @param ballot the replica's promise. It is {@link Ballot#NONE} if the replica owns that ballot, but neither collects
+ *     promises nor leads with a quorum
+ * @param knownChosen the commit index of an idle replica, and otherwise 0
+ */
+public record Claim(State state, Incarnation incarnation, Ballot ballot, long knownChosen) {
+    /** The claim of a replica that has ended, hangs, or has no vote. */
+    public static final Claim NONE = new Claim(State.ABSENT, new Incarnation(0), Ballot.NONE, 0);
+
+    /** What a replica does. */
+    public enum State {
+        /** It does not run as a voter. */
+        ABSENT(0),
+        /** It runs, but cannot vote, for example because its disk is full. */
+        SUSPENDED(1),
+        /** It votes, and needs heartbeats. */
+        ACTIVE(2),
+        /** It has no work, and leads or follows at the ballot. */
+        IDLE(3);
+
+        final int code;
+
+        State(int code) {
+            this.code = code;
+        }
+
+        static State ofCode(int code) {
+            for (State state : values()) {
+                if (state.code == code) {
+                    return state;
+                }
+            }
+            throw new MalformedFrameException("claim state: " + code + " is unknown to this version");
+        }
+    }
+
+    /** The claim of the sender's replica of a group. */
+    public record OfGroup(int group, Claim claim) {
+        public OfGroup {
+            if (group < 0) {
+                throw new IllegalArgumentException("claim: group " + group + " is negative");
+            }
+        }
+    }
+
+    public Claim {
+        Slots.requirePrefix(knownChosen);
+    }
+
+    /** Returns whether the replica answers prepares and accepts. */
+    public boolean votes() {
+        return state == State.ACTIVE || state == State.IDLE;
+    }
+}

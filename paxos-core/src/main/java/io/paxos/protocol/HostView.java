@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.message.Claim;
+import io.paxos.model.NodeId;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * What the host of a replica knows about the other voters. Safety never depends on it.
+ *
+ * @param claims the claims of the other voters that run on a host whose beats arrive
+ * @param hasOldHost whether a voter's host is reachable, but runs a release without beats
+ * @param load the load of this host and its peers
+ * @param leaderOrder the hosts that should lead, best first; may be incomplete
+ * @param needsPermit whether each canvass waits for {@link Event.ElectionPermitted}
+ */
+public record HostView(
+        SortedMap<NodeId, Claim> claims, boolean hasOldHost, Load load, List<NodeId> leaderOrder, boolean needsPermit) {
+    /** For how many maximum election timeouts a claim excuses the silence of a replica that is awake. */
+    public static final int EXCUSED_TIMEOUTS = 10;
+
+    /** The view of a node without a host. No claim replaces its heartbeats. */
+    static final HostView NONE = new HostView(Collections.emptySortedMap(), true, Load.LIGHT, List.of(), false);
+
+    /**
+     * How busy the hosts are.
+     *
+     * @param isCrowded whether many replicas are awake, so that heartbeats and ticks must be rare
+     * @param isLagging whether threads or links have been late recently
+     */
+    public record Load(boolean isCrowded, boolean isLagging) {
+        public static final Load LIGHT = new Load(false, false);
+
+        private static final int LAG_FACTOR = 4;
+
+        /** Lengthens a timeout while the hosts lag. */
+        public long stretch(long timeout) {
+            return isLagging ? LAG_FACTOR * timeout : timeout;
+        }
+    }
+}

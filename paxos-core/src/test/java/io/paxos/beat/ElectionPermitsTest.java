@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.beat;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.beat.ElectionPermits.Rank;
+import io.paxos.protocol.Timing;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ElectionPermitsTest {
+    private long nowMillis;
+    private final ElectionPermits permits = new ElectionPermits(1, Timing.DEFAULT, () -> nowMillis);
+    private final List<Integer> granted = new ArrayList<>();
+
+    private Runnable request(int group, Rank rank) {
+        Runnable replica = () -> granted.add(group);
+        permits.request(replica, rank);
+        return replica;
+    }
+
+    @Test
+    void requestsComeFirstAndOnlyFastElectionsRaiseTheLimit() {
+        Runnable slow = request(1, Rank.ORDINARY);
+        List.of(2, 3, 4).forEach(group -> request(group, Rank.ORDINARY));
+        Runnable fast = request(5, Rank.REQUESTED);
+        nowMillis = 1_000;
+        permits.release(slow);
+        assertEquals(List.of(1, 5), granted);
+        permits.release(fast);
+        assertEquals(List.of(1, 5, 2, 3), granted);
+    }
+
+    @Test
+    void groupsWithoutAQuorumDelayNoOther() {
+        request(1, Rank.WITHOUT_QUORUM);
+        request(2, Rank.WITHOUT_QUORUM);
+        request(3, Rank.ORDINARY);
+        assertEquals(List.of(1, 3), granted);
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.mutants;
+
+import java.util.List;
+
+/** Bugs in beats, claims and sleep. */
+final class SleepMutants {
+    private static final String SLEEP = "protocol/Sleep";
+    private static final String LINK = "beat/BeatLink";
+    private static final String SLEEP_TEST = "io.paxos.protocol.SleepTest#";
+    private static final String LINK_TEST = "io.paxos.beat.BeatLinkTest#";
+
+    private SleepMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("sleep-with-open-slot", "V8", "a leader sleeps while a slot is open")
+                        .in(
+                                "protocol/SlotWindow",
+                                "return inFlight.isEmpty() && membershipCommand",
+                                "return membershipCommand"),
+                Mutant.of("sleep-with-lagging-member", "V8", "a leader sleeps although a running voter lacks slots")
+                        .in(SLEEP, "claim.knownChosen() == shared", "claim.knownChosen() <= shared"),
+                Mutant.of("withdrawal-lost", "V8", "a lost beat leaves the claim of a failed leader")
+                        .in(LINK, "beat.afterChange() <= change && ", ""),
+                Mutant.of("claim-survives-replica", "V8", "a host keeps the claim of a replica that has ended")
+                        .in("host/TickGate", "presence.end();", ""),
+                Mutant.of("claim-survives-restart", "V8", "a new process inherits the claims of the old one")
+                        .in(LINK, "claims.clear();", "")
+                        .caughtBy(
+                                LINK_TEST + "aNewProcessInheritsNoClaimAndGetsThoseOfItsPeer",
+                                "simulated replicas start again, and replace their claims"),
+                Mutant.of("claim-survives-one-way-cut", "V8", "a host that receives nothing counts as alive")
+                        .in(LINK, "answer.beat() > answeredBeat", "answer.beat() >= answeredBeat")
+                        .caughtBy(
+                                LINK_TEST + "aPartitionInOneDirectionSuspendsTheClaimsOnBothSides",
+                                "the deaf host also withdraws the claims of its leaders"),
+                Mutant.of("stuck-host-beats", "V8", "a host whose cores hang keeps its sleeping leaders")
+                        .in("host/HostTicks", " && !lag.isStuck()", ""),
+                Mutant.of("sleeper-sends-heartbeats", "V8", "idle groups never become quiet")
+                        .in(SLEEP, "peers.setAsleep(sleeps,", "peers.setAsleep(sleeps && proposer.isIdle(),"),
+                Mutant.of("lease-kept-in-sleep", "V8", "a leader that cannot detect a pause keeps its lease")
+                        .in(SLEEP, "readRounds.onPause();", "")
+                        .caughtBy(
+                                SLEEP_TEST + "aSleeperHasNoLeaseAndNoReadPoint",
+                                "simulated clocks miss no time in a pause"),
+                Mutant.of("claims-confirm-read", "V8", "claims replace the round of a read or a lease")
+                        .in(
+                                "protocol/ReadRounds",
+                                "return memberships.isPhase2Quorum(slot, set);",
+                                "return memberships.isPhase2Quorum(slot, set) || peers.haveQuorum(slot);")
+                        .caughtBy(
+                                SLEEP_TEST + "claimsConfirmNoRead",
+                                "a stale read needs a paused host at the right moment"),
+                Mutant.of("expiry-lost-in-sleep", "V8", "a sleeping leader lets no session expire")
+                        .in(SLEEP, "proposer.millisUntilExpiry()", "Long.MAX_VALUE")
+                        .caughtBy(
+                                SLEEP_TEST + "aSleepingLeaderWakesForTheNextExpiry",
+                                "a late expiry breaks no simulated property"));
+    }
+}
