@@ -60,7 +60,7 @@ final class DirectoryProbes {
 
     /** Returns the modification time of the newest snapshot file, in milliseconds since the epoch. */
     static OptionalLong newestSnapshotMillis(Path directory) {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "snapshot-*.snap")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, DirectoryProbes::isSnapshot)) {
             OptionalLong newest = OptionalLong.empty();
             for (Path file : files) {
                 newest = OptionalLong.of(Math.max(
@@ -79,5 +79,10 @@ final class DirectoryProbes {
         } catch (IOException unavailable) {
             return false;
         }
+    }
+
+    private static boolean isSnapshot(Path file) {
+        String name = String.valueOf(file.getFileName());
+        return name.startsWith("snapshot-") && name.endsWith(".snap");
     }
 }

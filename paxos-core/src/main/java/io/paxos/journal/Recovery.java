@@ -215,7 +215,11 @@ final class Recovery {
                     "the segment is missing");
         }
         long[] limits = limits(segmentSequences);
-        window = ByteBuffer.allocateDirect((int) Math.min(WINDOW_BYTES_MAX, largestSegmentBytes));
+        int windowBytes = (int) Math.min(WINDOW_BYTES_MAX, largestSegmentBytes);
+        // Only a garbage collection frees direct memory, and a host recovers thousands of small logs.
+        window = windowBytes < WINDOW_BYTES_MAX
+                ? ByteBuffer.allocate(windowBytes)
+                : ByteBuffer.allocateDirect(windowBytes);
         for (int i = deferOldSegments(limits); i < limits.length; i++) {
             if (log.lastRecord() + 1 >= limits[i] || limits[i] <= identity.keptFrom()) {
                 superseded.add(segmentSequences.get(i));

@@ -247,10 +247,10 @@ final class SegmentAllocator implements Closeable {
     @Nullable
     AllocatedFile tryTake(String name) throws IOException {
         if (!reservesInAdvance) {
-            return take(name);
+            return take(name, false);
         }
         try {
-            return tryReserveIdentity() ? take(name) : null;
+            return tryReserveIdentity() ? take(name, true) : null;
         } catch (IOException failed) {
             reportShortage(failed);
             return null;
@@ -264,7 +264,7 @@ final class SegmentAllocator implements Closeable {
      */
     AllocatedFile takeAtStartup(String name) throws IOException {
         boolean usesSpare = !spares.isEmpty();
-        AllocatedFile allocated = take(name);
+        AllocatedFile allocated = take(name, false);
         try {
             if (usesSpare) {
                 storage.force();
@@ -277,7 +277,7 @@ final class SegmentAllocator implements Closeable {
     }
 
     /** Returns an open file of this name: a spare file if one exists, otherwise a new one. */
-    private AllocatedFile take(String name) throws IOException {
+    private AllocatedFile take(String name, boolean reservesHeader) throws IOException {
         AllocatedFile spare = spares.take(name);
         if (spare != null) {
             return spare;
@@ -287,7 +287,7 @@ final class SegmentAllocator implements Closeable {
         }
         StorageFile file = storage.createInBlocks(name);
         try {
-            if (reservesInAdvance && file.size() < SegmentHeader.BYTES) {
+            if (reservesHeader && file.size() < SegmentHeader.BYTES) {
                 StorageIo.writeFully(file, StorageIo.zeros(SegmentHeader.BYTES), 0);
             }
             return new AllocatedFile(file, 1);

@@ -5,6 +5,7 @@ import io.paxos.hostlog.SegmentPiece;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.FoundingId;
+import io.paxos.storage.StorageFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,6 +71,18 @@ final class SegmentAppender {
 
     long lastSegment() {
         return lastSegment;
+    }
+
+    /** Continues the {@link FirstSegment}, which must be unused. */
+    void useFirstSegment() throws IOException {
+        StorageFile file = directory.storage().openInBlocks(SegmentHeader.fileName(1));
+        try {
+            writer = new SegmentWriter(file, FirstSegment.headerOf(directory.identity()), buffer.get(), pool);
+            writer.skipHeader();
+        } catch (Throwable failed) {
+            file.close();
+            throw failed;
+        }
     }
 
     /** Begins the first segment after a start. */

@@ -74,6 +74,14 @@ final class SegmentWriter implements Closeable {
         header.encode(buffer);
     }
 
+    /** Returns the borrowed buffer with the header, which the file already has. Call it before any other method. */
+    void skipHeader() {
+        bufferFileOffset = SegmentHeader.BYTES;
+        hold(new byte[0]);
+        Objects.requireNonNull(pool).giveBack(Objects.requireNonNull(memory));
+        memory = null;
+    }
+
     SegmentHeader header() {
         return header;
     }

@@ -68,7 +68,9 @@ public final class SegmentedJournal implements Journal {
         appender = new SegmentAppender(directory, options, allocator, trimmer, readView, log, pool);
         boolean opened = false;
         try {
-            if (identity.activated()) {
+            if (pool != null && FirstSegment.isUnused(identity, log)) {
+                appender.useFirstSegment();
+            } else if (identity.activated()) {
                 appender.beginAtStartup(log);
             }
             trimmer.deleteSuperseded(log.superseded());
@@ -132,6 +134,13 @@ public final class SegmentedJournal implements Journal {
      */
     public static void renounceVote(Storage storage, ClusterId cluster, NodeId node) throws IOException {
         JournalDirectory.renounceVote(storage, cluster, node);
+    }
+
+    /** Stores and activates a founding in a closed journal. Repeating the call is harmless. */
+    public static void found(Storage storage, ClusterId cluster, NodeId node, Founding founding) throws IOException {
+        try (JournalDirectory directory = JournalDirectory.open(storage, cluster, node)) {
+            FirstSegment.create(directory, founding);
+        }
     }
 
     /**
@@ -235,6 +244,16 @@ public final class SegmentedJournal implements Journal {
 
     SegmentAppender appender() {
         return appender;
+    }
+
+    /** Returns whether the whole log fits into one block. A full disk then finds nothing to trim in it. */
+    boolean isTiny() {
+        SegmentWriter writer = appender.writer();
+        return writer != null
+                && writer.header().firstRecord() == 1
+                && writer.size() < FirstSegment.BYTES
+                && !space().isShort()
+                && !hasDeferredWork();
     }
 
     boolean isUsable() {

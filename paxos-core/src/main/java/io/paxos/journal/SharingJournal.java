@@ -153,7 +153,9 @@ final class SharingJournal implements Journal {
         try {
             withLock(() -> {
                 own.runOrFail(this::joinOrLeave);
-                own.prepare();
+                if (share != null || !own.isTiny()) { // Most replicas stay idle, and need no reserves.
+                    own.prepare();
+                }
             });
         } catch (IOException failed) {
             // The next append or ownership check reports it.

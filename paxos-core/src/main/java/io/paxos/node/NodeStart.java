@@ -7,21 +7,17 @@ import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.journal.SharingJournals;
 import io.paxos.model.ClusterId;
-import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.storage.Storage;
 import java.io.IOException;
-import java.util.List;
 
 /**
  * Prepares and opens the log in a node's directory. A directory that replaces a lost one must never vote, because it
  * lacks the earlier promises.
  */
 public record NodeStart(Storage directory, ClusterId cluster, NodeId node) {
-
-    private static final JournalOptions SMALL = new JournalOptions(64 << 10);
 
     /** What the operator has stated about the node. */
     public enum Intent {
@@ -74,10 +70,7 @@ public record NodeStart(Storage directory, ClusterId cluster, NodeId node) {
 
     /** Stores and activates a founding that names this directory, so that the node need not negotiate one. */
     public void adopt(Founding founding) throws IOException {
-        try (Journal journal = SegmentedJournal.open(directory, cluster, node, SMALL)) {
-            journal.append(List.of(
-                    new DurableRecord.FoundingAdopted(founding), new DurableRecord.FoundingActivated(founding.id())));
-        }
+        SegmentedJournal.found(directory, cluster, node, founding);
     }
 
     /** Locks the directory, and recovers its log. */

@@ -12,6 +12,11 @@ final class ScaleMutants {
 
     static List<Mutant> all() {
         return List.of(
+                Mutant.of("first-segment-used-twice", "S12", "a start appends before the remains of a torn write")
+                        .in("journal/FirstSegment", "beforeStart.boot() == 0", "beforeStart.boot() >= 0")
+                        .caughtBy(
+                                "io.paxos.journal.FirstSegmentTest#aSecondStartBeginsANewSegmentEvenIfItFindsNoRecord",
+                                "the first batch of a replica seldom spans two sectors"),
                 Mutant.of("unforced-file-suspended", "S12", "an idle file is closed with unforced writes")
                         .in("storage/PooledFile", "hasUnforcedWrites = true;", "")
                         .caughtBy(LOST_WRITE_TEST, "the simulated disk forgets no error when a file is closed"),
