@@ -57,6 +57,7 @@ public final class HostBuilder<M extends StateMachine> {
     boolean sharedForce = true;
     int incomingReplicasMax = 2;
     int snapshotWritersMax = 2;
+    int meteredGroupsMax = 256;
     long backlogBytesMax = 256L << 20;
     Duration leaderWait = Duration.ofSeconds(30);
 
@@ -189,6 +190,15 @@ public final class HostBuilder<M extends StateMachine> {
     public HostBuilder<M> stateBytesMax(long bytes, ToLongFunction<? super M> stateBytes) {
         this.stateBytesMax = bytes;
         this.stateBytes = Objects.requireNonNull(stateBytes, "stateBytes");
+        return this;
+    }
+
+    /**
+     * Sets how many groups have their own {@linkplain HostMetrics metrics}, 0 to 16,384. They are those with the lowest
+     * numbers in the cluster. The default is 256. Use the same value on all hosts.
+     */
+    public HostBuilder<M> meteredGroupsMax(int groups) {
+        this.meteredGroupsMax = groups;
         return this;
     }
 

@@ -57,6 +57,7 @@ final class HostConfiguration<M extends StateMachine> {
     final boolean formatIfEmpty;
     final boolean join;
     final int snapshotWritersMax;
+    final int meteredGroupsMax;
     final long backlogBytesMax;
     final long stateBytesMax;
     final @Nullable ToLongFunction<? super M> stateBytes;
@@ -98,6 +99,8 @@ final class HostConfiguration<M extends StateMachine> {
                 .build();
         stateBytesMax = AllowedRange.require("stateBytesMax", builder.stateBytesMax, "bytes", 1, Long.MAX_VALUE);
         stateBytes = builder.stateBytes;
+        meteredGroupsMax = (int)
+                AllowedRange.require("meteredGroupsMax", builder.meteredGroupsMax, 0, PlacementSettings.GROUPS_MAX);
         hostLog = HostLogOptions.of(builder.sharedForce, template.directWrites);
         boolean restoring = builder.restoring;
         List<PlannedHost> firstHosts = hosts;

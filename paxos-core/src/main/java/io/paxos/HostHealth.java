@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -23,14 +24,24 @@ final class HostHealth {
     /** The command that the advice names. Operators change the members of every group through its hosts. */
     private static final String COMMAND = "host";
 
+    /** Asking all replicas takes long. So their reasons are reused for one second per this many groups. */
+    private static final int GROUPS_PER_REUSE_SECOND = 2_000;
+
+    private record RecentReasons(List<String> reasons, long untilNanos) {}
+
     private final HostRuntime<?> host;
     private final NodeId self;
     private final Supplier<ClusterLayout> layouts;
+    private volatile RecentReasons recent = new RecentReasons(List.of(), 0);
 
     HostHealth(HostRuntime<?> host, Supplier<ClusterLayout> layouts) {
         this.layouts = layouts;
         this.host = host;
         this.self = host.configuration.node;
+    }
+
+    boolean isReady() {
+        return host.end() == null && host.readiness.servesSomeCommands() && !isDrained(host.placement());
     }
 
     NodeHealth judge() {
@@ -53,7 +64,7 @@ final class HostHealth {
         }
         List<String> ofGroups = new ArrayList<>(host.problems().values());
         ofGroups.addAll(host.unlistedDirectories());
-        reasonsOfGroups(placement).forEach((reason, groups) -> ofGroups.add(name(groups) + ": " + reason));
+        ofGroups.addAll(recentReasonsOfGroups(placement));
         reasons.addAll(ofGroups.subList(0, Math.min(NAMED_MAX, ofGroups.size())));
         if (ofGroups.size() > NAMED_MAX) {
             reasons.add((ofGroups.size() - NAMED_MAX) + " further reasons concern groups");
@@ -106,6 +117,20 @@ final class HostHealth {
             reasons.add(name(held) + ": the move waits for the holds that group list names");
         }
         reasons.addAll(layout.zoneWarnings());
+    }
+
+    private List<String> recentReasonsOfGroups(Placement placement) {
+        RecentReasons known = recent;
+        long nowNanos = host.placementNode.runtime().instruments().uptimeNanos();
+        if (nowNanos >= known.untilNanos) {
+            List<String> reasons = new ArrayList<>();
+            reasonsOfGroups(placement).forEach((reason, groups) -> reasons.add(name(groups) + ": " + reason));
+            known = new RecentReasons(
+                    reasons,
+                    nowNanos + TimeUnit.SECONDS.toNanos(placement.groups().size() / GROUPS_PER_REUSE_SECOND));
+            recent = known;
+        }
+        return known.reasons;
     }
 
     /** Groups often share a reason, so each reason appears once. */

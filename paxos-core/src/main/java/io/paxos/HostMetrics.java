@@ -4,12 +4,14 @@ package io.paxos;
 import static io.paxos.Metric.flag;
 import static io.paxos.Metric.gauge;
 
+import io.paxos.model.HoldName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The gauges and counters of a {@link PaxosHost}. They have the names of {@link NodeMetrics}, and those of a replica
  * have the tag {@code group}. Durations, the network and the figures of the last minute are measured per host.
- * Thread-safe.
+ * Groups beyond {@link HostBuilder#meteredGroupsMax} share one summary, whose tag is {@code other}. Thread-safe.
  */
 public final class HostMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
@@ -31,6 +33,7 @@ public final class HostMetrics {
 
     private final HostRuntime<?> runtime;
     private final List<Metric> ofHost;
+    private final List<Metric> ofOtherGroups;
     private final HostCounts counts;
     private final RecentFigures recent;
     private final ReplicaMetrics placement;
@@ -47,10 +50,13 @@ public final class HostMetrics {
         this.counts = new HostCounts(runtime.placementNode);
         this.recent = new RecentFigures(counts::total);
         this.placement = new ReplicaMetrics(0, runtime.placementNode);
+        List<Metric> models = new ArrayList<>(placement.source.all());
+        models.addAll(placement.source.readerMetrics(Set.of(new HoldName(OtherGroupMetrics.OTHER))));
+        models.add(placement.readiness());
+        this.ofOtherGroups = new OtherGroupMetrics(this::otherReplicas, counts::uptimeNanos).metricsLike(models);
         this.ofHost = List.of(
                 flag("paxos.live", "1 if the node runs", () -> runtime.end() == null),
-                flag("paxos.ready", "1 if a command is likely to succeed", () -> host.health()
-                        .isReady()),
+                flag("paxos.ready", "1 if a command is likely to succeed", host::isReady),
                 gauge("paxos.groups.hosted", "Replicas that run on this host", () -> host.groups()
                         .size()),
                 gauge("paxos.groups.led", "Groups that this host leads", () -> (double) host.groups().stream()
@@ -90,11 +96,11 @@ public final class HostMetrics {
     private void add(HostedGroup<?> group) {
         PaxosNode node = group.node();
         if (replicas.putIfAbsent(node, new ReplicaMetrics(group.number(), node)) == null) {
-            counts.add(node);
-            var unused = node.observe(new ReplicaTimings());
+            HostCounts.Share share = counts.add(node);
+            var unused = node.observe(new ReplicaTimings(share));
             node.runtime().runAtEnd(() -> {
                 replicas.remove(node);
-                counts.retire(node);
+                share.retire();
             });
         }
     }
@@ -105,13 +111,43 @@ public final class HostMetrics {
         Listing ofPlacement = placement.listing();
         all.addAll(ofPlacement.shared);
         all.addAll(ofPlacement.tagged);
-        for (HostedGroup<?> group : runtime.groups()) {
-            ReplicaMetrics replica = replicas.get(group.node());
-            if (replica != null) {
-                all.addAll(replica.listing().tagged);
-            }
+        int firstOther = firstOtherGroup();
+        // While the placement is replayed, more replicas can run than it lists.
+        groupsBelow(firstOther).stream()
+                .limit(runtime.configuration.meteredGroupsMax)
+                .map(group -> replicas.get(group.node()))
+                .filter(Objects::nonNull)
+                .forEach(replica -> all.addAll(replica.listing().tagged));
+        if (firstOther < Integer.MAX_VALUE) {
+            all.addAll(ofOtherGroups);
         }
         return Collections.unmodifiableList(all);
+    }
+
+    /** All hosts choose the same groups, because an alert counts the leaders of each one. */
+    private int firstOtherGroup() {
+        return runtime.placement().groups().keySet().stream()
+                .skip(runtime.configuration.meteredGroupsMax)
+                .findFirst()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    private List<HostedGroup<?>> groupsBelow(int end) {
+        if (end == Integer.MAX_VALUE) {
+            return List.copyOf(runtime.groups());
+        }
+        List<HostedGroup<?>> running = new ArrayList<>();
+        runtime.placement().groups().headMap(end).keySet().forEach(number -> runtime.group(number)
+                .ifPresent(running::add));
+        return running;
+    }
+
+    private List<PaxosNode> otherReplicas() {
+        int firstOther = firstOtherGroup();
+        return replicas.values().stream()
+                .filter(replica -> replica.group >= firstOther)
+                .map(replica -> replica.node)
+                .toList();
     }
 
     /** Returns {@link NodeMetrics#figures} for the commands that were submitted through any replica of this host. */
@@ -189,6 +225,11 @@ public final class HostMetrics {
             this.source = new NodeMetrics(node, recent, counts::total);
         }
 
+        Metric readiness() {
+            return flag("paxos.group.ready", "1 if the replica serves commands", () -> node.status()
+                    .isReady());
+        }
+
         Listing listing() {
             List<Metric> current = source.all();
             Listing known = listing;
@@ -197,9 +238,7 @@ public final class HostMetrics {
             }
             List<Metric> shared = new ArrayList<>();
             List<Metric> tagged = new ArrayList<>();
-            tagged.add(flag("paxos.group.ready", "1 if the replica serves commands", () -> node.status()
-                            .isReady())
-                    .withTag("group", group));
+            tagged.add(readiness().withTag("group", group));
             for (Metric metric : current) {
                 if (metric.scope() == Metric.Scope.HOST) {
                     shared.add(metric);
@@ -215,6 +254,17 @@ public final class HostMetrics {
 
     /** Forwards the measurements of one replica. */
     private final class ReplicaTimings implements NodeTimings {
+        private final HostCounts.Share share;
+
+        ReplicaTimings(HostCounts.Share share) {
+            this.share = share;
+        }
+
+        @Override
+        public void sampled(NodeCounts ofReplica) {
+            share.onActivity();
+        }
+
         @Override
         public void forced(long nanos, long bytes) {
             report(observer -> observer.forced(nanos, bytes));
@@ -237,6 +287,7 @@ public final class HostMetrics {
 
         @Override
         public void answered(long nanos, int commands) {
+            share.onActivity();
             recent.answered(counts.uptimeNanos(), nanos, commands);
             report(observer -> observer.answered(nanos, commands));
         }

@@ -75,6 +75,10 @@ public final class Metric {
         return new Metric(name, newScope, counter, unit, tags, description, value);
     }
 
+    Metric withValue(DoubleSupplier newValue) {
+        return new Metric(name, scope, counter, unit, tags, description, newValue);
+    }
+
     Scope scope() {
         return scope;
     }

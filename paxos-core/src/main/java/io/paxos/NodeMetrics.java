@@ -159,10 +159,13 @@ public final class NodeMetrics {
                 gauge("paxos.slots.chosen", "The commit index", () -> status().knownChosen()),
                 gauge("paxos.slots.applied", "The last applied slot", () -> status().applied()),
                 gauge("paxos.slots.lag", "Chosen slots that are missing on this node", () -> status().lagSlots()),
-                gauge("paxos.unknown.slots", "Slots that this node has lost to damage", this::unknownSlotCount));
+                gauge(
+                        "paxos.unknown.slots",
+                        "Slots that this node has lost to damage",
+                        () -> unknownSlotCount(status())));
     }
 
-    private List<Metric> readerMetrics(Set<HoldName> holds) {
+    List<Metric> readerMetrics(Set<HoldName> holds) {
         List<Metric> metrics = new ArrayList<>();
         metrics.add(gauge("paxos.log.first", "The first readable slot", () -> log().firstSlot()));
         metrics.add(counter("paxos.log.holds.dropped", "Holds that lost entries", () -> log().droppedHolds()));
@@ -273,8 +276,8 @@ public final class NodeMetrics {
         return status.leader().equals(Optional.of(status.node()));
     }
 
-    private double unknownSlotCount() {
-        return status().unknownSlots().stream()
+    static double unknownSlotCount(NodeStatus status) {
+        return status.unknownSlots().stream()
                 .mapToDouble(range -> range.last() - range.first() + 1)
                 .sum();
     }

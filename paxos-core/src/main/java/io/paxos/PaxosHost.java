@@ -367,6 +367,11 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
         return health.judge();
     }
 
+    /** Returns the readiness of {@link #health}, without the cost of finding the reasons of all groups. */
+    public boolean isReady() {
+        return health.isReady();
+    }
+
     /** Returns the gauges and counters. The first call starts their measurement. */
     public HostMetrics metrics() {
         synchronized (metricsLock) {

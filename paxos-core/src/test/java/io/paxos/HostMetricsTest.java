@@ -111,4 +111,50 @@ class HostMetricsTest {
                 .findFirst()
                 .orElse(Double.NaN);
     }
+
+    @Test
+    void groupsBeyondTheLimitShareOneSummary() {
+        try (var hosts = counters.on(home, 1, 3)
+                .configure(host -> host.meteredGroupsMax(1))
+                .start()) {
+            PaxosHost<?> host = hosts.host(1);
+            int series = host.metrics().all().size();
+            host.createGroup(9, TIMEOUT).join();
+            List.of(1, 2, 3, 9).forEach(group -> GroupCounters.increment(hosts, group));
+
+            eventually("all commands are counted", () -> value(host, "paxos.commands.other.done") == 3);
+            assertEquals(1, value(host, "paxos.commands.1.done"));
+            assertEquals(1, value(host, "paxos.group.ready.other"));
+            assertEquals(series, host.metrics().all().size());
+            assertEachNameHasOneSetOfTags(host.metrics().all());
+
+            host.deleteGroup(9, TIMEOUT).join();
+            eventually("group 9 ends", () -> host.group(9).isEmpty());
+            var unused = host.group(2).orElseThrow().node().submit(GroupCounters.HANG);
+            eventually("one stall shows", () -> value(host, "paxos.apply.stalled.other") > 0.1);
+            assertEquals(3, value(host, "paxos.commands.other.done"));
+            counters.close();
+        }
+    }
+
+    /** The groups wait for a restore, so that the test needs no directories for them. */
+    @Test
+    void tenThousandGroupsAddOneSummaryAndOneReason() {
+        try (var hosts = counters.on(home, 1, 10_000).build()) {
+            PaxosHost<?> host = hosts.start(1, builder -> builder.restoring(true));
+            host.awaitReady(TIMEOUT);
+
+            assertEquals(10_000, value(host, "paxos.groups.stopped"));
+            assertEquals(
+                    Set.of("", "0", "other"),
+                    host.metrics().all().stream()
+                            .map(metric -> metric.tags().getOrDefault("group", ""))
+                            .collect(Collectors.toSet()));
+            assertEquals(
+                    1,
+                    host.health().reasons().stream()
+                            .filter(reason -> reason.contains("20 and 9980 more"))
+                            .count());
+        }
+    }
 }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -130,6 +131,29 @@ class HostPlansTest {
                             + " --store-bytes-max). Restore it on another host, or raise the limit",
                     refusal.replaceFirst("hold [0-9,]+", "hold N"));
             assertEquals(3, increment(hosts, 1));
+        }
+    }
+
+    @Test
+    void aClusterOutgrowsEarlierReleasesOnlyWhileAllHostsAreKnownToBeUpgraded(@TempDir Path root) {
+        try (var hosts = new GroupCounters()
+                .on(root, 3, 4_096)
+                .configure(host -> host.restoring(true))
+                .build()) {
+            List.of(1, 2, 3).forEach(hosts::start);
+            PaxosHost<?> host = hosts.host(1);
+            host.awaitReady(TIMEOUT);
+            hosts.stop(hosts.host(3));
+
+            assertEquals(
+                    "more than 4096 groups need this release on all hosts; start or upgrade [n3]",
+                    assertThrows(CompletionException.class, host.createGroup(5_000, TIMEOUT)::join)
+                            .getCause()
+                            .getMessage());
+
+            hosts.start(3).awaitReady(TIMEOUT);
+            host.createGroup(5_000, TIMEOUT).join();
+            assertEquals(1, GroupCounters.increment(hosts, 5_000));
         }
     }
 }

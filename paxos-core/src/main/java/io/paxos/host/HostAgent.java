@@ -140,7 +140,7 @@ public final class HostAgent {
     public void step(long nowMillis) throws IOException {
         DriverStatus placementNode = ports.placementNode().status(); // The placement must be at least as new.
         Placement placement = bind(placementNode.replica()) ? ports.placement() : Placement.EMPTY;
-        requested.take().forEach(starts::request);
+        starts.request(requested.take());
         if (!guard.allowsReplicas(placementNode, placement, nowMillis)) {
             return;
         }

@@ -26,10 +26,10 @@ final class StartQueue {
         this.free = startsMax;
     }
 
-    /** Lets a group overtake the others, if it waits. */
-    void request(int group) {
-        if (waiting.contains(group)) {
-            requested.add(group);
+    /** Lets these groups overtake the others. Ignores a large number at once, which comes from a listing of all. */
+    void request(Set<Integer> groups) {
+        if (groups.size() <= startsMax) {
+            groups.stream().filter(waiting::contains).forEach(requested::add);
         }
     }
 

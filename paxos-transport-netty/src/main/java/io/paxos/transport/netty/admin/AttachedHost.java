@@ -72,11 +72,7 @@ record AttachedHost(
 
     @Override
     public void sample() {
-        history.sample(
-                Instant.now(),
-                host.metrics().counts(),
-                Optional.empty(),
-                host.health().isReady());
+        history.sample(Instant.now(), host.metrics().counts(), Optional.empty(), host.isReady());
     }
 
     @Override
