@@ -46,7 +46,8 @@ final class GroupOptions {
             boolean restoring,
             int replicasPerHost,
             ClusterOption.Address redisAddress,
-            boolean listsAllGroups) {
+            boolean listsAllGroups,
+            @Nullable Integer meteredGroupsMax) {
 
         /** Refuses a founding with a mistake that would be permanent. Any other start only warns about its limits. */
         void check(HostCapacity capacity, int hosts, boolean isOnDisk, boolean isFounding) throws LastingFailure {
@@ -106,6 +107,12 @@ final class GroupOptions {
                     + " Cluster clients then see each key once per host (default: the groups that this host owns).")
     private boolean listsAllGroups;
 
+    @Option(
+            names = "--metered-groups-max",
+            paramLabel = "N",
+            description = "Groups with their own metrics. The others share one summary (default: 256).")
+    private @Nullable Integer meteredGroupsMax;
+
     boolean isEnabled() {
         return groups != null;
     }
@@ -127,12 +134,18 @@ final class GroupOptions {
                         : zones != null ? "--zones" : restoring ? "--restoring" : "--advertise-redis";
                 throw new ParameterException(command, option + " needs --groups");
             }
+            if (meteredGroupsMax != null) {
+                throw new ParameterException(command, "--metered-groups-max needs --groups");
+            }
             if (listsAllGroups) {
                 throw new ParameterException(command, "--list-all-groups needs --groups");
             }
             return;
         }
         OptionRange.require(command, "--groups", groups, 1, PlacementSettings.GROUPS_MAX);
+        if (meteredGroupsMax != null) {
+            OptionRange.require(command, "--metered-groups-max", meteredGroupsMax, 0, PlacementSettings.GROUPS_MAX);
+        }
         if (!List.of(1, 3, 5).contains(replicas())) {
             throw new ParameterException(command, "--replicas: " + replicas + " is not 1, 3 or 5");
         }
@@ -187,7 +200,8 @@ final class GroupOptions {
                     restoring,
                     (groups * replicas() + hostCount - 1) / hostCount,
                     Objects.requireNonNullElse(redisAddress, reached),
-                    listsAllGroups);
+                    listsAllGroups,
+                    meteredGroupsMax);
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(command, invalid.getMessage());
         }

@@ -16,6 +16,7 @@ import io.paxos.transport.netty.admin.report.NodeFields;
 import io.paxos.transport.netty.admin.report.ServerHealth;
 import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,7 @@ final class HostBackend implements KvBackend {
                 .stateBytesMax(settings.storeBound().bytesMax(), KvStateMachine::storeBytes)
                 .eachReplica(settings::applyTo);
         groups.zones().forEach(builder::zone);
+        Optional.ofNullable(groups.meteredGroupsMax()).ifPresent(builder::meteredGroupsMax);
         PaxosHost<KvStateMachine> host = builder.start();
         KvReplicas started = new KvReplicas(host, settings, security, reads);
         layout = new RedisLayout(new LayoutService(host, settings.cluster().addressTexts()), settings.memberAccess());

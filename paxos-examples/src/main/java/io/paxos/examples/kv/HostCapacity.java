@@ -15,11 +15,14 @@ record HostCapacity(long openFiles, long heapBytes) {
 
     private static final int FILES_OF_PROCESS = 64;
     private static final int FILES_PER_HOST = 2;
-    private static final int FILES_PER_REPLICA_IN_MEMORY = 6;
-    private static final int FILES_PER_REPLICA_ON_DISK = 16;
+    private static final int FILES_PER_LOG = 6;
+    private static final int FILES_PER_STORE = 10;
+
+    /** The logs of a host share a pool of open files. */
+    private static final int FILES_OF_LOGS_MAX = 2_200;
 
     private static final long HEAP_BYTES_OF_PROCESS = 16 << 20;
-    private static final long HEAP_BYTES_PER_REPLICA = 192 << 10;
+    private static final long HEAP_BYTES_PER_REPLICA = 64 << 10;
 
     static HostCapacity ofThisProcess() {
         return new HostCapacity(OpenFiles.limit(), Runtime.getRuntime().maxMemory());
@@ -29,7 +32,8 @@ record HostCapacity(long openFiles, long heapBytes) {
     Optional<String> shortage(int replicas, int hosts, boolean isOnDisk) {
         long ownFiles = FILES_OF_PROCESS
                 + (long) FILES_PER_HOST * hosts
-                + (long) replicas * (isOnDisk ? FILES_PER_REPLICA_ON_DISK : FILES_PER_REPLICA_IN_MEMORY);
+                + Math.min(FILES_OF_LOGS_MAX, replicas * FILES_PER_LOG)
+                + (isOnDisk ? (long) replicas * FILES_PER_STORE : 0);
         long neededFiles = ownFiles + ownFiles / 7; // ClientLimit gives the clients at least an eighth
         if (neededFiles > openFiles) {
             return Optional.of(replicas + " replicas on this host need " + neededFiles

@@ -5,7 +5,7 @@ import io.paxos.HostedGroup;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.model.NodeId;
-import java.util.function.LongSupplier;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** One start of a group's replica, with the parts that serve its Redis clients. Thread-safe. */
 final class KvReplica implements AutoCloseable {
@@ -15,17 +15,21 @@ final class KvReplica implements AutoCloseable {
     final NodeLog log;
     final StoreGate storeGate;
     private final OnceSessions once;
+    private final AtomicLong hostBytes;
+    private long countedBytes;
+    private boolean isClosed;
 
     /** @param storeBytes returns the size of the stores of all groups of the host */
     KvReplica(
             HostedGroup<KvStateMachine> group,
             StoreBound bound,
-            LongSupplier storeBytes,
+            AtomicLong storeBytes,
             OncePool sessions,
             ReadCounts reads) {
         node = group.node();
         machine = group.stateMachine();
-        storeGate = new StoreGate(bound, storeBytes);
+        hostBytes = storeBytes;
+        storeGate = new StoreGate(bound, this::countBytes);
         log = new NodeLog(machine, storeGate, reads);
         once = new OnceSessions(
                 node.clients(),
@@ -33,6 +37,18 @@ final class KvReplica implements AutoCloseable {
                 command -> storeGate.refusal(command, storeGate.usedBytes()),
                 sessions);
         log.startServingGroup(node, once);
+    }
+
+    /** Updates this replica's part in the stored bytes of the host, and returns their sum. */
+    synchronized long countBytes() {
+        long growth = (isClosed ? 0 : machine.storeBytes()) - countedBytes;
+        countedBytes += growth;
+        return hostBytes.addAndGet(growth);
+    }
+
+    /** Returns whether time alone can make a key expire. */
+    synchronized boolean hasDeadline() {
+        return !isClosed && machine.keyspace().nextDeadlineMillis() != Keyspace.NEVER;
     }
 
     /** Asks the node, which can know of a promotion before the layout does. */
@@ -51,6 +67,10 @@ final class KvReplica implements AutoCloseable {
     /** Answers the waiting {@code ONCE} commands. The host closes the node. */
     @Override
     public void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        countBytes();
         once.close();
     }
 }

@@ -3,15 +3,20 @@ package io.paxos.examples.kv;
 
 import io.paxos.ClusterLayout;
 import io.paxos.HostedGroup;
+import io.paxos.NodeCounts;
+import io.paxos.NodeTimings;
 import io.paxos.PaxosHost;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionCensus;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,11 +28,20 @@ final class KvReplicas implements AutoCloseable {
     /** Time between two searches for replicas that have started or ended. A request finds its replica at once. */
     private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** A refresh visits all replicas, so many of them make it rarer. */
+    private static final long REFRESH_NANOS_PER_REPLICA = 500_000;
+
     final PaxosHost<KvStateMachine> host;
     private final StoreBound bound;
     private final ReadCounts reads;
     private final OncePool sessions;
     private final Map<Integer, KvReplica> byGroup = new ConcurrentHashMap<>();
+    private final AtomicLong storeBytes = new AtomicLong();
+
+    /** The replicas that have worked since their last poll, or have keys that expire. Guarded by {@link #pollLock}. */
+    private Set<KvReplica> polled = new HashSet<>();
+
+    private final Object pollLock = new Object();
     private final ScheduledExecutorService timer;
     private final List<Runnable> refreshTasks = new CopyOnWriteArrayList<>();
     private long refreshDueNanos = System.nanoTime();
@@ -66,18 +80,58 @@ final class KvReplicas implements AutoCloseable {
         if (known != null) {
             known.close();
         }
-        return running == null ? null : new KvReplica(running, bound, this::storeBytes, sessions, reads);
+        return running == null ? null : observed(new KvReplica(running, bound, storeBytes, sessions, reads));
+    }
+
+    private KvReplica observed(KvReplica replica) {
+        var unused = replica.node.observe(new NodeTimings() {
+            @Override
+            public void applied(long nanos, int commands) {
+                replica.countBytes();
+                pollSoon(replica);
+            }
+
+            @Override
+            public void sampled(NodeCounts counts) {
+                pollSoon(replica); // It may have installed a snapshot.
+            }
+        });
+        replica.countBytes();
+        pollSoon(replica);
+        return replica;
+    }
+
+    private void pollSoon(KvReplica replica) {
+        synchronized (pollLock) {
+            polled.add(replica);
+        }
+    }
+
+    private Set<KvReplica> takePolled() {
+        synchronized (pollLock) {
+            Set<KvReplica> taken = polled;
+            polled = new HashSet<>();
+            return taken;
+        }
     }
 
     private void poll(long nowNanos) {
         if (nowNanos - refreshDueNanos >= 0) {
-            refreshDueNanos = nowNanos + REFRESH_NANOS;
+            refreshDueNanos = nowNanos + Math.max(REFRESH_NANOS, byGroup.size() * REFRESH_NANOS_PER_REPLICA);
             byGroup.keySet().forEach(this::find);
             host.groups().forEach(group -> find(group.number()));
+            // A failed poll may have skipped some.
+            byGroup.values().stream().filter(KvReplica::hasDeadline).forEach(this::pollSoon);
             findFullVoters();
             refreshTasks.forEach(Runnable::run);
         }
-        byGroup.values().forEach(replica -> replica.log.poll(nowNanos));
+        for (KvReplica replica : takePolled()) {
+            replica.countBytes();
+            if (replica.hasDeadline()) {
+                pollSoon(replica);
+            }
+            replica.log.poll(nowNanos);
+        }
     }
 
     /** A host that is down cannot report that it has space again, so it does not count. */
@@ -97,11 +151,8 @@ final class KvReplicas implements AutoCloseable {
     }
 
     long storeBytes() {
-        long bytes = 0;
-        for (KvReplica replica : byGroup.values()) {
-            bytes += replica.machine.storeBytes();
-        }
-        return bytes;
+        byGroup.values().forEach(KvReplica::countBytes);
+        return storeBytes.get();
     }
 
     /** Counts the sessions of clients. Each group also has sessions of its own nodes. */

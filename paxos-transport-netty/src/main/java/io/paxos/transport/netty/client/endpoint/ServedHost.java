@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicas and routes of a host, for all connections of its endpoint. Thread-safe. */
 final class ServedHost {
+    /** A count of a user's sessions visits all replicas. So it serves one further opening per this many groups. */
+    private static final int GROUPS_PER_REUSE = 64;
+
+    /** @param sessions those of all replicas at the last count, and the openings here since then */
+    private record SessionEstimate(int sessions, int usesLeft) {}
+
     private record Replica(ServedNode node, SessionQuota quota) {}
 
     private record CachedRoutes(ClusterLayout layout, List<HostRoute> hosts, List<GroupRoute> groups) {}
@@ -31,6 +37,8 @@ final class ServedHost {
 
     /** Guarded by this. */
     private final Map<Integer, Replica> replicas = new HashMap<>();
+
+    private final Map<SessionUser, SessionEstimate> estimates = new HashMap<>();
 
     ServedHost(HostGateway host, EndpointContext endpoint) {
         this.host = host;
@@ -64,7 +72,19 @@ final class ServedHost {
     }
 
     private synchronized boolean reserve(int group, SessionQuota quota, SessionUser user, SessionId session) {
-        return quota.reserve(user, session, () -> sessionsOutside(group, user));
+        SessionEstimate known = estimates.remove(user);
+        if (known != null && known.usesLeft > 0 && quota.reserve(user, session, known::sessions)) {
+            estimates.put(user, new SessionEstimate(known.sessions + 1, known.usesLeft - 1));
+            return true;
+        }
+        return quota.reserve(user, session, () -> {
+            int outside = sessionsOutside(group, user);
+            if (replicas.size() >= GROUPS_PER_REUSE) {
+                estimates.put(
+                        user, new SessionEstimate(outside + quota.count(user) + 1, replicas.size() / GROUPS_PER_REUSE));
+            }
+            return outside;
+        });
     }
 
     /** Counts the user's sessions and openings in the other replicas of this host. */
