@@ -50,12 +50,13 @@ final class HostReadiness {
         }
         Predicate<GroupRecord> isLoading = lacks(status -> !status.loading());
         long timeoutMillis = host.configuration.agentSettings.electionTimeoutMillis();
+        if (isStartingReplicas) {
+            progressMillis = nowMillis;
+        }
         if (!hasGroup(placement, isLoading)) {
             hasLoaded = true;
-        } else if (isStartingReplicas) {
-            progressMillis = nowMillis;
         } else if (nowMillis >= nextMeasurementMillis) {
-            nextMeasurementMillis = nowMillis + timeoutMillis / 2;
+            nextMeasurementMillis = nowMillis + timeoutMillis;
             long reached = placement.groups().values().stream()
                     .filter(isLoading)
                     .mapToLong(group -> 1
