@@ -59,8 +59,8 @@ public final class ReplicaPresence implements NodeTicks {
     }
 
     /** Returns whether a view or a permit waits for the next iteration. */
-    public boolean hasInputs() {
-        return isViewStale || hasNewPermit;
+    public synchronized boolean hasInputs() {
+        return isViewStale || hasNewPermit || !load.equals(beats.load());
     }
 
     @Override

@@ -79,6 +79,7 @@ public final class Driver {
     private @Nullable String divergedReason;
 
     private boolean started;
+    private boolean hasSkippedTimers;
 
     /** Log timestamp (agreed time) at which the next session expires, as last reported to the core. */
     private long nextExpiryMillis = Long.MAX_VALUE;
@@ -159,11 +160,21 @@ public final class Driver {
      * @param nowMillis monotonic time with an arbitrary origin; normally at most one heartbeat after the previous call
      */
     public void beginIteration(long nowMillis) {
+        beginIteration(nowMillis, false);
+    }
+
+    /** Begins an iteration that may be one of the {@code BriefIterations}. Each input needs {@link #afterInput}. */
+    public void beginIteration(long nowMillis, boolean mayBeBrief) {
         if (divergedReason != null) {
             core.stop(divergedReason);
         }
         snapshots.setTime(nowMillis);
         boolean timeAdvanced = clock.advance(nowMillis);
+        hasSkippedTimers = parts.brief.begin(mayBeBrief && !clock.wasPaused());
+        if (hasSkippedTimers) {
+            core.step(new Event.ClockAdvanced(clock.coreMillis()));
+            return;
+        }
         boolean isFirst = !started;
         if (isFirst) {
             start();
@@ -178,8 +189,26 @@ public final class Driver {
         }
     }
 
-    /** Ends an iteration. Each step may stop the core, so the later steps check that again. */
-    public void endIteration() {
+    public void afterInput() {
+        parts.brief.afterInput();
+    }
+
+    /** Ends an iteration. Returns false if it was brief, and therefore needs no new status. */
+    public boolean endIteration() {
+        if (parts.brief.mayEnd()) {
+            parts.commandFeeder.endIteration();
+            return false;
+        }
+        if (hasSkippedTimers) {
+            core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
+        }
+        runDuties();
+        parts.brief.afterFullIteration(hosted.isCrowded() && isReady() && reads.isEmpty() && logReads.isEmpty());
+        return true;
+    }
+
+    /** Each step may stop the core, so the later steps check that again. */
+    private void runDuties() {
         if (!core.isStopped()) {
             hosted.endIteration();
             messages.backlogs().pollIfDue(hosted.expectsNoMessage());
@@ -275,6 +304,7 @@ public final class Driver {
 
     /** Processes a received frame. */
     public void receive(Frame frame) {
+        parts.brief.onMessage(frame.message());
         messages.receive(frame);
     }
 
@@ -290,6 +320,7 @@ public final class Driver {
 
     /** Reports that all writes up to this sequence number are durable. */
     public void onForced(long writeSequence) {
+        parts.brief.onSlotInput();
         core.onForced(writeSequence);
         Frame page = parts.filter.takeDeferredPage();
         if (page != null) {
@@ -341,6 +372,7 @@ public final class Driver {
             core.stopAsCopy(session.reasonToStopAsCopy());
             return;
         }
+        parts.brief.onSlotInput();
         snapshots.onApplied(report);
         load.onStateChanged(report.hasOwnSession());
         feed.applied(report.slot(), report.bytes());
@@ -404,6 +436,7 @@ public final class Driver {
             limiter.release(submission.payload().length);
             submission.completion().complete(RivalClusters.REFUSED);
         } else {
+            parts.brief.onSlotInput();
             session.submit(submission, clock.iterationMillis());
         }
     }
@@ -439,6 +472,7 @@ public final class Driver {
      */
     public void submitForClients(List<Command> commands) {
         hosted.onRequest();
+        parts.brief.onSlotInput();
         parts.commandFeeder.addClientCommands(commands);
     }
 

@@ -27,6 +27,7 @@ final class DriverParts {
     final EffectExecutor core;
     final LeaderMonitor leaderMonitor;
     final ApplyFeed feed;
+    final BriefIterations brief;
     final NodeSession session;
     final CommandFeeder commandFeeder;
 
@@ -57,6 +58,7 @@ final class DriverParts {
                 options.applyBacklogBytesMax(),
                 options.limits().pageBytesMax(),
                 options.limits().pageSlotsMax());
+        this.brief = new BriefIterations(disk, feed);
         // Commands travel in chunks. A leader accepts a chunk only as a whole, so it must fit into the leader's queue.
         int chunkBytesMax =
                 (int) Math.min(options.limits().pageBytesMax(), options.limits().pendingBytesMax());

@@ -50,6 +50,7 @@ final class EffectRouter implements EffectExecutor.Host {
 
     @Override
     public void onNotice(Notice notice) {
+        parts.brief.onNotice();
         if (notice instanceof Notice.LeaderChanged changed) {
             parts.leaderMonitor.onLeaderChanged(changed);
             snapshots.leader(changed.leader().owner().node());

@@ -92,6 +92,10 @@ public final class HostedDriver {
         return view == null ? Set.of() : view.claims().keySet();
     }
 
+    boolean isCrowded() {
+        return view != null && view.load().isCrowded();
+    }
+
     public Claim claim() {
         return parts.core.isStopped() ? Claim.NONE : parts.replica.claim();
     }

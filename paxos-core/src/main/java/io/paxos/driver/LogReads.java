@@ -217,4 +217,8 @@ final class LogReads {
         }
         return dueMillis;
     }
+
+    boolean isEmpty() {
+        return open.isEmpty();
+    }
 }

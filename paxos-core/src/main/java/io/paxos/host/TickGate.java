@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides in which tick a replica runs next. The core closes the gate until a deadline, and each input opens it.
+ * Decides in which tick a replica runs next. The core closes the gate until a deadline.
  * <pre>
- *   open ── an iteration on a crowded host ──▶ closed for some ticks ── input or deadline ──▶ open
+ *   open ── an iteration on a crowded host ──▶ closed for some ticks ── deadline ───────────▶ open
  *     └──── a tick finds no work ────────────▶ asleep ──────────────── input or deadline ──▶ open
  * </pre>
  *
@@ -46,7 +46,7 @@ final class TickGate implements NodeTicks {
     TickGate(HostTicks ticks, ReplicaPresence presence) {
         this.ticks = ticks;
         this.presence = presence;
-        presence.wakeWith(this::onInput);
+        presence.wakeWith(this::open);
     }
 
     @Override
@@ -63,6 +63,17 @@ final class TickGate implements NodeTicks {
 
     @Override
     public void onInput() {
+        if (isAsleep) {
+            set(0, false);
+        }
+    }
+
+    @Override
+    public boolean allowsBriefIteration() {
+        return dueTick != 0 && sleepMillis == 0;
+    }
+
+    private void open() {
         if (dueTick != 0) {
             set(0, false);
         }
@@ -93,7 +104,7 @@ final class TickGate implements NodeTicks {
         if (millis > 0) {
             close(millis, sleepMillis > 0, Objects.requireNonNull(load));
             if (presence.hasInputs()) {
-                onInput();
+                open();
             }
         }
     }
@@ -127,7 +138,7 @@ final class TickGate implements NodeTicks {
     }
 
     void onCoreDue(long missedTicksMax) {
-        onInput();
+        open();
         presence.onTickDue(missedTicksMax);
     }
 

@@ -18,6 +18,7 @@ public final class NodeCore {
 
     private final IterationOutput output;
     private final Driver driver;
+    private boolean wasBrief;
 
     /**
      * @param plan the members and quorums that are configured for the cluster's first start
@@ -70,18 +71,26 @@ public final class NodeCore {
      * Passes the inputs to the driver in one iteration. If this method throws, the node must stop.
      *
      * @param nowMillis the time of the workers' clock; no input may be newer
+     * @param mayBeBrief see {@link NodeTicks#allowsBriefIteration}
      * @return false if the node stopped before all inputs were processed; the output must then be dropped
      */
-    public boolean runIteration(long nowMillis, List<DriverInput> inputs, BooleanSupplier isStopped) {
-        driver.beginIteration(nowMillis);
+    public boolean runIteration(
+            long nowMillis, List<DriverInput> inputs, boolean mayBeBrief, BooleanSupplier isStopped) {
+        driver.beginIteration(nowMillis, mayBeBrief);
         for (int i = 0; i < inputs.size(); i++) {
             if (isStopped.getAsBoolean()) {
                 return false;
             }
             inputs.get(i).applyTo(driver);
+            driver.afterInput();
         }
-        driver.endIteration();
+        wasBrief = !driver.endIteration();
         return true;
+    }
+
+    /** Returns whether the last iteration has only advanced slots. */
+    public boolean wasBrief() {
+        return wasBrief;
     }
 
     /** Passes the tasks that the driver has produced since the last call to the host's queues. */

@@ -29,6 +29,11 @@ public interface NodeTicks {
     /** Reports that an input was queued. */
     default void onInput() {}
 
+    /** Returns whether the next tick is planned, and not due yet. A brief iteration needs no other call. */
+    default boolean allowsBriefIteration() {
+        return false;
+    }
+
     default void beforeIteration(Driver driver) {}
 
     /** Runs after an iteration with this many inputs. */

@@ -187,6 +187,9 @@ public sealed interface Event {
     /** The view of this replica's host has changed. A node without a host never gets this event. */
     record HostViewChanged(HostView view) implements Event {}
 
+    /** Like {@link TimeIsNow}, but fires no timer and has no effects. */
+    record ClockAdvanced(long nowMillis) implements Event {}
+
     /** The host allows one canvass. See {@link Replica#electionNeed}. */
     record ElectionPermitted() implements Event {}
 }

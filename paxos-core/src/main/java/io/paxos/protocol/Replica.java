@@ -119,6 +119,10 @@ public final class Replica {
         if (failed) {
             throw new IllegalStateException("this replica is dead: an earlier step failed");
         }
+        if (event instanceof Event.ClockAdvanced clock) {
+            nowMillis = Math.max(nowMillis, clock.nowMillis());
+            return Effects.NONE;
+        }
         boolean completed = false;
         try {
             EffectsBuilder out = new EffectsBuilder(advanceTime(event));

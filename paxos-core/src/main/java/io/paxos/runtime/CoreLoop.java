@@ -121,7 +121,10 @@ final class CoreLoop implements SerialTask {
     }
 
     private void runIteration(boolean mayWait) {
-        ticks().beforeIteration(driver);
+        boolean mayBeBrief = ticks().allowsBriefIteration();
+        if (!mayBeBrief) {
+            ticks().beforeIteration(driver);
+        }
         List<DriverInput> inputs = inbox.poll();
         // Read the clock after polling, so that no input is newer than this time.
         long nowNanos = instruments.clock().nowNanos();
@@ -130,7 +133,7 @@ final class CoreLoop implements SerialTask {
         instruments.protocol().onIteration(nowNanos);
         submissions.beginIteration();
         try {
-            if (!core.runIteration(nowMillis, inputs, isStopped)) {
+            if (!core.runIteration(nowMillis, inputs, mayBeBrief, isStopped)) {
                 return;
             }
         } finally {
@@ -140,6 +143,9 @@ final class CoreLoop implements SerialTask {
         mayWaitForDisk = mayWait && !driver.isLeading();
         core.dispatchOutput(queues);
         instruments.commands().flushAnswers();
+        if (core.wasBrief()) {
+            return;
+        }
         long dropped = inbox.takeDropped();
         if (dropped > 0) {
             driver.onFramesDropped(DropReason.INBOX_FULL, dropped);

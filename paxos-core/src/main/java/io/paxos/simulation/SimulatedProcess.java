@@ -209,8 +209,11 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
     /** Returns false if the process has ended. */
     boolean runIteration(List<DriverInput> inputs, long droppedFrames) {
         try {
-            ticks().beforeIteration(driver);
-            if (dead || !core.runIteration(nowMillis(), inputs, this::isDead) || dead) {
+            boolean mayBeBrief = ticks().allowsBriefIteration();
+            if (!mayBeBrief) {
+                ticks().beforeIteration(driver);
+            }
+            if (dead || !core.runIteration(nowMillis(), inputs, mayBeBrief, this::isDead) || dead) {
                 return false;
             }
             if (droppedFrames > 0) {
@@ -218,6 +221,9 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
             }
             core.dispatchOutput(this);
             checkFencingToken();
+            if (core.wasBrief()) {
+                return !dead;
+            }
             statusListener.run();
             cluster.logObserver().onFirstSlot(node, driver.log().firstSlot());
             if (ticks().prepareSleep(driver, inputs.size())

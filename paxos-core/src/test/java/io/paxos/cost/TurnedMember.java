@@ -144,7 +144,7 @@ final class TurnedMember implements DriverPorts, Closeable {
         this.nowMillis = nowMillis;
         decode();
         long before = ThreadCosts.allocatedHere();
-        core.runIteration(nowMillis, inputs, () -> false);
+        core.runIteration(nowMillis, inputs, false, () -> false);
         core.dispatchOutput(held);
         count(Part.TURN, before);
         if (!held.logReads.isEmpty()) {

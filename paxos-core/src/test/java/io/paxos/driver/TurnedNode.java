@@ -154,7 +154,7 @@ final class TurnedNode implements DriverPorts {
 
     void turn(long nowMillis) {
         this.nowMillis = nowMillis;
-        core.runIteration(nowMillis, List.of(unused -> takeIn()), () -> false);
+        core.runIteration(nowMillis, List.of(unused -> takeIn()), false, () -> false);
     }
 
     /** Returns the work that waits for the workers. Snapshot tasks wait until the test reports their results. */

@@ -29,7 +29,7 @@ class NodeCoreTest {
     void noInputFollowsAStop() {
         List<String> ran = new ArrayList<>();
         List<DriverInput> inputs = List.of(driver -> ran.add("first"), driver -> ran.add("second"));
-        assertFalse(node.core.runIteration(0, inputs, () -> !ran.isEmpty()));
+        assertFalse(node.core.runIteration(0, inputs, false, () -> !ran.isEmpty()));
         assertEquals(List.of("first"), ran);
     }
 

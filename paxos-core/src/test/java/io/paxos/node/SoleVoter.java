@@ -102,7 +102,7 @@ public final class SoleVoter implements DriverPorts, Application {
     /** Runs one iteration with the waiting reports, followed by the given inputs. */
     void iterate(DriverInput... inputs) {
         reports.addAll(List.of(inputs));
-        core.runIteration(nowMillis, HeldWork.takeAll(reports), () -> false);
+        core.runIteration(nowMillis, HeldWork.takeAll(reports), false, () -> false);
         core.dispatchOutput(held);
     }
 

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.NodeTimings;
+import io.paxos.cost.Bound;
+import io.paxos.cost.Costs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Bounds the forces and frames of three hosts with 64 busy groups. Unshared, a command needs more than one of each. */
+class GroupsCostTest {
+    private static final int HOSTS = 3;
+    private static final int GROUPS = 64;
+    private static final int IN_FLIGHT = 256;
+    private static final int COMMANDS = 4_000;
+    private static final int BLOCKS_MAX = 25;
+    private static final Bound FORCES = new Bound("64 groups", "forces per command", 0.1, "HostLog");
+    private static final Bound FRAMES =
+            new Bound("64 groups", "frames between hosts per command", 0.4, "Lane and FrameBundles");
+
+    @Test
+    void busyGroupsShareForcesAndFrames(@TempDir Path root) throws IOException {
+        try (SocketHosts hosts = new SocketHosts(root, HOSTS, GROUPS, HOSTS).start()) {
+            LongAdder forces = new LongAdder();
+            for (int number = 1; number <= HOSTS; number++) {
+                var unused = hosts.host(number).metrics().observe(new NodeTimings() {
+                    @Override
+                    public void forced(long nanos, long bytes) {
+                        forces.increment();
+                    }
+                });
+            }
+            PaxosClient client = hosts.connect(1);
+            Costs.of(BLOCKS_MAX, costs -> {
+                forces.reset();
+                long framesBefore = framesSent(hosts);
+                AtomicInteger left = new AtomicInteger(COMMANDS);
+                IntStream.range(0, IN_FLIGHT)
+                        .mapToObj(caller -> submitAll(client, left))
+                        .toList()
+                        .forEach(CompletableFuture::join);
+                costs.saw(FORCES, forces.doubleValue() / COMMANDS);
+                costs.saw(FRAMES, (double) (framesSent(hosts) - framesBefore) / COMMANDS);
+            });
+        }
+    }
+
+    /** Submits one command after another, each to the next group. */
+    private static CompletableFuture<Void> submitAll(PaxosClient client, AtomicInteger left) {
+        int number = left.decrementAndGet();
+        return number < 0
+                ? CompletableFuture.completedFuture(null)
+                : client.group(1 + number % GROUPS)
+                        .submit(SocketHosts.bytesOf(1))
+                        .thenCompose(result -> submitAll(client, left));
+    }
+
+    private static long framesSent(SocketHosts hosts) {
+        return IntStream.rangeClosed(1, HOSTS)
+                .mapToLong(number ->
+                        hosts.host(number).placementNode().transportCounters().get("frames.sent"))
+                .sum();
+    }
+}
