@@ -27,7 +27,9 @@ public record Claim(State state, Incarnation incarnation, Ballot ballot, long kn
         /** It votes, and needs heartbeats. */
         ACTIVE(2),
         /** It has no work, and leads or follows at the ballot. */
-        IDLE(3);
+        IDLE(3),
+        /** It votes, and waits until its host allows its first canvass. */
+        QUEUED(4);
 
         final int code;
 
@@ -60,6 +62,6 @@ public record Claim(State state, Incarnation incarnation, Ballot ballot, long kn
 
     /** Returns whether the replica answers prepares and accepts. */
     public boolean votes() {
-        return state == State.ACTIVE || state == State.IDLE;
+        return state == State.ACTIVE || state == State.IDLE || state == State.QUEUED;
     }
 }

@@ -53,6 +53,9 @@ final class Election {
     private boolean awaitsPermit;
     private boolean wasRefused;
 
+    /** Whether this replica has canvassed since it last had a leader. */
+    private boolean hasCanvassed;
+
     /** The nonce of the canvass in progress, or 0. */
     private long nonce;
 
@@ -113,10 +116,18 @@ final class Election {
             postpone(now); // only an idle replica that is able to lead starts an election
             return;
         }
+        if (acceptor.promised().isNone()
+                && followed.ballot().isNone()
+                && peers.view().needsPermit()
+                && isFirstToCanvass()) {
+            dueMillis = now; // A new group has no leader to wait for.
+        }
         if (now >= dueMillis && !grants.isBound(now) && !leavesElectionToOthers(now)) {
             awaitsPermit = peers.view().needsPermit();
             if (!awaitsPermit) {
                 canvass(out);
+            } else if (peers.isCandidateQueued()) {
+                postponedMillis = now;
             }
         }
     }
@@ -159,11 +170,22 @@ final class Election {
                 : ElectionNeed.WAITING_WITHOUT_QUORUM;
     }
 
+    private boolean isFirstToCanvass() {
+        return !hasCanvassed
+                && peers.isFirstCandidate(acceptor.promised().isNone())
+                && peers.haveQuorum(learner.knownChosen() + 1);
+    }
+
+    /** Whether the others should wait for this replica's turn. After one failed canvass, they try too. */
+    boolean isQueuedFirst() {
+        return awaitsPermit && isFirstToCanvass();
+    }
+
     /** Returns how much longer the first candidate may need, because it waits for a permit on a crowded host. */
     private long yieldMillis(long nowMillis) {
         boolean yields = peers.load().isCrowded()
                 && !peers.isFirstCandidate(acceptor.promised().isNone());
-        return yields ? postponedMillis + peers.excusedMillis() - nowMillis : 0;
+        return yields ? postponedMillis + peers.load().stretch(peers.excusedMillis()) - nowMillis : 0;
     }
 
     /** Returns for how long a replica without a leader needs no tick. */
@@ -175,6 +197,7 @@ final class Election {
     }
 
     private void canvass(EffectsBuilder out) {
+        hasCanvassed = true;
         postpone(out.nowMillis());
         if (!memberships.votesIn(learner.knownChosen() + 1)) {
             // Other voters govern the next slot. Compare commit indexes with them, because either side may have to
@@ -242,6 +265,7 @@ final class Election {
     /** Resets the election timer after a heartbeat from a leader with a quorum. */
     void onLeaderContact(long nowMillis) {
         backoff.reset();
+        hasCanvassed = false;
         contactMillis = nowMillis;
         postpone(nowMillis);
     }

@@ -131,4 +131,8 @@ final class PeerClaims {
         return view.needsPermit()
                 && view.claims().headMap(self).values().stream().noneMatch(Claim::votes);
     }
+
+    boolean isCandidateQueued() {
+        return view.claims().values().stream().anyMatch(claim -> claim.state() == Claim.State.QUEUED);
+    }
 }

@@ -393,7 +393,7 @@ public final class Replica {
 
     /** Returns what this replica's host reports to the {@link #otherVoters}. */
     public Claim claim() {
-        return voter == null ? Claim.NONE : voter.sleep().claim();
+        return voter == null ? Claim.NONE : voter.sleep().claim(voter.election());
     }
 
     public List<NodeId> otherVoters() {

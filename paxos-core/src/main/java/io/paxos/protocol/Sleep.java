@@ -91,15 +91,16 @@ final class Sleep {
                 && claim.knownChosen() == shared.learner.knownChosen();
     }
 
-    Claim claim() {
+    Claim claim(Election election) {
         MemberId self = shared.memberships.self();
         Ballot promised = shared.acceptor.promised();
         if (isIdle) {
             return new Claim(Claim.State.IDLE, self.incarnation(), promised, shared.learner.knownChosen());
         }
         boolean usesBallot = proposer.isPreparing() || (proposer.isElected() && !shared.followed.hasLostQuorum());
+        Claim.State ofVoter = election.isQueuedFirst() ? Claim.State.QUEUED : Claim.State.ACTIVE;
         return new Claim(
-                shared.health.mayVote() ? Claim.State.ACTIVE : Claim.State.SUSPENDED,
+                shared.health.mayVote() ? ofVoter : Claim.State.SUSPENDED,
                 self.incarnation(),
                 usesBallot || !promised.owner().equals(self) ? promised : Ballot.NONE,
                 0);

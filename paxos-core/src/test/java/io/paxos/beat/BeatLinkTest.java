@@ -13,7 +13,6 @@ import io.paxos.protocol.Timing;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class BeatLinkTest {
@@ -41,8 +40,7 @@ class BeatLinkTest {
         }
     }
 
-    @BeforeEach
-    void exchangeClaims() {
+    BeatLinkTest() {
         for (int group = 1; group <= 1_000; group++) {
             a.outgoing.put(new Claim.OfGroup(group, ACTIVE));
         }

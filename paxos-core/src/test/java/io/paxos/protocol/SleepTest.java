@@ -193,6 +193,7 @@ class SleepTest {
         assertEquals(50, a.replica.millisUntilDue());
         assertEquals(0, sentWithin(50, Message.Canvass.class));
         assertEquals(ElectionNeed.WAITING, a.replica.electionNeed(false));
+        assertEquals(Claim.State.QUEUED, a.replica.claim().state());
         assertEquals(2, a.step(new Event.ElectionPermitted()).sendNow().size());
         assertEquals(ElectionNeed.RUNNING, a.replica.electionNeed(false));
     }
@@ -206,7 +207,21 @@ class SleepTest {
         a.later(450);
         assertEquals(ElectionNeed.NONE, a.replica.electionNeed(false));
         assertEquals(ElectionNeed.WAITING, a.replica.electionNeed(true));
-        a.later(a.replica.millisUntilDue());
+        see(Claim.NONE, new Claim(Claim.State.QUEUED, C.incarnation(), ballot, 0));
+        a.later(HOUR_MILLIS);
+        see(Claim.NONE, active(C));
+        assertEquals(4_500, a.replica.millisUntilDue());
+        a.later(4_500);
+        assertEquals(ElectionNeed.WAITING, a.replica.electionNeed(false));
+    }
+
+    @Test
+    void theFirstHostOfANewGroupWaitsOnlyForAQuorum() {
+        order = List.of(A.node(), B.node(), C.node());
+        ballot = Ballot.NONE;
+        see(Claim.NONE, Claim.NONE);
+        assertEquals(ElectionNeed.NONE, a.replica.electionNeed(false));
+        see(active(B), Claim.NONE);
         assertEquals(ElectionNeed.WAITING, a.replica.electionNeed(false));
     }
 }

@@ -18,9 +18,15 @@ final class SleepMutants {
                         .in(
                                 "protocol/SlotWindow",
                                 "return inFlight.isEmpty() && membershipCommand",
-                                "return membershipCommand"),
+                                "return membershipCommand")
+                        .caughtBy(
+                                SLEEP_TEST + "aSleepingLeaderIsSilentAndThenProposesInItsBallotAtTheRightTime",
+                                "all accepts must be lost while the beats arrive"),
                 Mutant.of("sleep-with-lagging-member", "V8", "a leader sleeps although a running voter lacks slots")
-                        .in(SLEEP, "claim.knownChosen() == shared", "claim.knownChosen() <= shared"),
+                        .in(SLEEP, "claim.knownChosen() == shared", "claim.knownChosen() <= shared")
+                        .caughtBy(
+                                SLEEP_TEST + "aRunningVoterThatDiffersKeepsTheLeaderAwake",
+                                "a voter must miss a slot and two heartbeats, but no beat"),
                 Mutant.of("withdrawal-lost", "V8", "a lost beat leaves the claim of a failed leader")
                         .in(LINK, "beat.afterChange() <= change && ", ""),
                 Mutant.of("claim-survives-replica", "V8", "a host keeps the claim of a replica that has ended")
@@ -39,12 +45,12 @@ final class SleepMutants {
                         .in("host/HostTicks", " && !lag.isStuck()", ""),
                 Mutant.of("sleeper-sends-heartbeats", "V8", "idle groups never become quiet")
                         .in(SLEEP, "peers.setAsleep(sleeps,", "peers.setAsleep(sleeps && proposer.isIdle(),"),
-                Mutant.of("lease-kept-in-sleep", "V8", "a leader that cannot detect a pause keeps its lease")
+                Mutant.of("lease-kept-in-sleep", "P19", "a leader that cannot detect a pause keeps its lease")
                         .in(SLEEP, "readRounds.onPause();", "")
                         .caughtBy(
                                 SLEEP_TEST + "aSleeperHasNoLeaseAndNoReadPoint",
                                 "simulated clocks miss no time in a pause"),
-                Mutant.of("claims-confirm-read", "V8", "claims replace the round of a read or a lease")
+                Mutant.of("claims-confirm-read", "P20", "claims replace the round of a read or a lease")
                         .in(
                                 "protocol/ReadRounds",
                                 "return memberships.isPhase2Quorum(slot, set);",
