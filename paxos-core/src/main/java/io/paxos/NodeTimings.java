@@ -9,7 +9,10 @@ package io.paxos;
  */
 public interface NodeTimings {
 
-    /** Reports a forced write (fsync) of the log, with the size of the values in it. */
+    /**
+     * Reports a forced write (fsync) of the log, with the size of the values in it. If groups share a force, one of
+     * them reports it, with the size of all their records.
+     */
     default void forced(long nanos, long bytes) {}
 
     /** Reports the time from the proposal of a slot until it and all earlier slots are chosen. Leader only. */

@@ -20,19 +20,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Each test begins with three replicas whose last votes are only in the host log. */
 class HostLogScenesTest {
-    private HostLogRig rig;
-    private HostLogRig.Voter a;
-    private HostLogRig.Voter b;
-    private HostLogRig.Voter c;
+    private final HostLogRig rig;
+    private final HostLogRig.Voter a;
+    private final HostLogRig.Voter b;
+    private final HostLogRig.Voter c;
 
-    @BeforeEach
-    void makeAllBusy() throws IOException {
+    HostLogScenesTest() throws IOException {
         rig = new HostLogRig(1, HostLogOptions.Sharing.WHEN_CROWDED, 128 << 10, new JournalOptions(64 << 10, true));
         a = rig.voters.get(0);
         b = rig.voters.get(1);
@@ -216,5 +214,19 @@ class HostLogScenesTest {
         rig.advance(HostLogRig.LEAVE_MILLIS);
         batchOf(a, b);
         assertEquals(a.lastSlot, a.acknowledged.lastKey());
+    }
+
+    @Test
+    void settlingAfterAFailedForceWritesThePiecesAgain() throws IOException {
+        for (HostLogRig.Voter voter : rig.voters) {
+            assertTrue(voter.vote(4_000));
+            rig.writeBatch();
+            voter.disk.failForce(1);
+            assertThrows(JournalException.class, voter.journal::markIdle);
+            voter.stop();
+            rig.journals.settle(voter.disk);
+            voter.disk.powerLoss();
+            voter.openAndCheck();
+        }
     }
 }

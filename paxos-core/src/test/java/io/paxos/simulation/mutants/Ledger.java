@@ -40,6 +40,7 @@ final class Ledger {
         all.addAll(LogReaderMutants.all());
         all.addAll(StoreMutants.all());
         all.addAll(HostMutants.all());
+        all.addAll(HostLogMutants.all());
         all.addAll(LearnerMutants.all());
         all.addAll(AddressMutants.all());
         all.addAll(SessionMutants.all());

@@ -8,12 +8,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command {@code journal}, which inspects a node's directory without changing it. */
+/** The command {@code journal}, which inspects a node's directory, or settles that of a host. */
 @Command(
         name = "journal",
-        subcommands = {InspectCommand.class, VerifyCommand.class},
+        subcommands = {InspectCommand.class, VerifyCommand.class, SettleCommand.class},
         description = {
-            "Inspects the directory of a stopped node, or a copy of it, without changing it.",
+            "Inspects the directory of a stopped node, or a copy of it. Only settle changes it.",
             "It runs the recovery code, and reports what a start would do."
         })
 public final class JournalCommand implements Runnable {
@@ -29,6 +29,6 @@ public final class JournalCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing: inspect or verify");
+        throw new ParameterException(spec.commandLine(), "a command is missing: inspect, verify or settle");
     }
 }
