@@ -22,6 +22,13 @@ final class ReleasedServer {
 
     private ReleasedServer() {}
 
+    /** Compiles all releases. {@code .ci/build-releases} calls this early, so it must not need the main classes. */
+    public static void main(String[] arguments) throws IOException {
+        for (Release release : Release.values()) {
+            program(release);
+        }
+    }
+
     /** Returns the JVM arguments that start the released program. Skips the calling test if the history is missing. */
     static List<String> program(Release release) throws IOException {
         Path home = Path.of("target", "release-" + release.commit()).toAbsolutePath();

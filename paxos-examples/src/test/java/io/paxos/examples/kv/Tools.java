@@ -48,7 +48,7 @@ final class Tools {
                     .redirectOutput(output.toFile())
                     .start();
             if (!process.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
-                KvCluster.kill(process);
+                process.destroyForcibly().waitFor(END_SECONDS, TimeUnit.SECONDS);
                 throw new AssertionError(String.join(" ", command) + " did not end within " + END_SECONDS + " s");
             }
             return new Run(
