@@ -695,6 +695,14 @@
       </properties>
     </profile>
 
+    <!-- Prepares SOFAJRaft for GroupComparison. See docs/performance.md. -->
+    <profile>
+      <id>jraft</id>
+      <modules>
+        <module>paxos-examples/src/jraft</module>
+      </modules>
+    </profile>
+
     <!-- Both ways to skip the tests build only the jars. Maven cannot activate one profile by two properties. -->
     <profile>
       <id>skip-tests</id>

@@ -9,11 +9,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Measures hosts in real processes. Arguments: a new directory, and any of {@code scaling}, {@code growth},
- * {@code failover} and {@code idle}.
+ * Measures hosts in real processes. Arguments: a new directory, and any of {@code scaling}, {@code growth} and
+ * {@code failover}.
  *
  * <p>One machine cannot run many busy hosts. So in {@code scaling} and {@code growth}, each host applies one command at
  * a time, in 10 ms, without using a processor. If the hosts still use all cores, the machine limits the result.
@@ -36,8 +35,7 @@ public final class GroupsBenchmark {
                 case "scaling" -> measureScaling(directory);
                 case "growth" -> measureGrowth(directory.resolve(part));
                 case "failover" -> measureFailover(directory.resolve(part));
-                case "idle" -> measureIdle(directory.resolve(part));
-                default -> throw new IllegalArgumentException(part + " is none of scaling, growth, failover, idle");
+                default -> throw new IllegalArgumentException(part + " is none of scaling, growth, failover");
             }
         }
     }
@@ -132,28 +130,6 @@ public final class GroupsBenchmark {
                 load.stopAndVerify();
                 print("after a kill, the slowest of %d groups answers in %s ms", GROUPS, summaryOf(gaps));
             }
-        }
-    }
-
-    private static void measureIdle(Path directory) throws Exception {
-        var settings = new HostProcesses.Settings(3, 1_000, 250, 0, List.of("-XX:+UseSerialGC"));
-        try (HostProcesses hosts = new HostProcesses(directory, settings)) {
-            long startNanos = System.nanoTime();
-            hosts.startAll();
-            print("three hosts found 1,000 groups in %.0f s", (System.nanoTime() - startNanos) / 1e9);
-            hosts.awaitSpread(1);
-            TimeUnit.SECONDS.sleep(40); // for the JIT compiler
-            List<Double> percents = new ArrayList<>();
-            for (int round = 0; round < ROUNDS; round++) {
-                percents.add(100 * hosts.measureBusyCores(List.of(1), Duration.ofSeconds(5)));
-            }
-            String[] usage = hosts.ask(1, "usage").split(" ", -1);
-            print("1,000 idle replicas: %s %% of a core, %s threads, %s MiB", summaryOf(percents), usage[0], usage[1]);
-            hosts.kill(1);
-            startNanos = System.nanoTime();
-            hosts.start(1);
-            hosts.run(1, "ready");
-            print("their host is ready %.0f s after its restart", (System.nanoTime() - startNanos) / 1e9);
         }
     }
 }

@@ -15,8 +15,6 @@ import java.io.BufferedReader;
 import java.io.DataInput;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.lang.management.BufferPoolMXBean;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -149,24 +147,11 @@ public final class HostProcess {
                     return String.valueOf(host.layout().groups().stream().allMatch(group -> group.leader()
                             .equals(Optional.of(group.target().get(0)))));
                 }
-                case "usage" -> {
-                    return usage();
-                }
                 default -> throw new IllegalArgumentException(words[0]);
             }
             return "ok";
         } catch (PaxosException | CompletionException failed) {
             return failed.toString();
         }
-    }
-
-    /** Returns the Java threads, and the MiB of heap and direct memory in use after a collection. */
-    private static String usage() {
-        ManagementFactory.getMemoryMXBean().gc();
-        long bytes = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed()
-                + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
-                        .sum();
-        return ManagementFactory.getThreadMXBean().getThreadCount() + " " + (bytes >> 20);
     }
 }

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.groupbench;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command line of {@link GroupComparison}. */
+@Command(name = "GroupComparison", showDefaultValues = true, sortOptions = false)
+final class GroupComparisonOptions {
+    enum GroupActivity {
+        BUSY,
+        IDLE
+    }
+
+    @Parameters(index = "0", paramLabel = "busy|idle")
+    GroupActivity activity;
+
+    @Parameters(index = "1", paramLabel = "DIR", description = "Each run creates its directory here. Its logs remain.")
+    Path directory;
+
+    @Option(names = "--groups", split = ",", description = "Default: 1,16,64,256 if busy, and 1000 if idle.")
+    @Nullable
+    List<Integer> groups;
+
+    @Option(names = "--in-flight", split = ",", defaultValue = "256,4096", description = "In all groups together.")
+    List<Integer> inFlight;
+
+    @Option(names = "--rounds")
+    int rounds = 3;
+
+    @Option(names = "--seconds", description = "The length of a round.")
+    int seconds = 5;
+
+    @Option(names = "--settle", description = "Seconds of load before each round.")
+    int settleSeconds = 2;
+
+    @Option(names = "--warmup", description = "Seconds for each system. Default: at most 400 if busy, and 30 if idle.")
+    @Nullable
+    Integer warmUpSeconds;
+
+    @Option(names = "--heartbeat", description = "Milliseconds, or 0 for the default. Elections start after 6 to 9.")
+    int heartbeatMillis;
+
+    @Option(names = "--jraft", description = "Adds SOFAJRaft, from the directory that the profile jraft fills.")
+    @Nullable
+    Path jraft;
+
+    /** The long default saves SOFAJRaft work. It also prevents elections under load, which would fail the run. */
+    @Option(names = "--jraft-heartbeat", description = "Milliseconds, or 0 for its default. Elections start after 10.")
+    int jraftHeartbeatMillis = 500;
+
+    @Option(names = "--jvm", split = ",", defaultValue = "-Xms256m,-Xmx2g", description = "For servers and clients.")
+    List<String> jvm;
+
+    @Option(names = "--port", description = "The first of 40 ports.")
+    int port = 24_600;
+
+    boolean isBusy() {
+        return activity == GroupActivity.BUSY;
+    }
+
+    List<Integer> groups() {
+        return Objects.requireNonNullElse(groups, isBusy() ? List.of(1, 16, 64, 256) : List.of(1_000));
+    }
+
+    Duration warmUp() {
+        return Duration.ofSeconds(Objects.requireNonNullElse(warmUpSeconds, isBusy() ? 400 : 30));
+    }
+}

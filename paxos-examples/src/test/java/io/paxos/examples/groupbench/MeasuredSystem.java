@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.groupbench;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** A replication library under test. Servers and groups are numbered from 1. */
+interface MeasuredSystem {
+    String ADDRESS = "127.0.0.1";
+    int SERVERS = 3;
+    Duration TIMEOUT = Duration.ofMinutes(5);
+
+    /** A cluster uses 13 ports after {@code basePort}. A heartbeat of 0 selects the library's default. */
+    record ClusterShape(int groups, int basePort, int heartbeatMillis) {}
+
+    /** Only a refused command is certainly not applied. */
+    enum WriteResult {
+        DONE,
+        REFUSED,
+        UNKNOWN
+    }
+
+    MeasuredServer start(ClusterShape shape, int server, Path directory) throws IOException;
+
+    MeasuredClient connect(ClusterShape shape);
+
+    /** Holds one replica of each group. */
+    interface MeasuredServer {
+        void awaitReady() throws InterruptedException;
+
+        /** Asks for an even spread of the leaders. Returns the number of groups with another leader than planned. */
+        long spreadLeaders();
+
+        /** Enables the counters that cost time. */
+        default void observe() {}
+
+        /** Returns the total of {@code elections}, and any other totals that the library offers. */
+        Map<String, Long> counters();
+
+        /** Reads the {@link CommandDigest} of the local replica, linearizably. */
+        CompletableFuture<String> read(int group);
+
+        void stop() throws InterruptedException;
+    }
+
+    /** Has one connection to each server. Any thread may call it. */
+    interface MeasuredClient {
+        void write(int group, byte[] command, Consumer<WriteResult> onResult);
+
+        void close();
+    }
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.groupbench;
+
+import static io.paxos.examples.groupbench.MeasuredSystem.ADDRESS;
+import static io.paxos.examples.groupbench.MeasuredSystem.SERVERS;
+import static io.paxos.examples.groupbench.MeasuredSystem.TIMEOUT;
+
+import io.paxos.HostBuilder;
+import io.paxos.NodeTimings;
+import io.paxos.PaxosHost;
+import io.paxos.ReadLevel;
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.examples.groupbench.MeasuredSystem.ClusterShape;
+import io.paxos.examples.groupbench.MeasuredSystem.MeasuredServer;
+import io.paxos.model.Entry;
+import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.client.NettyClientEndpoint;
+import java.io.DataInput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** One host. It has the default settings, except for a short {@code leaderWait}, which spreads the leaders sooner. */
+final class PaxosReplicas implements MeasuredServer {
+    private final LongAdder forces = new LongAdder();
+    private final LongAdder slots = new LongAdder();
+    private final PaxosHost<DigestMachine> host;
+    private final NettyClientEndpoint endpoint;
+
+    PaxosReplicas(ClusterShape shape, int server, Path directory) throws IOException {
+        String peers = IntStream.rangeClosed(1, SERVERS)
+                .mapToObj(peer -> "n" + peer + "=" + ADDRESS + ":" + (shape.basePort() + peer))
+                .collect(Collectors.joining(","));
+        HostBuilder<DigestMachine> builder = PaxosHost.builder(group -> new DigestMachine())
+                .cluster("bench")
+                .node("n" + server)
+                .hosts("n1", "n2", "n3")
+                .groups(shape.groups())
+                .directory(directory)
+                .formatIfEmpty(true)
+                .leaderWait(Duration.ofSeconds(2))
+                .transport(NettyTransport.builder().peers(peers).build());
+        Duration heartbeat = Duration.ofMillis(shape.heartbeatMillis());
+        if (!heartbeat.isZero()) {
+            builder.eachReplica(replica ->
+                    replica.heartbeat(heartbeat).electionTimeout(heartbeat.multipliedBy(6), heartbeat.multipliedBy(9)));
+        }
+        host = builder.start();
+        endpoint = NettyClientEndpoint.on(ADDRESS, PaxosSystem.clientPort(shape, server))
+                .gateways(host.clients())
+                .start();
+    }
+
+    @Override
+    public void awaitReady() throws InterruptedException {
+        host.awaitReady(TIMEOUT);
+    }
+
+    @Override
+    public long spreadLeaders() {
+        return host.layout().groups().stream()
+                .filter(group -> !host.group(group.number())
+                        .flatMap(replica -> replica.node().leader())
+                        .equals(Optional.of(group.target().get(0))))
+                .count();
+    }
+
+    @Override
+    public void observe() {
+        host.metrics().observe(new NodeTimings() {
+            @Override
+            public void forced(long nanos, long bytes) {
+                forces.increment();
+            }
+
+            @Override
+            public void chosen(long nanos, int commands) {
+                slots.increment();
+            }
+        });
+    }
+
+    @Override
+    public Map<String, Long> counters() {
+        Map<String, Long> transport = host.placementNode().transportCounters();
+        long elections = host.groups().stream()
+                .mapToLong(group -> group.node().counts().elections())
+                .sum();
+        return Map.of(
+                "elections", elections,
+                "forces", forces.sum(),
+                "slots", slots.sum(),
+                "frames", transport.getOrDefault("frames.sent", 0L),
+                "bytes", transport.getOrDefault("bytes.sent", 0L));
+    }
+
+    @Override
+    public CompletableFuture<String> read(int group) {
+        return host.group(group)
+                .map(replica -> replica.node()
+                        .read(ReadLevel.LINEARIZABLE, () -> replica.stateMachine().digest)
+                        .thenApply(result -> result.value().toString()))
+                .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("the replica does not run")));
+    }
+
+    @Override
+    public void stop() {
+        endpoint.close();
+        host.close();
+    }
+
+    private static final class DigestMachine implements StateMachine {
+        private CommandDigest digest = CommandDigest.EMPTY;
+
+        @Override
+        public byte[] apply(Entry entry) {
+            digest = digest.plus(ByteBuffer.wrap(entry.command()).getLong());
+            return ByteBuffer.allocate(Long.BYTES).putLong(digest.count()).array();
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            CommandDigest captured = digest;
+            return out -> {
+                out.writeLong(captured.count());
+                out.writeLong(captured.sum());
+                out.writeLong(captured.order());
+            };
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            digest = new CommandDigest(in.readLong(), in.readLong(), in.readLong());
+        }
+    }
+}

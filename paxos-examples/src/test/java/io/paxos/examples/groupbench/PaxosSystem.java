@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.groupbench;
+
+import io.paxos.Outcome;
+import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.transport.netty.client.PaxosClientBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** This library, through its public API. */
+final class PaxosSystem implements MeasuredSystem {
+
+    public static void main(String[] arguments) {
+        new WorkerCommands(new PaxosSystem()).serve();
+    }
+
+    static int clientPort(ClusterShape shape, int server) {
+        return shape.basePort() + 10 + server;
+    }
+
+    @Override
+    public MeasuredServer start(ClusterShape shape, int server, Path directory) throws IOException {
+        return new PaxosReplicas(shape, server, directory);
+    }
+
+    @Override
+    public MeasuredClient connect(ClusterShape shape) {
+        PaxosClientBuilder builder = PaxosClient.builder();
+        for (int server = 1; server <= SERVERS; server++) {
+            builder.address(ADDRESS, clientPort(shape, server));
+        }
+        PaxosClient client = builder.connect();
+        client.awaitReady(TIMEOUT);
+        List<PaxosClient> views =
+                IntStream.rangeClosed(1, shape.groups()).mapToObj(client::group).toList();
+        return new MeasuredClient() {
+            @Override
+            public void write(int group, byte[] command, Consumer<WriteResult> onResult) {
+                var unused = views.get(group - 1)
+                        .execute(command, TIMEOUT)
+                        .thenAccept(outcome -> onResult.accept(resultOf(outcome)));
+            }
+
+            @Override
+            public void close() {
+                client.close();
+            }
+        };
+    }
+
+    private static WriteResult resultOf(Outcome outcome) {
+        if (outcome instanceof Outcome.Done) {
+            return WriteResult.DONE;
+        }
+        if (outcome instanceof Outcome.Refused) {
+            return WriteResult.REFUSED;
+        }
+        System.err.println(outcome);
+        return WriteResult.UNKNOWN;
+    }
+}
