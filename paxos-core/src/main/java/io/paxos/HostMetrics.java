@@ -62,6 +62,9 @@ public final class HostMetrics {
                 gauge("paxos.groups.led", "Groups that this host leads", () -> (double) host.groups().stream()
                         .filter(group -> group.node().leader().equals(Optional.of(host.node())))
                         .count()),
+                gauge("paxos.groups.awake", "Replicas that do not sleep", () -> runtime.core
+                        .ticks()
+                        .awakeReplicas()),
                 gauge("paxos.groups.failed", "Replicas that have failed on this host", () -> host.failedGroups()
                         .size()),
                 gauge(

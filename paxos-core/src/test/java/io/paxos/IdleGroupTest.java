@@ -4,16 +4,20 @@ package io.paxos;
 import static io.paxos.Eventually.eventually;
 import static io.paxos.GroupCounters.increment;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.GroupCounters.Counter;
+import io.paxos.model.Position;
 import io.paxos.testing.TestHostCluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks groups whose replicas skip ticks. */
+/** Checks groups whose replicas sleep. */
 @Timeout(120)
 class IdleGroupTest {
     @TempDir
@@ -56,6 +60,30 @@ class IdleGroupTest {
             hosts.heal();
             awaitIdle(hosts);
             assertEquals(2, increment(hosts, 1));
+        }
+    }
+
+    @Test
+    void anOnlyVoterSleepsWithALeaderTaskAndAWaitingReader() throws InterruptedException {
+        try (var hosts = counters.on(root, 1, 1).start()) {
+            PaxosNode node = replicas(hosts).get(0);
+            var leadership = new CompletableFuture<Leadership>();
+            var unused = node.whileLeading(period -> {
+                leadership.complete(period);
+                return () -> {};
+            });
+            assertEquals(1, increment(hosts, 1));
+            Position end = node.reader().end().join();
+            assertEquals(
+                    List.of(),
+                    node.reader().readAndWait(end, Duration.ofMillis(300)).entries());
+            CompletableFuture<LogPage> next = node.reader().read(end, Duration.ofSeconds(60));
+            eventually("the sleep", node.runtime()::isIdle);
+            assertTrue(leadership.join().isActive());
+            assertEquals(List.of(), node.health().reasons());
+
+            assertEquals(2, increment(hosts, 1));
+            assertEquals(1, next.join().entries().size());
         }
     }
 }

@@ -139,6 +139,7 @@ public final class HostCore<N extends HostedNode> {
 
     /** Begins all work that is due. The platform passes anything that this method throws to {@link #onFailure}. */
     public void step(long nowMillis) throws IOException {
+        ticks.requireProgress(nowMillis);
         agent.step(nowMillis);
         files.step(platform, nowMillis);
         holdWarnings.poll(platform.placement()).forEach(warning -> platform.logger()

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * that are due. Their cores run together, and the frames of one <em>pass</em> leave with one flush.
  */
 public final class HostTicks {
+    private static final long STALL_MILLIS_MAX = 30_000;
+    private static final long PAUSE_MILLIS_MAX = 1_000;
+
     /** A core or a worker that needs the timer. */
     public interface TimedTask {
         boolean hasEnded();
@@ -77,6 +80,11 @@ public final class HostTicks {
     // Guarded by this object.
     private final TreeMap<Long, Set<Timer>> timers = new TreeMap<>();
     private int awakeReplicas;
+
+    // Only the thread that checks the timer uses these fields.
+    private long checkedTick = -1;
+    private long checkedMillis;
+    private long stalledMillis;
 
     /** @param uncrowdedReplicasMax see {@link HostSettings#uncrowdedReplicasMax} */
     HostTicks(Timing timing, int uncrowdedReplicasMax, HostLinks links, HostLimits limits, HostBeats beats) {
@@ -193,6 +201,19 @@ public final class HostTicks {
             cores.accept(() -> links.runPass(pass));
         }
         limits.measure();
+    }
+
+    /**
+     * Throws if the timer hangs, for example in a transport that blocks. Its sleeping leaders would never resign. One
+     * other thread calls this method periodically. A pause of the process counts for little.
+     */
+    void requireProgress(long nowMillis) {
+        stalledMillis = tick == checkedTick ? stalledMillis + Math.min(PAUSE_MILLIS_MAX, nowMillis - checkedMillis) : 0;
+        checkedTick = tick;
+        checkedMillis = nowMillis;
+        if (stalledMillis >= STALL_MILLIS_MAX + TimeUnit.NANOSECONDS.toMillis(intervalNanos)) {
+            throw new IllegalStateException("the timer thread hangs: it began no tick for " + stalledMillis + " ms");
+        }
     }
 
     private void sendBeats() {

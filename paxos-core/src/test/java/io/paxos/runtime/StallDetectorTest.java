@@ -2,13 +2,17 @@
 package io.paxos.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.host.HostParts;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
+import io.paxos.node.NodeTicks;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -59,5 +63,22 @@ class StallDetectorTest {
         assertEquals(
                 List.of("this node has not worked for 2 s"), stalls.report().reasons());
         assertEquals(StallReport.NONE, new StallDetector("n1", clock, new FlightEvents("n1"), 4_000).report());
+    }
+
+    @Test
+    void aSleepIsNoStallButAMissingIterationAfterItIs() {
+        var host = new HostParts();
+        var load = new HostParts.Load();
+        NodeTicks ticks = host.newReplica(load).ticks();
+        stalls.excuseSleepOf(ticks);
+        HostParts.sleepFor(ticks, Long.MAX_VALUE, load);
+        nowMillis = 60_000;
+        assertFalse(stalls.isCoreStalled());
+        host.ticks.tick(clock.nowNanos(), Runnable::run);
+        ticks.onInput();
+        nowMillis = 61_999;
+        assertFalse(stalls.isCoreStalled());
+        nowMillis = 62_000;
+        assertTrue(stalls.isCoreStalled());
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.Release;
+import io.paxos.transport.netty.admin.HttpAnswer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,12 @@ class GroupRestoreIT {
     }
 
     private void restoreOneGroupAndKillAHost(String store) {
-        try (KvCluster cluster = KvCluster.start(home, List.of("--groups=4", "--store=" + store))) {
+        try (KvCluster cluster = new KvCluster(home)) {
+            int[] adminPorts = KvCluster.freePorts(KvCluster.NODES);
+            for (int node = 0; node < KvCluster.NODES; node++) {
+                cluster.start(node, List.of("--groups=4", "--store=" + store, "--admin-port=" + adminPorts[node]));
+            }
+            IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
             GroupOperator operator = new GroupOperator(cluster, home);
             operator.write(0, "older");
             operator.run("backup --data ~/n1 --to ~/all --server @1").assertSucceeded();
@@ -42,7 +49,9 @@ class GroupRestoreIT {
             operator.write(0, "lost");
 
             operator.run("group restore 3 --from ~/all --force --server @1").assertSucceeded();
+            awaitSleepWithLeaders(adminPorts);
             cluster.kill(0);
+            awaitSleepWithLeaders(adminPorts[1], adminPorts[2]);
             operator.assertValues(1, 4, group -> group == 3 ? "saved" : "lost");
         }
     }
@@ -105,6 +114,25 @@ class GroupRestoreIT {
             operator.await("status @1,@2,@3", 0);
             operator.assertValues(2, 4, group -> "kept");
         }
+    }
+
+    /** Sends no request to any group. */
+    private static void awaitSleepWithLeaders(int... adminPorts) {
+        KvCluster.await(
+                "four sleeping groups with leaders",
+                () -> sum("paxos_groups_led", adminPorts) == 4 && sum("paxos_groups_awake", adminPorts) == 0);
+    }
+
+    private static double sum(String metric, int[] adminPorts) {
+        return IntStream.of(adminPorts)
+                .mapToDouble(port -> HttpAnswer.get(port, "/metrics")
+                        .body()
+                        .lines()
+                        .filter(line -> line.startsWith(metric + "{"))
+                        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                        .findFirst()
+                        .orElse(Double.NaN))
+                .sum();
     }
 
     private static Map<Path, Long> sizesIn(Path directory) throws IOException {

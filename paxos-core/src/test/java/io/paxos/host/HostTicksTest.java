@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.paxos.node.NodeTicks;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HostTicksTest {
+    private final HostParts host = new HostParts();
+    private final HostParts.Load load = new HostParts.Load();
+    private final NodeTicks gate = host.newReplica(load).ticks();
+
+    private final class Task implements HostTicks.TimedTask {
+        int visits;
+        int runs;
+
+        @Override
+        public boolean hasEnded() {
+            visits++;
+            return false;
+        }
+
+        @Override
+        public long dueTick() {
+            return 0;
+        }
+
+        @Override
+        public NodeTicks ticks() {
+            return gate;
+        }
+
+        @Override
+        public void onDue(List<Runnable> pass) {
+            runs++;
+        }
+    }
+
+    private void tick(int count) {
+        for (int i = 0; i < count; i++) {
+            host.ticks.tick(0, Runnable::run);
+        }
+    }
+
+    @Test
+    void noTaskOfASleeperIsVisitedBeforeItsDeadline() {
+        Task core = new Task();
+        Task watchdog = new Task();
+        HostParts.sleepFor(gate, 200, load);
+        host.ticks.add(core, true);
+        host.ticks.add(watchdog, false);
+        tick(99);
+        assertEquals(List.of(0, 0, 0), List.of(core.visits, watchdog.visits, host.ticks.awakeReplicas()));
+        tick(2);
+        assertEquals(List.of(2, 1, 1), List.of(core.runs, watchdog.runs, host.ticks.awakeReplicas()));
+    }
+
+    @Test
+    void aTimerThatHangsStopsTheHostButAPauseDoesNot() {
+        host.ticks.requireProgress(0);
+        host.ticks.requireProgress(100_000);
+        tick(1);
+        for (long millis = 100_000; millis <= 130_000; millis += 100) {
+            host.ticks.requireProgress(millis);
+        }
+        assertThrows(IllegalStateException.class, () -> host.ticks.requireProgress(130_100));
+    }
+}
