@@ -53,7 +53,10 @@ final class SettleCommand implements Callable<Integer> {
             }
             Closeable lock = new FileStorage(directory).lock("lock");
             try (lock) {
-                return HostLogSettlement.settle(new FileHostStorage(directory));
+                var replicas = new FileHostStorage(directory);
+                List<String> problems = HostLogSettlement.settle(replicas);
+                replicas.deleteUnusedLocks();
+                return problems;
             }
         } catch (IOException failed) {
             return List.of(directory + ": " + IoFailures.describe(failed));

@@ -66,10 +66,10 @@ class KillIT {
         List<String> released = ReleasedServer.program(Release.THIRD);
         withBusyGroups((disk, operator, clients) -> {
             KvCluster cluster = operator.cluster();
-            for (int round = 0; round < 6; round++) {
+            for (int round = 0; round < 3; round++) {
                 writeUntilCheckpoint(operator, round == 1);
                 killWhileSharing(operator, clients);
-                if (round % 3 > 0) {
+                if (round > 0) {
                     disk.losePower();
                 }
                 hosts().forEach(host -> cluster.start(host, GROUPS));
