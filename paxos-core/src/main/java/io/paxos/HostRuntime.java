@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -35,6 +36,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +47,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
 
     private static final int RESERVE_BYTES = 1 << 20;
+    private static final int CLOSING_TRANSFERS_MAX = 32;
 
     final HostConfiguration<M> configuration;
     final HostDirectory directory;
@@ -347,7 +351,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     public void shutDown() {
         try {
             transferLeaderships();
-            thread.runAll(core.takeReplicas().stream()
+            thread.runAll(leadersFirst(core.takeReplicas())
                     .<Runnable>map(replica -> replica::close)
                     .toList());
         } finally {
@@ -358,12 +362,22 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         }
     }
 
-    /** Transfers all groups at once. A group with leader tasks transfers when it closes, after they have stopped. */
+    private Stream<NodeHandle<M>> leadersFirst(List<NodeHandle<M>> replicas) {
+        Map<Boolean, List<NodeHandle<M>>> leads = replicas.stream()
+                .collect(Collectors.partitioningBy(replica -> replica.status().fencingToken() != 0));
+        return Stream.of(true, false).flatMap(key -> leads.getOrDefault(key, List.of()).stream());
+    }
+
+    /**
+     * Transfers the first groups at once. The others transfer when they close, so that no transfer times out behind
+     * thousands of others. So does a group with leader tasks, after they have stopped.
+     */
     private void transferLeaderships() {
         CompletableFuture<?> transfers = CompletableFuture.allOf(core.replicas().stream()
                 .map(NodeHandle::runtime)
                 .filter(node ->
                         node.status().fencingToken() != 0 && node.leaderTasks().isEmpty() && reachesOtherVoter(node))
+                .limit(CLOSING_TRANSFERS_MAX)
                 .map(NodeRuntime::transferBeforeClose)
                 .toArray(CompletableFuture<?>[]::new));
         try {

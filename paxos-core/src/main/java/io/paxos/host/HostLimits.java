@@ -12,19 +12,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits that hold for all replicas of a host together: queued bytes, writes of states, and the volume.
+ * The limits for all replicas of a host together: queued bytes, writes of states, log lines and the volume.
  *
  * <p>Above the limit of queued bytes, a replica with more than an equal share receives no commands and no values. Only
  * replicas with queued bytes get a share. The timer measures, so the bytes of one tick can exceed the limit. It stops
- * measuring a sleeping replica, until that is asked to accept an input.
+ * measuring a replica without such bytes, until that is asked to accept an input.
  */
 final class HostLimits {
+    /** The routine log lines that all replicas may write in a burst. */
+    static final int ROUTINE_LINES_MAX = 2_000;
+
+    /** After a burst, they may write one line per this many ticks. */
+    static final int TICKS_PER_ROUTINE_LINE = 10;
+
     private final long backlogBytesMax;
     private final WritePermits permits;
     private final VolumeShare.Usage volumeUsage = new VolumeShare.Usage();
 
     /** Guarded by this object. */
     private final List<Share> measured = new ArrayList<>();
+
+    /** Guarded by this object. */
+    private int routineCreditTicks = ROUTINE_LINES_MAX * TICKS_PER_ROUTINE_LINE;
 
     /** Guarded by itself. */
     private final List<Share> woken = new ArrayList<>();
@@ -39,7 +48,14 @@ final class HostLimits {
         return new Share(ticks);
     }
 
+    private synchronized boolean tryLogRoutine() {
+        boolean hasCredit = routineCreditTicks >= TICKS_PER_ROUTINE_LINE;
+        routineCreditTicks -= hasCredit ? TICKS_PER_ROUTINE_LINE : 0;
+        return hasCredit;
+    }
+
     synchronized void measure() {
+        routineCreditTicks = Math.min(routineCreditTicks + 1, ROUTINE_LINES_MAX * TICKS_PER_ROUTINE_LINE);
         synchronized (woken) {
             measured.addAll(woken);
             woken.clear();
@@ -59,7 +75,7 @@ final class HostLimits {
     private final class Share implements SharedLimits {
         private final NodeTicks ticks;
 
-        /** Whether the replica was offered an input since the timer last found it asleep. */
+        /** Whether the replica was offered an input since the timer last found it without queued bytes. */
         private volatile boolean wasAsked;
 
         /** Guarded by {@link #woken}. */
@@ -91,7 +107,7 @@ final class HostLimits {
         }
 
         boolean tryStopMeasuring() {
-            if (allBytes > 0 || (load != null && !ticks.isAsleep())) {
+            if (allBytes > 0) {
                 return false;
             }
             synchronized (woken) {
@@ -150,6 +166,11 @@ final class HostLimits {
         @Override
         public VolumeShare.Usage volumeUsage() {
             return volumeUsage;
+        }
+
+        @Override
+        public boolean tryLogRoutine() {
+            return HostLimits.this.tryLogRoutine();
         }
     }
 }

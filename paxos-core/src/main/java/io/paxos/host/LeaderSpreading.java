@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -83,6 +84,11 @@ final class LeaderSpreading {
     @Nullable
     NodeId next(GroupRecord group, LeaderView leader, long nowMillis) {
         NodeId target = group.target().get(0);
+        NodeId reported = Objects.requireNonNull(group.log()).leader().owner().node();
+        if (target.equals(reported) && !target.equals(leader.self()) && !lastDownMillis.containsKey(target)) {
+            // The target led until now, and may be closing. Wait until its silence would show.
+            attempts.putIfAbsent(group.number(), new Attempt(target, nowMillis, firstPauseMillis * 3 / 2));
+        }
         if (target.equals(leader.self())
                 || !leader.history().isComplete()
                 || !leader.history().voterNodes().contains(target)

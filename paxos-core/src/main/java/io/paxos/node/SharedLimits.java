@@ -50,4 +50,9 @@ public interface SharedLimits {
     default VolumeShare.Usage volumeUsage() {
         return new VolumeShare.Usage();
     }
+
+    /** Returns whether a start, an end or a new leader may be logged as information, and counts that line. */
+    default boolean tryLogRoutine() {
+        return true;
+    }
 }

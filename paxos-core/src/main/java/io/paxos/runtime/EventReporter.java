@@ -8,6 +8,7 @@ import io.paxos.driver.SnapshotStatus;
 import io.paxos.model.Ballot;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
+import io.paxos.node.SharedLimits;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.PlanMismatch;
 import io.paxos.protocol.ReplicaStatus;
@@ -26,6 +27,7 @@ final class EventReporter {
     private static final long GAVE_WAY_REPEAT_MILLIS = 60_000;
 
     private final String node;
+    private final RoutineLog routine;
     private final CallbackExecutor callbacks;
     private final TransferRequests transfers;
     private final MembershipReporter membershipReporter;
@@ -47,7 +49,9 @@ final class EventReporter {
             CallbackExecutor callbacks,
             TransferRequests transfers,
             MembershipReporter membershipReporter,
-            LeaderReporter leaderReporter) {
+            LeaderReporter leaderReporter,
+            SharedLimits limits) {
+        this.routine = new RoutineLog(LOG, limits);
         this.leaderReporter = leaderReporter;
         this.membershipReporter = membershipReporter;
         this.node = node;
@@ -71,7 +75,7 @@ final class EventReporter {
         }
         if (status.ready() && !loggedReady) {
             loggedReady = true;
-            LOG.info("{}: ready, applied up to slot {}", node, status.applied());
+            routine.log("{}: ready, applied up to slot {}", node, status.applied());
             callbacks.notifyListener("ready", callbacks.listener()::ready);
         }
         membershipReporter.onStatus(status, nowMillis);
@@ -191,7 +195,7 @@ final class EventReporter {
 
     private void onTransferFinished(Notice.TransferFinished finished) {
         switch (finished.result()) {
-            case TAKEN -> LOG.info("{}: leadership was transferred after an offer to {}", node, finished.target());
+            case TAKEN -> routine.log("{}: leadership was transferred after an offer to {}", node, finished.target());
             case NOT_TAKEN ->
                 LOG.atLevel(closing ? Level.INFO : Level.WARN)
                         .log(
@@ -209,13 +213,13 @@ final class EventReporter {
 
     private void logLeader(Ballot leader, boolean leadsHere) {
         if (!leadsHere && leader.owner().node().toString().equals(node)) {
-            LOG.info("{}: transfers leadership and takes no commands", node);
+            routine.log("{}: transfers leadership and takes no commands", node);
         } else if (leadsHere) {
-            LOG.info("{}: leads at ballot {}", node, leader);
+            routine.log("{}: leads at ballot {}", node, leader);
         } else if (leader.isNone()) {
-            LOG.info("{}: knows no leader", node);
+            routine.log("{}: knows no leader", node);
         } else {
-            LOG.info("{}: follows {} at ballot {}", node, leader.owner().node(), leader);
+            routine.log("{}: follows {} at ballot {}", node, leader.owner().node(), leader);
         }
     }
 

@@ -113,7 +113,8 @@ public final class NodeRuntime {
         var leaderReporter = new LeaderReporter(
                 recovered.self().node(), components.listener()::leaderChanged, callbacks::notifyListener);
         var membershipReporter = new MembershipReporter(recovered, components, callbacks);
-        this.reporter = new EventReporter(node, callbacks, transfers, membershipReporter, leaderReporter);
+        this.reporter =
+                new EventReporter(node, callbacks, transfers, membershipReporter, leaderReporter, environment.limits());
         this.clients = new ClientSessions(
                 node, applyWorker, inbox, stop, settings.submittedBytesMax(), instruments.commands());
         var volume = new VolumeShare(
@@ -217,12 +218,13 @@ public final class NodeRuntime {
      * @throws IOException if the transport cannot be opened. The node has then stopped and closed its journal
      */
     public void start() throws IOException {
-        LOG.info(
-                "{}: starts boot {} of {}, with slots up to {} known chosen",
-                node,
-                recovered.boot(),
-                recovered.self(),
-                recovered.knownChosen());
+        new RoutineLog(LOG, inbox.limits())
+                .log(
+                        "{}: starts boot {} of {}, with slots up to {} known chosen",
+                        node,
+                        recovered.boot(),
+                        recovered.self(),
+                        recovered.knownChosen());
         instruments.stalls().onStatus(instruments.uptimeNanos()); // The time of the restore is not a stall.
         boolean started = false;
         try {

@@ -3,6 +3,7 @@ package io.paxos.runtime;
 
 import io.paxos.apply.DiskState;
 import io.paxos.driver.NodeOutcomes;
+import io.paxos.node.SharedLimits;
 import io.paxos.runtime.NodeThreads.ThreadRole;
 import io.paxos.session.client.CommandOutcome;
 import java.util.List;
@@ -137,7 +138,9 @@ final class NodeShutdown {
             journalLeftOpen = true;
             attempt(() -> LOG.warn("{}: a disk operation did not end; the directory stays locked until it does", node));
         }
-        attempt(() -> LOG.info("{}: {}", node, applyEnded ? "ended" : "ended, but the state machine is still running"));
+        SharedLimits lines = applyEnded ? components.environment().limits() : SharedLimits.NONE;
+        attempt(() -> new RoutineLog(LOG, lines)
+                .log("{}: {}", node, applyEnded ? "ended" : "ended, but the state machine is still running"));
         attempt(() -> shutdownFinished.complete(true));
     }
 

@@ -22,6 +22,9 @@ public final class SharedThreads extends ThreadSource {
     /** The size of each worker pool while no task blocks. It is also the depth of the disk's queue. */
     private static final int WORKERS = 16;
 
+    /** A journal counts as blocked after this many ticks. Further threads would only slow down a saturated host. */
+    private static final int JOURNAL_BLOCKED_TICKS = 16;
+
     /** With many processors, a transport's thread runs at most this many cores, and stays free for its sockets. */
     private static final int BORROWED_CORES_MAX = 16;
 
@@ -101,6 +104,7 @@ public final class SharedThreads extends ThreadSource {
     private void runTimer() {
         try {
             long dueNanos = System.nanoTime();
+            long count = 0;
             while (!isClosed) {
                 dueNanos = Math.max(dueNanos + ticks.intervalNanos(), System.nanoTime());
                 for (long left = dueNanos - System.nanoTime(); left > 0; left = dueNanos - System.nanoTime()) {
@@ -111,7 +115,9 @@ public final class SharedThreads extends ThreadSource {
                 cores.takeOverStalled(nowNanos(), CORE_STALL_NANOS, cores);
                 appliers.takeOverStalled(nowNanos(), ApplyExecutor.STALL_NANOS, workers);
                 tickListener.run();
-                journals.onTick();
+                if (++count % JOURNAL_BLOCKED_TICKS == 0) {
+                    journals.onTick();
+                }
                 workers.onTick();
             }
         } catch (Throwable thrown) {

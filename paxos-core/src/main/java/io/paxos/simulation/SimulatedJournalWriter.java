@@ -9,6 +9,7 @@ import io.paxos.node.FileTask;
 import io.paxos.node.JournalTasks;
 import io.paxos.node.JournalWrite;
 import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.storage.FilePool;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -197,7 +198,13 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
     }
 
     private void fail(Exception failed) {
-        process.fail("the journal failed: " + failed.getMessage(), node.disk().hasFailed());
+        process.fail("the journal failed: " + failed.getMessage(), isInjected(failed));
+    }
+
+    /** The failed force of an unused file appears at its next use, which may follow the repair of the disk. */
+    private boolean isInjected(Exception failed) {
+        return node.disk().hasFailed()
+                || (node.disk().hasEverFailed() && failed.toString().contains(FilePool.FAILED_CLOSE));
     }
 
     /** Reads a range of chosen (committed) values at once. */
@@ -209,9 +216,7 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
         try {
             read.run();
         } catch (IOException failed) {
-            process.fail(
-                    "the journal cannot be read: " + failed.getMessage(),
-                    node.isDamaged() || node.disk().hasFailed());
+            process.fail("the journal cannot be read: " + failed.getMessage(), node.isDamaged() || isInjected(failed));
         }
     }
 

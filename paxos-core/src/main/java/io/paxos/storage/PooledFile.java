@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A writable file that its {@link FilePool} may <em>suspend</em>, which releases its descriptors. Thread-safe.
  *
  * <p>A suspension first forces any unforced writes. Without an open descriptor, the operating system may forget that
- * writing them back has failed, and report a later force as successful. If that force fails, all later calls fail.
+ * writing them back has failed, and report a later force as successful. If that force fails, all later ones fail.
  */
 final class PooledFile implements StorageFile {
     private interface FileCall {
@@ -80,9 +80,7 @@ final class PooledFile implements StorageFile {
             if (isClosed) {
                 throw new ClosedChannelException();
             }
-            if (failure != null) {
-                throw new IOException("closing the unused file " + name + " has failed: " + failure, failure);
-            }
+
             directory.pool().remove(this);
             if (file == null) {
                 file = resume();
@@ -135,6 +133,9 @@ final class PooledFile implements StorageFile {
     @Override
     public void force() throws IOException {
         var unused = call(open -> {
+            if (failure != null) {
+                throw new IOException(FilePool.FAILED_CLOSE + ": " + name + ": " + failure, failure);
+            }
             open.force();
             hasUnforcedWrites = false;
             return 0;

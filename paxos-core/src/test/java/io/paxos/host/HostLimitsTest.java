@@ -9,6 +9,7 @@ import io.paxos.node.NodeEnvironment;
 import io.paxos.node.SharedLimits;
 import io.paxos.node.SoleVoter;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HostLimitsTest {
@@ -72,5 +73,16 @@ class HostLimitsTest {
 
         assertEquals(List.of(false, false), refusalsWith(replica.limits(), 301, 0));
         assertEquals(List.of(true, true), refusalsWith(replica.limits(), 301, 0));
+    }
+
+    @Test
+    void routineLinesResumeAfterABurst() {
+        SharedLimits share = host.newReplica(load).limits();
+        assertEquals(
+                HostLimits.ROUTINE_LINES_MAX,
+                IntStream.range(0, 10_000).filter(line -> share.tryLogRoutine()).count());
+
+        IntStream.range(0, HostLimits.TICKS_PER_ROUTINE_LINE).forEach(tick -> host.limits.measure());
+        assertEquals(List.of(true, false), List.of(share.tryLogRoutine(), share.tryLogRoutine()));
     }
 }
