@@ -37,7 +37,7 @@ final class FollowerReads {
     private final Function<Position, CompletableFuture<LogPage>> source;
 
     // Guarded by this object's monitor.
-    private final ArrayDeque<Read> queued = new ArrayDeque<>();
+    private final ArrayDeque<Read> queued = new ArrayDeque<>(1);
     private final Map<Position, List<Read>> parkedByPosition = new HashMap<>();
     private int open;
     private long failuresInARow;

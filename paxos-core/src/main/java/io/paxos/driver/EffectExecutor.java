@@ -52,7 +52,7 @@ final class EffectExecutor {
     private final WorkerPorts workers;
 
     private final ReleaseQueue releaseQueue = new ReleaseQueue();
-    private final ArrayDeque<Message> messagesToSelf = new ArrayDeque<>();
+    private final ArrayDeque<Message> messagesToSelf = new ArrayDeque<>(1);
     private Consumer<NodeId> forwardListener = hop -> {};
     private @Nullable Host host;
     private boolean stopped;

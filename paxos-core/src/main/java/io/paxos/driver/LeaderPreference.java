@@ -37,7 +37,7 @@ final class LeaderPreference {
     private final long silenceMillisMax;
     private final Map<NodeId, Candidacy> candidates = new TreeMap<>();
     private final Map<NodeId, Integer> doublings = new TreeMap<>();
-    private final Deque<Long> chosenAtPolls = new ArrayDeque<>();
+    private final Deque<Long> chosenAtPolls = new ArrayDeque<>(1);
 
     /** The last known leader, or the target of this node's last transfer. */
     private NodeId leader = NodeId.NONE;

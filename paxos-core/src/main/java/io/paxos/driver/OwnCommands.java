@@ -33,10 +33,10 @@ final class OwnCommands {
     private final SubmissionLimiter limiter;
 
     /** Commands not yet passed to the core, in submission order. */
-    private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Pending> waiting = new ArrayDeque<>(1);
 
     /** Commands passed to the core but not yet applied. Their sequence numbers are consecutive. */
-    private final ArrayDeque<Pending> sent = new ArrayDeque<>();
+    private final ArrayDeque<Pending> sent = new ArrayDeque<>(1);
 
     private long nextSequence = 1;
     private long nextDeadlineMillis = Long.MAX_VALUE;

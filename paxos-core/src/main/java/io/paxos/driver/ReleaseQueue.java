@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReleaseQueue {
 
-    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    private final ArrayDeque<Held> held = new ArrayDeque<>(1);
     private long submitted;
     private long forced;
 

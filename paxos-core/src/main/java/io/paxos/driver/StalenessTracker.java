@@ -15,7 +15,7 @@ final class StalenessTracker {
 
     private record Sample(long knownChosen, long millis) {}
 
-    private final ArrayDeque<Sample> samples = new ArrayDeque<>();
+    private final ArrayDeque<Sample> samples = new ArrayDeque<>(1);
     private long freshMillis = -1;
 
     /** Records the known-chosen prefix of a leader with a quorum. */

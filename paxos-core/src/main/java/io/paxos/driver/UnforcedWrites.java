@@ -12,7 +12,7 @@ final class UnforcedWrites {
     /** Rough size of a record without its value. */
     private static final int RECORD_BYTES = 64;
 
-    private final ArrayDeque<Write> writes = new ArrayDeque<>();
+    private final ArrayDeque<Write> writes = new ArrayDeque<>(1);
     private long bytes;
 
     void onWrite(long sequence, List<DurableRecord> records, long nowMillis) {

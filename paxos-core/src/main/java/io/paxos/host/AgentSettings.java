@@ -24,7 +24,7 @@ public record AgentSettings(
         int startsMax) {
 
     /** Enough to keep the disk busy while started replicas wait for their first election. */
-    public static final int STARTS_MAX = 128;
+    public static final int STARTS_MAX = 64;
 
     /** The settings of a host that may start without its replicas. */
     public AgentSettings(

@@ -41,6 +41,9 @@ final class LocalReplica {
     /** How many election timeouts a started replica that is not ready counts in the {@link StartQueue}. */
     private static final int START_TIMEOUTS_MAX = 2;
 
+    /** The same for a new group. Its hosts have just reported, so a delay most likely means that they are busy. */
+    private static final int FOUNDING_TIMEOUTS_MAX = 20;
+
     private final int group;
     private final NodeId self;
     private final ReplicaWork work;
@@ -55,6 +58,7 @@ final class LocalReplica {
     private long retryAtMillis = Long.MIN_VALUE;
     private long retryPauseMillis;
     private long startedMillis;
+    private int startTimeouts = START_TIMEOUTS_MAX;
 
     /** The settled version from which the running node has its contacts, or 0. */
     private long contactsVersion;
@@ -133,7 +137,7 @@ final class LocalReplica {
     boolean isStarting(long nowMillis) {
         return isWorking()
                 || (node != null
-                        && nowMillis - startedMillis < START_TIMEOUTS_MAX * timeoutMillis
+                        && nowMillis - startedMillis < startTimeouts * timeoutMillis
                         && !node.status().ready());
     }
 
@@ -322,6 +326,7 @@ final class LocalReplica {
             awaitsChange = true;
         } else if (step == ReplicaStep.ADOPT && hasTurn()) {
             Founding founding = Objects.requireNonNull(log).founding();
+            startTimeouts = FOUNDING_TIMEOUTS_MAX;
             begin(() -> work.adopt(current, founding));
         } else if (step == ReplicaStep.RUN && hasTurn()) {
             contactsVersion = log == null ? 0 : log.settled().version();
@@ -339,6 +344,7 @@ final class LocalReplica {
         HostedNode.Failure failure = running.failure();
         long ageMillis = nowMillis - startedMillis;
         if (failure != null) {
+            startTimeouts = START_TIMEOUTS_MAX;
             needsOperator = failure.needsOperator() || work.ports().repeatsFailure(group, running);
             retryPauseMillis = ageMillis > retryPauseMillis + JOIN_TIMEOUTS_MAX * timeoutMillis ? 0 : retryPauseMillis;
             begin(() -> work.close(current, running, failure.reason()));

@@ -140,6 +140,10 @@ final class SharingJournal implements Journal {
         withLock(() -> {
             forceStaged();
             own.markIdle();
+            SegmentWriter writer = own.appender().writer();
+            if (writer != null) {
+                writer.compressLastBlock();
+            }
         });
     }
 

@@ -37,7 +37,7 @@ final class SpareFiles implements Closeable {
     private final Storage storage;
     private final boolean isEnabled;
     private final long fileBytes;
-    private final ArrayDeque<String> completeNames = new ArrayDeque<>();
+    private final ArrayDeque<String> completeNames = new ArrayDeque<>(1);
     private long lastNumber;
 
     /** The first complete file, if it is open. */

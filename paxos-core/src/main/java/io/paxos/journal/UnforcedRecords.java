@@ -14,8 +14,8 @@ final class UnforcedRecords {
     private final SlotIndex index;
     private final UnknownSlots unknownSlots;
     private final ArrayList<DurableRecord> records = new ArrayList<>();
-    private long[] lengths = new long[64];
-    private long[] valueSlots = new long[64];
+    private long[] lengths = new long[4];
+    private long[] valueSlots = new long[4];
     private int count;
     private long offset;
     private long knownChosen;

@@ -19,7 +19,7 @@ final class PendingCommands {
     private final SessionQueues sessions = new SessionQueues();
 
     /** One entry for each queued command, in order of arrival. An entry yields the first command of its session. */
-    private final ArrayDeque<SessionQueue> arrivals = new ArrayDeque<>();
+    private final ArrayDeque<SessionQueue> arrivals = new ArrayDeque<>(1);
 
     private long bytes;
 

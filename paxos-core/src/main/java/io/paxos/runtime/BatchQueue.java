@@ -3,6 +3,7 @@ package io.paxos.runtime;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -15,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class BatchQueue<T> {
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition notEmpty = lock.newCondition();
+
+    /** Only a consumer with its own thread needs it. */
+    private @Nullable Condition notEmpty;
+
     private List<T> items = new ArrayList<>();
     private boolean consumerWaiting;
     private boolean wakeupRequested;
@@ -84,7 +88,7 @@ final class BatchQueue<T> {
         if (consumerWaiting) {
             consumerWaiting = false;
             if (submitConsumer == null) {
-                notEmpty.signal();
+                Objects.requireNonNull(notEmpty).signal();
             } else {
                 wakeupRequested = false;
                 submitConsumer.run();
@@ -132,6 +136,9 @@ final class BatchQueue<T> {
     void await(long nanosMax) {
         lock.lock();
         try {
+            if (notEmpty == null) {
+                notEmpty = lock.newCondition();
+            }
             long remainingNanos = nanosMax;
             while (items.isEmpty() && !wakeupRequested && !closed && remainingNanos > 0) {
                 consumerWaiting = true;

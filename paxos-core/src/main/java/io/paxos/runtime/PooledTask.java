@@ -4,7 +4,6 @@ package io.paxos.runtime;
 import io.paxos.host.HostTicks;
 import io.paxos.node.NodeTicks;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * Only the thread that takes it out of the parked state submits it, so it never runs twice at once.
  */
 final class PooledTask implements TaskRunner, HostTicks.TimedTask, Runnable {
-    private final String activity;
+    private final String node;
+    private final NodeThreads.ThreadRole role;
     private final SerialTask task;
     private final StopSignal stop;
     private final HostTicks timer;
     private final Executor pool;
     private final boolean isCore;
     private final NodeTicks ticks;
-    private final CountDownLatch ended = new CountDownLatch(1);
 
     private volatile boolean isStarted;
     private volatile boolean hasEnded;
@@ -37,13 +36,20 @@ final class PooledTask implements TaskRunner, HostTicks.TimedTask, Runnable {
     private boolean hasBegun;
     private HostTicks.@Nullable Timer entry;
 
-    PooledTask(String activity, SerialTask task, StopSignal stop, HostTicks timer, Executor pool, boolean isCore) {
-        this.activity = activity;
+    PooledTask(
+            String node,
+            NodeThreads.ThreadRole role,
+            SerialTask task,
+            StopSignal stop,
+            HostTicks timer,
+            Executor pool) {
+        this.node = node;
+        this.role = role;
         this.task = task;
         this.stop = stop;
         this.timer = timer;
         this.pool = pool;
-        this.isCore = isCore;
+        this.isCore = role == NodeThreads.ThreadRole.CORE;
         this.ticks = task.ticks();
     }
 
@@ -113,7 +119,7 @@ final class PooledTask implements TaskRunner, HostTicks.TimedTask, Runnable {
             hasBegun = true;
             return task.begin();
         } catch (Throwable thrown) {
-            stop.fail(activity, thrown);
+            stop.fail(this, thrown);
             return SerialTask.DONE;
         }
     }
@@ -122,11 +128,13 @@ final class PooledTask implements TaskRunner, HostTicks.TimedTask, Runnable {
         try {
             task.finish();
         } catch (Throwable thrown) {
-            stop.fail(activity, thrown);
+            stop.fail(this, thrown);
         } finally {
             runningThread = null;
             hasEnded = true;
-            ended.countDown();
+            synchronized (this) {
+                notifyAll();
+            }
         }
     }
 
@@ -141,7 +149,16 @@ final class PooledTask implements TaskRunner, HostTicks.TimedTask, Runnable {
     }
 
     @Override
-    public boolean awaitEnd(long nanos) throws InterruptedException {
-        return !isStarted || ended.await(nanos, TimeUnit.NANOSECONDS);
+    public synchronized boolean awaitEnd(long nanos) throws InterruptedException {
+        long beganNanos = System.nanoTime();
+        for (long left = nanos; isStarted && !hasEnded && left > 0; left = nanos - (System.nanoTime() - beganNanos)) {
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+        }
+        return !isStarted || hasEnded;
+    }
+
+    @Override
+    public String toString() {
+        return role.label() + " of " + node;
     }
 }

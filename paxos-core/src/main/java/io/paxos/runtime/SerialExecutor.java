@@ -12,7 +12,7 @@ final class SerialExecutor implements Executor {
     private final int waitingMax;
 
     /** The first task is the one that runs. Guarded by this object. */
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final Queue<Runnable> tasks = new ArrayDeque<>(1);
 
     SerialExecutor(Executor threads, int waitingMax) {
         this.threads = threads;

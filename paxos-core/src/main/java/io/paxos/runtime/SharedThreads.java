@@ -81,8 +81,7 @@ public final class SharedThreads extends ThreadSource {
                     case JOURNAL, READ, VERIFY -> journals;
                     case SNAPSHOT, STOP -> workers;
                 };
-        return new PooledTask(
-                role.label() + " of " + node, task, stop, ticks, pool, role == NodeThreads.ThreadRole.CORE);
+        return new PooledTask(node, role, task, stop, ticks, pool);
     }
 
     @Override

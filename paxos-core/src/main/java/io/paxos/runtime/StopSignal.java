@@ -74,7 +74,7 @@ final class StopSignal {
     }
 
     /** Stops the node because of an exception. The activity, such as "journal", begins the message. Never throws. */
-    void fail(String activity, Throwable cause) {
+    void fail(Object activity, Throwable cause) {
         Stop failure;
         try {
             boolean isUnsafe = cause instanceof InvariantViolation

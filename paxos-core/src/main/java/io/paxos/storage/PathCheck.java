@@ -108,6 +108,9 @@ public final class PathCheck {
      */
     public static Path locate(Path path) {
         Path absolute = path.toAbsolutePath();
+        if (absolute.normalize().equals(absolute)) {
+            return absolute;
+        }
         Path located = Objects.requireNonNull(absolute.getRoot());
         for (Path name : absolute) {
             if (name.toString().equals("..")) {
