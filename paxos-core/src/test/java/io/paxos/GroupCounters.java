@@ -94,7 +94,7 @@ final class GroupCounters implements AutoCloseable {
         return names == null
                 ? List.of()
                 : Arrays.stream(names)
-                        .filter(name -> !name.startsWith("."))
+                        .filter(name -> !name.startsWith(".") && !name.equals("hostlog"))
                         .sorted()
                         .toList();
     }
