@@ -61,6 +61,7 @@ final class LeadershipTransfer {
     private long nonce;
     private long beganMillis;
     private long nextOfferMillis;
+    private long excusedUntilMillis;
     private @Nullable NodeId requestedTarget;
     private NodeId target = NodeId.NONE;
 
@@ -105,7 +106,7 @@ final class LeadershipTransfer {
     /** Starts a transfer if the leader is unhealthy. Also repeats the offer and enforces the timeout. */
     void onTime(EffectsBuilder out) {
         if (state == State.NONE) {
-            boolean cannotLead = proposer.isElected() && health.needsSuccessor() && !isOnlyOverloaded();
+            boolean cannotLead = proposer.isElected() && health.needsSuccessor() && !excusesSlowness(out.nowMillis());
             if (cannotLead && (!health.mayVote() || successor(null, out) != null)) {
                 begin(null, out);
             }
@@ -191,9 +192,15 @@ final class LeadershipTransfer {
         nextOfferMillis = out.nowMillis() + timing.heartbeatMillis();
     }
 
-    /** On overloaded hosts, every disk and state machine seems slow at times. A transfer would only add load. */
-    private boolean isOnlyOverloaded() {
-        return peers.load().isCrowded() && peers.load().isLagging() && health.canLeadSlowly();
+    /**
+     * On overloaded hosts, every disk and state machine seems slow at times. A transfer would only add load. Such a
+     * rating outlasts the overload, so the excuse does too.
+     */
+    private boolean excusesSlowness(long nowMillis) {
+        if (peers.load().isCrowded() && peers.load().isLagging()) {
+            excusedUntilMillis = nowMillis + peers.excusedMillis();
+        }
+        return nowMillis < excusedUntilMillis && health.canLeadSlowly();
     }
 
     private boolean stillLeads() {

@@ -224,4 +224,19 @@ class SleepTest {
         see(active(B), Claim.NONE);
         assertEquals(ElectionNeed.WAITING, a.replica.electionNeed(false));
     }
+
+    @Test
+    void aDiskThatSeemedSlowUnderOverloadGetsTimeToRecover() {
+        sleepAsLeader();
+        load = new HostView.Load(true, true);
+        see(idle(B, 1), idle(C, 1));
+        a.step(new Event.HealthChanged(false, true, true));
+        load = HostView.Load.LIGHT;
+        see(active(B), active(C));
+        Heartbeat last = Stepper.messageIn(a.later(4_499).sendNow(), Heartbeat.class);
+        a.hear(B, new Message.HeartbeatAck(ballot, last.sequence(), ballot, ballot, 1, true));
+        assertEquals(Role.LEADING, a.replica.status().role());
+        a.later(1);
+        assertEquals(Role.HANDING_OVER, a.replica.status().role());
+    }
 }

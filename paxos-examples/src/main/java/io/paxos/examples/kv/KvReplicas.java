@@ -28,7 +28,7 @@ final class KvReplicas implements AutoCloseable {
     /** Time between two searches for replicas that have started or ended. A request finds its replica at once. */
     private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A refresh visits all replicas, so many of them make it rarer. */
+    /** A refresh visits all replicas, so it becomes rarer as they increase. */
     private static final long REFRESH_NANOS_PER_REPLICA = 500_000;
 
     final PaxosHost<KvStateMachine> host;
