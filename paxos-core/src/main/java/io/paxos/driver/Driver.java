@@ -221,7 +221,7 @@ public final class Driver {
         session.expire(clock.iterationMillis());
         outcomeQueries.expire(clock.iterationMillis());
         if (!core.isStopped()) {
-            duties.endIteration();
+            duties.endIteration(hosted.isCrowded());
         }
         parts.commandFeeder.endIteration();
         if (!core.isStopped()) {

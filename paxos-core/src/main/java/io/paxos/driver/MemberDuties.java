@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Used only by the driver's thread.
  */
 final class MemberDuties {
+    /** With many busy groups, each inspects its connections this many times less often. */
+    private static final int CROWDED_POLL_FACTOR = 10;
+
     private final DriverParts parts;
     private final EffectExecutor core;
     private final PauseAwareClock clock;
@@ -165,7 +168,7 @@ final class MemberDuties {
     }
 
     /** Advances removal, addresses, changes and the exchange of member states. */
-    void endIteration() {
+    void endIteration(boolean isHostCrowded) {
         // Wait until all chosen slots are applied, so that callers get the results that precede the removal.
         removed = members.isOutsideMembership()
                 && feed.applied() == feed.knownChosen()
@@ -175,7 +178,7 @@ final class MemberDuties {
             reads.onRemoved();
         }
         members.publishPeers();
-        members.pollConnections(clock.iterationMillis(), heartbeatMillis);
+        members.pollConnections(clock.iterationMillis(), (isHostCrowded ? CROWDED_POLL_FACTOR : 1) * heartbeatMillis);
         members.announceAddress(parts.session);
         changes.endIteration(removed);
         // Before the first leader, a member may not have stored the founding, and would count the frame as foreign.

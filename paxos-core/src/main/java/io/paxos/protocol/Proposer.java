@@ -383,6 +383,7 @@ final class Proposer {
             case LEADING -> {
                 keepLeading(out);
                 if (state == State.LEADING) {
+                    window.setHostCrowded(peers.load().isCrowded());
                     window.retransmit(backlogs, peers.load(), out);
                 }
             }

@@ -10,6 +10,9 @@ import java.util.NavigableMap;
  * window is full after 6 ms, and later commands wait up to 24 ms. These slots close together, so the pattern repeats.
  * The pacer therefore opens only the first half of the window at once. It spreads the second half over the time that
  * the last slot took.
+ *
+ * <p>On a host with many busy groups, a slot can spend most of its time in queues. A further small slot would only
+ * lengthen them, so commands then wait for the open one. A long round trip alone causes no such wait.
  */
 final class SlotPacer {
 
@@ -25,17 +28,41 @@ final class SlotPacer {
     /** On a faster link, a slot closes before the core's clock could release a waiting command. */
     private static final long SLOT_MILLIS_MIN = 4;
 
+    /** At this size, a batch costs more than its slot. */
+    private static final int SMALL_BATCH_BYTES = 64 << 10;
+
+    /** The shortest time of a slot rises by 1 ms after this many slots, because a link may have become slower. */
+    private static final int AGING_SLOTS = 1_024;
+
+    private static final int AVERAGED_SLOTS = 8;
+
     private int windowSlots;
+    private boolean isHostCrowded;
+    private double averageMillis;
+    private double shortestMillis;
     private long slotMillis;
 
     /** Starts without a measurement, for a new ballot. */
     void start(int openSlotsMax) {
         windowSlots = openSlotsMax;
         slotMillis = 0;
+        averageMillis = 0;
+        shortestMillis = Double.POSITIVE_INFINITY;
+    }
+
+    void setHostCrowded(boolean isCrowded) {
+        isHostCrowded = isCrowded;
     }
 
     void onChosen(OpenSlot chosen, long nowMillis) {
         slotMillis = nowMillis - chosen.openedMillis;
+        averageMillis += (slotMillis - averageMillis) / AVERAGED_SLOTS;
+        shortestMillis = Math.min(shortestMillis + 1.0 / AGING_SLOTS, (double) slotMillis);
+    }
+
+    /** The added millisecond allows for the resolution of the clock. */
+    private boolean isQueueing() {
+        return isHostCrowded && averageMillis >= 1.5 * shortestMillis + 1;
     }
 
     /**
@@ -44,6 +71,9 @@ final class SlotPacer {
      * @param open the open slots, by number
      */
     boolean mayOpen(NavigableMap<Long, OpenSlot> open, long queuedBytes, long nowMillis) {
+        if (isQueueing() && queuedBytes < SMALL_BATCH_BYTES) {
+            return open.isEmpty();
+        }
         int half = windowSlots / 2;
         if (open.size() <= half
                 || windowSlots < WINDOW_SLOTS_MIN

@@ -260,6 +260,10 @@ final class SlotWindow {
         return inFlight.isEmpty() && membershipCommand == null && !notifier.isDue(true, 0);
     }
 
+    void setHostCrowded(boolean isCrowded) {
+        pacer.setHostCrowded(isCrowded);
+    }
+
     int openSlots() {
         return inFlight.size();
     }

@@ -54,4 +54,19 @@ class SlotPacerTest {
         pacer.start(64);
         assertTrue(pacer.mayOpen(open, 1, NOW_MILLIS));
     }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1, 8, 1, false", "false, 1, 8, 1, true", "true, 30, 37, 1, true", "true, 1, 8, 65536, true"})
+    void aSmallBatchWaitsForTheOpenSlotOnlyWhileACrowdedHostQueues(
+            boolean isCrowded, long shortestMillis, long recentMillis, long bytes, boolean opens) {
+        pacer.start(64);
+        pacer.setHostCrowded(isCrowded);
+        for (long slot = 1; slot < 30; slot++) {
+            pacer.onChosen(opened(slot, 0), slot == 1 ? shortestMillis : recentMillis);
+        }
+        assertTrue(pacer.mayOpen(open, bytes, NOW_MILLIS));
+
+        open.put(30L, opened(30, NOW_MILLIS));
+        assertEquals(opens, pacer.mayOpen(open, bytes, NOW_MILLIS));
+    }
 }
