@@ -91,6 +91,11 @@ final class DiskMonitor {
         return unforced.bytes() > backlogBytesMax;
     }
 
+    /** Returns whether the core avoids writes, because the disk is full or the member is suspended. */
+    boolean isCorePaused() {
+        return !reportedMayVote;
+    }
+
     boolean mayVote() {
         return health.mayVote();
     }

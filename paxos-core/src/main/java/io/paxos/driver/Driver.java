@@ -232,7 +232,7 @@ public final class Driver {
         }
         if (!core.isStopped()) {
             startJournalReads();
-            parts.mark.endIteration(disk.mayVote());
+            pollMark();
         }
         if (!core.isStopped() && divergedReason == null) {
             startReads();
@@ -261,6 +261,13 @@ public final class Driver {
         logReads.endIteration(duties.canCatchUp());
         chosenDispatcher.readForReaders();
         chosenDispatcher.readLostSlot();
+    }
+
+    private void pollMark() {
+        parts.mark.endIteration(disk.mayVote(), log.isWanted());
+        if (disk.isCorePaused() && parts.mark.needsWrite()) {
+            core.stepAndDrain(new Event.MarkWanted());
+        }
     }
 
     private void startReads() {

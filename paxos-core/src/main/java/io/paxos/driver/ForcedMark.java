@@ -10,13 +10,14 @@ import java.util.List;
  * Tracks the highest {@link DurableRecord.KnownChosen} record that is forced, and runs actions that wait for it.
  *
  * <p>A node that starts with a snapshot above this mark trims its whole log. Its votes between the mark and the
- * snapshot may not hold the chosen values.
+ * snapshot may not hold the chosen values. So while readers need the log, no action runs before its mark.
  */
 final class ForcedMark {
-    /** A node that has left the cluster may write no further mark. */
+    static final String TIMEOUT_REASON = "the log cannot be written, because its disk is full or stalled";
+
     private static final long WAIT_MILLIS_MAX = 10_000;
 
-    private record Waiter(long slot, long deadlineMillis, Runnable action) {}
+    private record Waiter(long slot, long deadlineMillis, Runnable action, Runnable onTimeout) {}
 
     private final PauseAwareClock clock;
     private final List<Waiter> waiters = new ArrayList<>();
@@ -50,20 +51,32 @@ final class ForcedMark {
         }
     }
 
-    /** Runs the action at the end of an iteration, when the mark covers the slot. */
-    void await(long slot, Runnable action) {
-        waiters.add(new Waiter(slot, clock.iterationMillis() + WAIT_MILLIS_MAX, action));
+    /** Runs the action at the end of an iteration, when the mark covers the slot. Otherwise runs {@code onTimeout}. */
+    void await(long slot, Runnable action, Runnable onTimeout) {
+        waiters.add(new Waiter(slot, clock.iterationMillis() + WAIT_MILLIS_MAX, action, onTimeout));
     }
 
-    /** @param hasSpace false if the disk is full. No mark is written then, and only a snapshot can free space */
-    void endIteration(boolean hasSpace) {
+    /**
+     * @param hasSpace false if the disk is full, so that only a snapshot can free space
+     * @param isLogWanted whether readers need the log. If not, a full disk or the timeout runs the action too
+     */
+    void endIteration(boolean hasSpace, boolean isLogWanted) {
         for (int i = 0; i < waiters.size(); i++) {
             Waiter waiter = waiters.get(i);
-            if (waiter.slot <= forcedSlot || !hasSpace || clock.iterationMillis() >= waiter.deadlineMillis) {
+            boolean isLate = clock.iterationMillis() >= waiter.deadlineMillis;
+            if (waiter.slot <= forcedSlot || (!isLogWanted && (!hasSpace || isLate))) {
                 waiters.remove(i--);
                 waiter.action.run();
+            } else if (isLate) {
+                waiters.remove(i--);
+                waiter.onTimeout.run();
             }
         }
+    }
+
+    /** Returns whether an action waits for a mark that the core has not written yet. */
+    boolean needsWrite() {
+        return waiters.stream().anyMatch(waiter -> waiter.slot > Math.max(forcedSlot, latestSlot));
     }
 
     boolean isAwaited() {

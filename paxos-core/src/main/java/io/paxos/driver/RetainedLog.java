@@ -170,7 +170,7 @@ public final class RetainedLog {
     public void onHoldsStored(@Nullable String failure) {
         if (failure == null) {
             // A snapshot that preceded the first hold has not waited for the mark.
-            mark.await(feed.lastFedSlot(), () -> holds.onStored(null));
+            mark.await(feed.lastFedSlot(), () -> holds.onStored(null), () -> onHoldsStored(ForcedMark.TIMEOUT_REASON));
         } else {
             holds.onStored(self + " cannot store its holds: " + failure);
         }

@@ -287,9 +287,9 @@ public final class SnapshotCoordinator {
         }
     }
 
-    /** Calls {@link SnapshotPorts#resumeWrite} when a restart with a snapshot of the slot would keep the log. */
+    /** Resumes the write when a restart with a snapshot of the slot would keep the log, or cancels it. */
     public void awaitMark(long slot) {
-        mark.await(slot, ports::resumeWrite);
+        mark.await(slot, ports::resumeWrite, () -> ports.cancelWrite(ForcedMark.TIMEOUT_REASON));
     }
 
     /** Records an attempt that produced no snapshot. The log is kept until the next one is due. */

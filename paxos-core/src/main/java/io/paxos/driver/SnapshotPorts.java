@@ -37,6 +37,9 @@ public interface SnapshotPorts {
     /** Continues the write or flush that has called {@link SnapshotCoordinator#awaitMark}. */
     void resumeWrite();
 
+    /** Fails that write or flush instead, and then calls {@link SnapshotCoordinator#onNotTaken}. */
+    void cancelWrite(String reason);
+
     /** Reads a piece for another member, and then calls {@link SnapshotCoordinator#onPieceRead}. */
     void readPiece(SnapshotReadRequest read);
 

@@ -155,6 +155,11 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
     }
 
     @Override
+    public void cancelWrite(String reason) {
+        addSnapshotTask(new SnapshotTask.CancelWrite(reason));
+    }
+
+    @Override
     public void readPiece(SnapshotReadRequest read) {
         fileTasks.add(queues -> queues.queueSnapshotRead(read));
     }

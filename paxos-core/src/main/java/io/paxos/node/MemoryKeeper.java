@@ -124,6 +124,10 @@ final class MemoryKeeper implements StateKeeper {
             SnapshotTask.Write write = Objects.requireNonNull(postponed);
             postponed = null;
             write(write.founding(), write.capture());
+        } else if (task instanceof SnapshotTask.CancelWrite cancel) {
+            SnapshotContent capture = Objects.requireNonNull(postponed).capture();
+            postponed = null;
+            abandon(capture, new IOException(cancel.reason()));
         } else {
             throw new IllegalArgumentException("unknown task: " + task);
         }
@@ -148,15 +152,19 @@ final class MemoryKeeper implements StateKeeper {
                 return;
             }
         } catch (IOException failure) {
-            try {
-                discard(capture.state());
-            } catch (Throwable thrown) {
-                failure.addSuppressed(thrown);
-            }
-            onFailure(capture.slot(), failure);
+            abandon(capture, failure);
             return;
         }
         write(write.founding(), capture);
+    }
+
+    private void abandon(SnapshotContent capture, IOException failure) {
+        try {
+            discard(capture.state());
+        } catch (Throwable thrown) {
+            failure.addSuppressed(thrown);
+        }
+        onFailure(capture.slot(), failure);
     }
 
     private void write(Founding founding, SnapshotContent capture) {

@@ -16,6 +16,9 @@ public sealed interface SnapshotTask {
     /** Continues a write or a flush that has waited for the journal's mark. */
     record ResumeWrite() implements SnapshotTask {}
 
+    /** Fails a write or a flush whose wait for the journal's mark has timed out. */
+    record CancelWrite(String reason) implements SnapshotTask {}
+
     /** Stores the log index for a flush of the store, and then waits for the journal's mark. */
     record PrepareFlush(StoreFlush flush) implements SnapshotTask {}
 

@@ -183,6 +183,9 @@ final class StoreKeeper implements StateKeeper {
         } else if (task instanceof SnapshotTask.ResumeWrite) {
             applyQueue.accept(new ApplyTask.CommitBase(Objects.requireNonNull(postponed)));
             postponed = null;
+        } else if (task instanceof SnapshotTask.CancelWrite cancel) {
+            abandon(Objects.requireNonNull(postponed), new IOException(cancel.reason()));
+            postponed = null;
         } else if (task instanceof SnapshotTask.Flush flush) {
             flush(flush.flush());
         } else if (task instanceof SnapshotTask.DeleteObsolete) {
@@ -196,12 +199,16 @@ final class StoreKeeper implements StateKeeper {
         try {
             files.log().beforeSnapshot(flush.request().founding().id(), flush.logIndex());
         } catch (IOException failure) {
-            host.onWriteFailed(flush.base().slot(), failure);
-            reportFailure(flush.request(), failure);
+            abandon(flush, failure);
             return;
         }
         postponed = flush;
         inbox.put(driver -> driver.snapshots().awaitMark(flush.base().slot()));
+    }
+
+    private void abandon(StoreFlush flush, IOException failure) {
+        host.onWriteFailed(flush.base().slot(), failure);
+        reportFailure(flush.request(), failure);
     }
 
     /** @throws StoreFailedException if the flush fails; the node must stop */

@@ -170,6 +170,9 @@ public sealed interface Event {
     /** No intact snapshot covers the trimmed part of the log. This holds until the next {@link SnapshotInstalled}. */
     record SnapshotLost() implements Event {}
 
+    /** Requests a record of the commit index, even on a full disk. The journal reserves space for it. */
+    record MarkWanted() implements Event {}
+
     /**
      * The applied log holds a newer membership history than the replica. This can happen only if an older release
      * committed membership commands without supporting them. In addition, the journal must have been unable to derive

@@ -163,6 +163,8 @@ public final class Replica {
                 shared.health.setVotersUncertain(voters.isUncertain());
             } else if (event instanceof Event.SnapshotLost) {
                 shared.onSnapshotLost();
+            } else if (event instanceof Event.MarkWanted) {
+                shared.learner.writeMark(out);
             } else if (event instanceof Event.MembershipApplied applied) {
                 shared.memberships.adoptIfNewer(applied.history(), out);
             } else if (event instanceof Event.HostViewChanged changed) {

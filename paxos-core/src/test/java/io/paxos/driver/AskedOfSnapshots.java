@@ -37,6 +37,11 @@ final class AskedOfSnapshots implements SnapshotPorts {
     }
 
     @Override
+    public void cancelWrite(String reason) {
+        throw new AssertionError(reason);
+    }
+
+    @Override
     public void resumeWrite() {
         throw new AssertionError("a fetch writes no snapshot of its own");
     }

@@ -10,6 +10,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 class ForcedMarkTest {
@@ -21,35 +22,35 @@ class ForcedMarkTest {
 
     @Test
     void aMarkCountsOnlyOnceItsOwnWriteIsForced() {
-        mark.await(10, () -> reached.add(10L));
-        mark.await(20, () -> reached.add(20L));
+        mark.await(10, () -> reached.add(10L), Assertions::fail);
+        mark.await(20, () -> reached.add(20L), Assertions::fail);
         mark.onWrite(1, new DurableRecord.KnownChosen(10));
         mark.onWrite(2, new DurableRecord.KnownChosen(20));
-        mark.endIteration(true);
+        mark.endIteration(true, false);
         assertEquals(List.of(), reached);
 
         mark.onForced(1);
-        mark.endIteration(true);
+        mark.endIteration(true, false);
         assertEquals(List.of(10L), reached);
 
         mark.onForced(2);
-        mark.endIteration(true);
+        mark.endIteration(true, false);
         assertEquals(List.of(10L, 20L), reached);
     }
 
     @Test
-    void theWaitEndsAfterTenSecondsOrOnAFullDisk() {
-        mark.await(10, () -> reached.add(10L));
+    void theWaitEndsAfterTenSecondsOrOnAFullDiskIfNoReaderNeedsTheLog() {
+        mark.await(10, () -> reached.add(10L), Assertions::fail);
         clock.advance(9_999);
-        mark.await(20, () -> reached.add(20L));
-        mark.endIteration(true);
+        mark.await(20, () -> reached.add(20L), Assertions::fail);
+        mark.endIteration(true, false);
         assertEquals(List.of(), reached);
 
         clock.advance(10_000);
-        mark.endIteration(true);
+        mark.endIteration(true, false);
         assertEquals(List.of(10L), reached);
 
-        mark.endIteration(false);
+        mark.endIteration(false, false);
         assertEquals(List.of(10L, 20L), reached);
     }
 }

@@ -17,6 +17,7 @@ public final class HeldWork implements WorkQueues {
     public final List<SnapshotTask> snapshotTasks = new ArrayList<>();
     public final List<JournalRead> logReads = new ArrayList<>();
     public final List<SnapshotReadRequest> snapshotReads = new ArrayList<>();
+    final List<SortedMap<HoldName, Long>> holdWrites = new ArrayList<>();
 
     /** The number of writes that were held at each flush of the frames. */
     final List<Integer> writesAtFlush = new ArrayList<>();
@@ -55,7 +56,7 @@ public final class HeldWork implements WorkQueues {
 
     @Override
     public void queueHolds(SortedMap<HoldName, Long> holds) {
-        throw new AssertionError("no test of this fixture sets a hold");
+        holdWrites.add(holds);
     }
 
     @Override

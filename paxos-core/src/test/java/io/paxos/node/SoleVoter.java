@@ -11,6 +11,7 @@ import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverPorts;
 import io.paxos.driver.LogRetention;
+import io.paxos.driver.PreferredLeaders;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
@@ -30,6 +31,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
+import io.paxos.protocol.LeaseTerms;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
@@ -64,11 +66,15 @@ public final class SoleVoter implements DriverPorts, Application {
 
     /** @param application null for one that returns each command */
     SoleVoter(Application application, Storage directory, SnapshotOptions snapshots) {
+        this(application, directory, snapshots, LogRetention.DEFAULT);
+    }
+
+    SoleVoter(Application application, Storage directory, SnapshotOptions snapshots, LogRetention retention) {
         try {
             workers = NodeWorkers.assemble(
                     journal,
                     directory,
-                    LogRetention.DEFAULT,
+                    retention,
                     new LogApplier(application == null ? this : application, SESSION, BOOT),
                     reports::add,
                     () -> nowMillis,
@@ -82,7 +88,8 @@ public final class SoleVoter implements DriverPorts, Application {
                 new FoundingPlan(List.of(SELF.node()), new QuorumSystem.Majority(), 1_024),
                 false,
                 DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000)
-                        .with(snapshots),
+                        .with(snapshots)
+                        .with(LeaseTerms.OFF, retention, PreferredLeaders.NONE),
                 limiter,
                 this,
                 new NodeSeeds(new FoundingId(7, 8), 1, 2));

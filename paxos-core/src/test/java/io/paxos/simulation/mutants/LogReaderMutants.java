@@ -7,6 +7,7 @@ import java.util.List;
 final class LogReaderMutants {
     private static final String APPLIER = "apply/LogApplier";
     private static final String SCENES = "io.paxos.simulation.LogScenesTest#";
+    private static final String FULL_DISK = "io.paxos.node.FullDiskRetentionTest#";
 
     private LogReaderMutants() {}
 
@@ -55,9 +56,23 @@ final class LogReaderMutants {
                 Mutant.of("snapshot-before-the-mark", "R9", "a restart right after a snapshot trims the whole log")
                         .in(
                                 "driver/SnapshotCoordinator",
-                                "mark.await(slot, ports::resumeWrite);",
+                                "mark.await(slot, ports::resumeWrite,"
+                                        + " () -> ports.cancelWrite(ForcedMark.TIMEOUT_REASON));",
                                 "ports.resumeWrite();")
                         .inRunsWithLogReaders(),
+                Mutant.of("full-disk-skips-the-mark", "R9", "a restart after a full disk trims the retained log")
+                        .in(
+                                "driver/ForcedMark",
+                                "(!isLogWanted && (!hasSpace || isLate))",
+                                "!hasSpace || (!isLogWanted && isLate)")
+                        .caughtBy(
+                                FULL_DISK + "snapshotOnAFullDiskWritesTheMarkAndThenTrims",
+                                "a full disk, a snapshot and a restart must coincide"),
+                Mutant.of("timeout-skips-the-mark", "R9", "a restart after a blocked journal trims the retained log")
+                        .in("driver/ForcedMark", "waiter.onTimeout.run();", "waiter.action.run();")
+                        .caughtBy(
+                                FULL_DISK + "snapshotFailsIfTheMarkCannotBeWritten",
+                                "the journal must be blocked for 10 s"),
                 Mutant.of("hold-not-restored", "R9", "a restart forgets the acknowledged holds")
                         .in("driver/RetainedLog", "holds.restore(restoredHolds);", "")
                         .inRunsWithLogReaders(),
