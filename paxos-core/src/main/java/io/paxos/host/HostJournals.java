@@ -81,6 +81,6 @@ public final class HostJournals {
      * @return why directories still need the host log
      */
     public List<String> close() throws IOException {
-        return HostLogSettlement.settleAndClose(storage, log, log.isEmpty() ? List.of() : storage.list());
+        return HostLogSettlement.settleAndClose(storage, log, log.mayBeNeeded() ? storage.list() : List.of());
     }
 }

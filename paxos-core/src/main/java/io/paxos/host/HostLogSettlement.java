@@ -41,7 +41,7 @@ public final class HostLogSettlement {
                 }
             }
         }
-        if (log.isEmpty()) {
+        if (problems.isEmpty() && log.isDisposable()) {
             storage.delete(HostLog.DIRECTORY);
         }
         return problems;

@@ -63,6 +63,7 @@ public final class HostLog implements Closeable {
     private final Storage directory;
     private final HostLogOptions options;
     private final Platform platform;
+    private final boolean wasDamaged;
 
     // Only the writer uses these fields.
     private final HostLogFiles files;
@@ -93,7 +94,8 @@ public final class HostLog implements Closeable {
         }
         HostLogScan scan = HostLogScan.of(directory);
         shares.putAll(scan.shares());
-        if (scan.isDamaged()) {
+        wasDamaged = scan.isDamaged();
+        if (wasDamaged) {
             platform.logger().warn("the host log in {} is damaged. Each replica reports its loss", directory);
         }
     }
@@ -170,6 +172,11 @@ public final class HostLog implements Closeable {
 
     public synchronized boolean isEmpty() {
         return shares.isEmpty();
+    }
+
+    /** Returns whether a directory may need the log. Damage can hide a replica's entries. */
+    public boolean mayBeNeeded() {
+        return wasDamaged || !isEmpty();
     }
 
     private void enqueue(LogShare share) {
@@ -278,6 +285,11 @@ public final class HostLog implements Closeable {
         if (!queued.isEmpty()) {
             wakeWriter();
         }
+    }
+
+    /** Returns whether the log lists no replica, and has read or written all its files. Call it on the writer. */
+    public boolean isDisposable() throws IOException {
+        return isEmpty() && !files.hasUnknownFile();
     }
 
     /** Releases the files and the lock. Later appends fail. */

@@ -8,8 +8,10 @@ import io.paxos.storage.StorageIo;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,9 @@ final class HostLogFiles implements Closeable {
     private final Storage directory;
     private final HostLogOptions options;
     private final RandomGenerator random;
+    /** The files that this process has recovered or written. */
+    private final Set<LogFileName> known;
+
     private @Nullable Closeable lock;
     private @Nullable ByteBuffer buffer;
     private @Nullable StorageFile file;
@@ -41,10 +46,11 @@ final class HostLogFiles implements Closeable {
     /** The last batch of the current file. Null if the next write must be a checkpoint. */
     private @Nullable LogBatch last;
 
-    HostLogFiles(Storage directory, HostLogOptions options, RandomGenerator random) {
+    HostLogFiles(Storage directory, HostLogOptions options, RandomGenerator random) throws IOException {
         this.directory = directory;
         this.options = options;
         this.random = random;
+        this.known = new HashSet<>(LogFileName.allIn(directory));
     }
 
     /** Returns the next batch of the current file, or null if a checkpoint is due. */
@@ -66,6 +72,9 @@ final class HostLogFiles implements Closeable {
         if (first.paddedLength() > options.fileBytes() / 4 * 3) {
             throw new IOException("its replicas have not yet stored " + first.length() + " bytes of it");
         }
+        if (hasUnknownFile()) {
+            throw new IOException("it holds a file that arrived after the start; restart the host");
+        }
         if (lock == null) {
             lock = directory.lock(LOCK);
         }
@@ -79,9 +88,16 @@ final class HostLogFiles implements Closeable {
         write(next, first);
         write(next, first.next(List.of()));
         next.force();
-        name = new LogFileName(previous == null ? 1 : previous.number() + 1, first.salt()).toString();
+        var created = new LogFileName(previous == null ? 1 : previous.number() + 1, first.salt());
+        known.add(created);
+        name = created.toString();
         directory.rename(SPARE, name);
         prepareSpare();
+    }
+
+    /** A log that was mounted or copied here after the start may hold the only copy of a vote. */
+    boolean hasUnknownFile() throws IOException {
+        return !known.containsAll(LogFileName.allIn(directory));
     }
 
     /** Leaves only the newest file and a spare. An older file that kept its name would hide the loss of the newest. */
@@ -91,6 +107,7 @@ final class HostLogFiles implements Closeable {
         for (int i = 0; i < names.size() - 1; i++) {
             directory.rename(names.get(i).toString(), SPARE);
             directory.force();
+            known.remove(names.get(i));
         }
         FileStatus spare = directory.status(SPARE);
         if (spare != null && spare.bytes() >= options.fileBytes()) {

@@ -229,4 +229,19 @@ class HostLogScenesTest {
             voter.openAndCheck();
         }
     }
+
+    @Test
+    void checkpointKeepsALogThatReturnedAfterTheStart() throws IOException {
+        rig.crash(true);
+        SortedMap<String, byte[]> files = rig.logDisk.copy();
+        rig.logDisk.wipe();
+        rig.openLog();
+        assertPromiseLost(a::open);
+        rig.logDisk.rollBack(files);
+        rig.log.join(99);
+        rig.writeBatch();
+        rig.crash(true);
+        rig.openLog();
+        a.openAndCheck();
+    }
 }

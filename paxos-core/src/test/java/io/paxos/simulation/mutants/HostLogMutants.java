@@ -92,6 +92,14 @@ final class HostLogMutants {
                         .caughtBy(
                                 SCENES + "settlingAfterAFailedForceWritesThePiecesAgain",
                                 "a start copies a small segment anyway"),
+                Mutant.of("unread-host-log-replaced", "S24", "a checkpoint replaces a log that arrived after the start")
+                        .in(FILES, "if (hasUnknownFile())", "if (false)")
+                        .caughtBy(SCENES + "checkpointKeepsALogThatReturnedAfterTheStart", "no run mounts a disk late"),
+                Mutant.of("unread-host-log-deleted", "S24", "a stop deletes a log that arrived after the start")
+                        .in(LOG, "isEmpty() && !files.hasUnknownFile()", "isEmpty()")
+                        .caughtBy(
+                                "io.paxos.host.HostLogSettlementTest#aStopKeepsALogThatWasMountedAfterTheStart",
+                                "no run mounts a disk late"),
                 Mutant.of("roll-ignored", "S9", "a damaged batch counts as empty")
                         .in(SCAN, "batch.roll().forEach(this::apply);", "")
                         .caughtBy(SCENES + "damagedBatchHarmsOnlyReplicasWithoutAnotherCopy", DAMAGE),
