@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.beat;
 
+import io.paxos.protocol.HostView;
 import io.paxos.protocol.Timing;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -24,6 +25,7 @@ public final class ElectionPermits {
 
     private final int limitMin;
     private final long fastMillisMax;
+    private final long heldMillisMax;
     private final LongSupplier clockMillis;
     private final Set<Runnable> requested = new LinkedHashSet<>();
     private final Set<Runnable> ordinary = new LinkedHashSet<>();
@@ -38,6 +40,7 @@ public final class ElectionPermits {
         this.limitMin = limitMin;
         this.limit = limitMin;
         this.fastMillisMax = timing.electionTimeoutMaxMillis() / 2;
+        this.heldMillisMax = HostView.EXCUSED_TIMEOUTS * timing.electionTimeoutMaxMillis();
         this.clockMillis = clockMillis;
     }
 
@@ -66,6 +69,14 @@ public final class ElectionPermits {
             boolean mayGrow = clockMillis.getAsLong() - grantedMillis <= fastMillisMax && waiting() > 0;
             limit = mayGrow ? Math.min(GROWTH_FACTOR_MAX * limitMin, limit + 1) : Math.max(limitMin, limit - 1);
         }
+        grantAll();
+    }
+
+    /** Stops counting old permits. A leader whose voters answer, but store nothing, never ends its recovery. */
+    public synchronized void expire(HostView.Load load) {
+        long oldestMillis = clockMillis.getAsLong() - load.stretch(heldMillisMax);
+        running.values().removeIf(grantedMillis -> grantedMillis < oldestMillis);
+        runningWithoutQuorum.values().removeIf(grantedMillis -> grantedMillis < oldestMillis);
         grantAll();
     }
 

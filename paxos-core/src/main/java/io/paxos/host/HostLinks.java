@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostLinks implements Transport.Receiver {
 
-    /** The most cores that get their tick in one task. */
-    static final int PASS_CORES_MAX = 64;
-
     /** The threads that send. The transport allows one at a time, so a platform with several needs a lock. */
     public interface Senders {
         Pass passOfCurrentThread();
@@ -107,16 +104,6 @@ public final class HostLinks implements Transport.Receiver {
         if (self != null) {
             due.forEach(each -> send(each.to(), new Frame(FoundingId.NONE, 0, self.self(), self.boot(), each.beat())));
             flush();
-        }
-    }
-
-    void runPass(List<Runnable> cores) {
-        Pass pass = senders.passOfCurrentThread();
-        pass.begin();
-        try {
-            cores.forEach(Runnable::run);
-        } finally {
-            pass.end();
         }
     }
 

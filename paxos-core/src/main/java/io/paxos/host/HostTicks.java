@@ -175,7 +175,7 @@ public final class HostTicks {
     /**
      * Begins the next tick. One timer calls this method at the {@linkplain #intervalNanos interval}.
      *
-     * @param cores runs each pass, now or on another thread
+     * @param cores runs each core as a separate task, so that a hanging one holds back no other
      */
     public void tick(long nowNanos, Consumer<Runnable> cores) {
         lastTickNanos = nowNanos;
@@ -183,6 +183,7 @@ public final class HostTicks {
         sendBeats();
         long missedTicksMax = beats.load().stretch(excusedTicks);
         placement.onTickDue(missedTicksMax);
+        permits.expire(beats.load());
         List<Runnable> due = new ArrayList<>();
         for (Timer timer : advance()) {
             if (timer.task.hasEnded()) {
@@ -196,10 +197,7 @@ public final class HostTicks {
             }
             timer.update();
         }
-        for (int from = 0; from < due.size(); from += HostLinks.PASS_CORES_MAX) {
-            List<Runnable> pass = due.subList(from, Math.min(due.size(), from + HostLinks.PASS_CORES_MAX));
-            cores.accept(() -> links.runPass(pass));
-        }
+        due.forEach(cores);
         limits.measure();
     }
 

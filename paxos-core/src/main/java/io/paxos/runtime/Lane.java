@@ -116,6 +116,7 @@ final class Lane implements Executor {
         while (awaitTasks()) {
             runPass(pass);
         }
+        start(); // A replaced thread may have begun one more pass, during which producers woke no thread.
     }
 
     /** Returns false if the calling thread ends, because it is idle or was replaced. */

@@ -3,6 +3,7 @@ package io.paxos.runtime;
 
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.host.HostTicks;
+import io.paxos.pass.Pass;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -110,7 +111,7 @@ public final class SharedThreads extends ThreadSource {
                     Thread.interrupted();
                     LockSupport.parkNanos(left);
                 }
-                ticks.tick(nowNanos(), cores::execute);
+                tickInOnePass();
                 cores.takeOverStalled(nowNanos(), CORE_STALL_NANOS, cores);
                 appliers.takeOverStalled(nowNanos(), ApplyExecutor.STALL_NANOS, workers);
                 tickListener.run();
@@ -121,6 +122,16 @@ public final class SharedThreads extends ThreadSource {
             }
         } catch (Throwable thrown) {
             onFailure.accept(thrown);
+        }
+    }
+
+    private void tickInOnePass() {
+        Pass pass = Pass.ofCurrentThread();
+        pass.begin();
+        try {
+            ticks.tick(nowNanos(), cores::execute);
+        } finally {
+            pass.end();
         }
     }
 

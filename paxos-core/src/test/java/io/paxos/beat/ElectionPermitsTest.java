@@ -4,6 +4,7 @@ package io.paxos.beat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.beat.ElectionPermits.Rank;
+import io.paxos.protocol.HostView;
 import io.paxos.protocol.Timing;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,5 +39,18 @@ class ElectionPermitsTest {
         request(2, Rank.WITHOUT_QUORUM);
         request(3, Rank.ORDINARY);
         assertEquals(List.of(1, 3), granted);
+    }
+
+    @Test
+    void anElectionThatNeverEndsDelaysTheNextForTenTimeouts() {
+        request(1, Rank.ORDINARY);
+        request(2, Rank.ORDINARY);
+        nowMillis = 4_500;
+        permits.expire(HostView.Load.LIGHT);
+        nowMillis++;
+        permits.expire(new HostView.Load(true, true));
+        assertEquals(List.of(1), granted);
+        permits.expire(HostView.Load.LIGHT);
+        assertEquals(List.of(1, 2), granted);
     }
 }

@@ -66,7 +66,10 @@ class HostLinksTest {
         var busy = new HostLinks((Transport) transport, () -> pass, () -> 0);
         busy.send(SENDER.node(), frame(1, OWN, 1));
         pass.begin();
-        busy.runPass(List.of(busy::flushUnlessDeferred, busy::flushUnlessDeferred));
+        pass.begin();
+        busy.flushUnlessDeferred();
+        busy.flushUnlessDeferred();
+        pass.end();
         assertEquals(List.of("send"), calls);
         pass.end();
         assertEquals(List.of("send", "flush"), calls);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.host.HostParts;
 import io.paxos.node.NodeTicks;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -142,5 +143,28 @@ class SharedThreadsTest {
                 "apply of test: java.lang.IllegalStateException: planted",
                 stop.reason().reason());
         assertEquals(1, task.finishes.get());
+    }
+
+    @Test
+    void aCoreThatHangsInATickHoldsBackNoOtherCoreOfThatTick() {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        AtomicInteger entered = new AtomicInteger();
+        List<Task> cores = List.of(new Task(1), new Task(1));
+        for (Task core : cores) {
+            HostParts.sleepFor(core.gate, TimeUnit.HOURS.toMillis(1), new HostParts.Load());
+            start(core, false);
+            eventually("the parked core", core.queue::unpark);
+            assertTrue(core.queue.park());
+            core.queue.putWithoutWakeup(() -> {
+                entered.incrementAndGet();
+                release.join();
+            });
+        }
+        threads.setTickListener(() -> cores.forEach(core -> core.gate.onInput()));
+        try {
+            eventually("both cores", () -> entered.get() == 2);
+        } finally {
+            release.complete(null);
+        }
     }
 }
