@@ -47,4 +47,14 @@ class PauseAwareClockTest {
         clock.advance(10);
         assertThrows(IllegalArgumentException.class, () -> clock.advance(9));
     }
+
+    @Test
+    void aSleepCountsInFullButHidesNoLaterPause() {
+        clock.advance(0);
+        clock.onSlept();
+        clock.advance(1_000);
+        assertEquals(1_000, clock.coreMillis());
+        clock.advance(2_000);
+        assertTrue(clock.wasPaused());
+    }
 }

@@ -99,4 +99,12 @@ class JournalTasksTest {
         tasks.runPeriodicWork();
         assertEquals(List.of("append", "mark"), journal.calls);
     }
+
+    @Test
+    void sharedWriteDoesNotOvertakeDeferredRecords() throws IOException {
+        journal.hasHostLog = true;
+        journal.freeRecords = 0;
+        assertNull(append(1, 1));
+        assertFalse(tasks.tryShare(List.of(new JournalWrite(2, records(2))), JournalTasks.Observer.NONE));
+    }
 }

@@ -4,13 +4,16 @@ package io.paxos.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.model.SessionId;
+import io.paxos.protocol.HostView;
 import io.paxos.session.client.CommandOutcome;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class NodeCoreTest {
@@ -83,5 +86,18 @@ class NodeCoreTest {
         node.iterate(lookUp(client, 1));
         node.runMillis(100);
         assertEquals(List.of(NodeOutcomes.timedOut(client, 1, FIRST)), answers);
+    }
+
+    /** Only a full iteration reports the pause, which ends a lease. */
+    @Test
+    void iterationAfterAPauseIsNeverBrief() throws IOException {
+        node.start();
+        var crowded = new HostView.Load(true, false);
+        node.core.driver().hosted().setView(new HostView(new TreeMap<>(), false, crowded, List.of(), true));
+        node.iterate();
+        node.core.runIteration(node.nowMillis + 1, List.of(), true, () -> false);
+        assertTrue(node.core.wasBrief());
+        node.core.runIteration(node.nowMillis + 1_000, List.of(), true, () -> false);
+        assertFalse(node.core.wasBrief());
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.node;
 
 import io.paxos.driver.RecordLog;
+import io.paxos.hostlog.HostLog;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalDamage;
 import io.paxos.journal.JournalSpace;
@@ -43,6 +44,11 @@ public final class ScriptedJournal implements Journal {
 
     /** The reported space while all records fit. */
     public volatile JournalSpace reserve = JournalSpace.ENOUGH;
+
+    public volatile boolean hasHostLog;
+
+    /** The appends that went to the host log, for tests on one thread. */
+    public final List<HostLog.Waiter> shared = new ArrayList<>();
 
     public volatile boolean markedAsCopy;
     public volatile boolean closed;
@@ -219,5 +225,15 @@ public final class ScriptedJournal implements Journal {
     /** Returns whether two threads have used the journal concurrently. */
     public synchronized boolean threadsMet() {
         return met;
+    }
+
+    @Override
+    public boolean hasHostLog() {
+        return hasHostLog;
+    }
+
+    @Override
+    public boolean tryShare(List<DurableRecord> records, HostLog.Waiter waiter) {
+        return shared.add(waiter);
     }
 }

@@ -239,4 +239,28 @@ class SleepTest {
         a.later(1);
         assertEquals(Role.HANDING_OVER, a.replica.status().role());
     }
+
+    @Test
+    void aFollowerKeepsItsTicksWhileItGrantsALease() {
+        a = Stepper.leased(Given.memory(A, Given.members(3)), new LeaseTerms(250, 240));
+        a.at(0);
+        a.later(250);
+        a.hear(B, new Message.Prepare(ballot, 1, 1));
+        a.hear(B, new Heartbeat(ballot, 1, true, 0));
+        a.hear(B, new Message.ReadRound(ballot, 1, 250));
+        see(idle(B, 0), active(C));
+        a.later(100);
+        assertEquals(0, a.replica.millisUntilDue());
+        a.later(250);
+        assertEquals(Long.MAX_VALUE, a.replica.millisUntilDue());
+    }
+
+    @Test
+    void aClockThatFiresNoTimerStillDatesTheNextSlot() {
+        sleepAsLeader();
+        assertEquals(Effects.NONE, a.step(new Event.ClockAdvanced(a.nowMillis() + 40)));
+        assertEquals(
+                List.of(new Proposal(2, ballot, Given.value("x", 140))),
+                Stepper.acceptsTo(B, a.submit(Given.command(1, "x"))));
+    }
 }

@@ -425,4 +425,31 @@ class JournalWriterTest {
         eventually("the driver learns of the force", () -> !inbox.isEmpty());
         assertEquals(upTo(3), journal.appended());
     }
+
+    @Test
+    void sharedWriteDoesNotOvertakeAQueuedOne() {
+        writer.append(write(1, 1), false);
+        journal.hasHostLog = true;
+        writer.append(write(2, 1), false);
+        assertEquals(List.of(), journal.shared);
+    }
+
+    @Test
+    void failedSharedForceWakesTheJournalThread() {
+        journal.hasHostLog = true;
+        writer.append(write(1, 1), false);
+        journal.shared.get(0).onFailed();
+        assertFalse(writer.queue().park());
+    }
+
+    @Test
+    void failedSharedForceIsReportedOnlyAfterAnOwnForce() throws IOException {
+        journal.hasHostLog = true;
+        writer.append(write(1, 1), false);
+        journal.shared.get(0).onFailed();
+        assertTrue(inbox.isEmpty());
+        writer.runOnce();
+        assertTrue(journal.calls.contains("append"));
+        assertEquals(1, inbox.poll().size());
+    }
 }

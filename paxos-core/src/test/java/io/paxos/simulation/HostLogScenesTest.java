@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test begins with three replicas whose last votes are only in the host log. */
 class HostLogScenesTest {
@@ -243,5 +245,47 @@ class HostLogScenesTest {
         rig.crash(true);
         rig.openLog();
         a.openAndCheck();
+    }
+
+    @Test
+    void deletedFileIsNoticedAndWrittenAgain() throws IOException {
+        rig.logDisk.delete(logFile());
+        rig.advance(1_000);
+        rig.advance(HostLogRig.LEAVE_MILLIS);
+        rig.crash(true);
+        rig.openLog();
+        a.openAndCheck();
+    }
+
+    @Test
+    void logIsNeededUntilItsLastReplicaHasLeft() throws IOException {
+        a.journal.close();
+        b.journal.close();
+        assertFalse(rig.log.isDisposable());
+        c.journal.close();
+        assertTrue(rig.log.isDisposable());
+    }
+
+    /** The process dies at this call while its replicas leave. The power fails after the next one has settled them. */
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6, 7, 8})
+    void clearedFlagIsDurableBeforeTheLogForgetsItsReplica(int call) throws IOException {
+        rig.advance(HostLogRig.LEAVE_MILLIS);
+        for (HostLogRig.Voter voter : rig.voters) {
+            voter.disk.losePowerAtCall(call);
+            voter.journal.prepare();
+            voter.disk.losePowerAtCall(0);
+        }
+        rig.crash(false);
+        rig.openLog();
+        for (HostLogRig.Voter voter : rig.voters) {
+            rig.journals.settle(voter.disk);
+        }
+        rig.writeBatch();
+        rig.crash(true);
+        rig.openLog();
+        for (HostLogRig.Voter voter : rig.voters) {
+            voter.openAndCheck();
+        }
     }
 }
