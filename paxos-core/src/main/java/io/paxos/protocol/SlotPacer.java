@@ -31,23 +31,20 @@ final class SlotPacer {
     /** At this size, a batch costs more than its slot. */
     private static final int SMALL_BATCH_BYTES = 64 << 10;
 
-    /** The shortest time of a slot rises by 1 ms after this many slots, because a link may have become slower. */
-    private static final int AGING_SLOTS = 1_024;
-
     private static final int AVERAGED_SLOTS = 8;
 
     private int windowSlots;
     private boolean isHostCrowded;
-    private double averageMillis;
-    private double shortestMillis;
+    private long averageMicros;
+    private long shortestMicros;
     private long slotMillis;
 
     /** Starts without a measurement, for a new ballot. */
     void start(int openSlotsMax) {
         windowSlots = openSlotsMax;
         slotMillis = 0;
-        averageMillis = 0;
-        shortestMillis = Double.POSITIVE_INFINITY;
+        averageMicros = 0;
+        shortestMicros = Integer.MAX_VALUE;
     }
 
     void setHostCrowded(boolean isCrowded) {
@@ -56,13 +53,16 @@ final class SlotPacer {
 
     void onChosen(OpenSlot chosen, long nowMillis) {
         slotMillis = nowMillis - chosen.openedMillis;
-        averageMillis += (slotMillis - averageMillis) / AVERAGED_SLOTS;
-        shortestMillis = Math.min(shortestMillis + 1.0 / AGING_SLOTS, (double) slotMillis);
+        if (isHostCrowded) {
+            averageMicros += (1_000 * slotMillis - averageMicros) / AVERAGED_SLOTS;
+            // The shortest time rises slowly, because a link may have become slower.
+            shortestMicros = Math.min(shortestMicros + 1, 1_000 * slotMillis);
+        }
     }
 
     /** The added millisecond allows for the resolution of the clock. */
     private boolean isQueueing() {
-        return isHostCrowded && averageMillis >= 1.5 * shortestMillis + 1;
+        return isHostCrowded && averageMicros >= shortestMicros * 3 / 2 + 1_000;
     }
 
     /**
