@@ -13,9 +13,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects one start of a replica to its host's beats and election permits. It skips no tick itself. Thread-safe.
+ * Connects one start of a replica to its host's beats and election permits. Thread-safe.
  */
 public final class ReplicaPresence implements NodeTicks {
+    /** One heartbeat. */
+    private static final int IDLE_TICKS = 5;
+
     private final int group;
     private final List<NodeId> leaderOrder;
     private final HostBeats beats;
@@ -86,6 +89,11 @@ public final class ReplicaPresence implements NodeTicks {
             publish(hosted.claim(), hosted.otherVoters());
             queue(hosted.electionNeed(), hosted.isRequested());
         }
+    }
+
+    @Override
+    public synchronized int ticksToWait() {
+        return claim.state() == Claim.State.IDLE ? IDLE_TICKS : 1;
     }
 
     private void publish(Claim next, List<NodeId> voters) {

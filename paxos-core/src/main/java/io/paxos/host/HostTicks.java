@@ -65,7 +65,14 @@ public final class HostTicks {
         }
     }
 
+    /** While all replicas sleep, one run of the timer covers up to this many ticks. */
+    private static final int IDLE_STRIDE_TICKS_MAX = 4;
+
+    /** A crowded host spaces the ticks of each core so that all together get about this many. */
+    private static final int CORE_TICKS_PER_MILLI = 1;
+
     private final long intervalNanos;
+    private final long idleStrideTicks;
     private final long excusedTicks;
     private final int uncrowdedReplicasMax;
     private final HostLinks links;
@@ -80,6 +87,7 @@ public final class HostTicks {
     // Guarded by this object.
     private final TreeMap<Long, Set<Timer>> timers = new TreeMap<>();
     private int awakeReplicas;
+    private long strideTicks = 1;
 
     // Only the thread that checks the timer uses these fields.
     private long checkedTick = -1;
@@ -91,6 +99,9 @@ public final class HostTicks {
         long intervalMillis = NodeTicks.intervalMillis(timing.heartbeatMillis());
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
         this.excusedTicks = HostView.EXCUSED_TIMEOUTS * timing.electionTimeoutMaxMillis() / intervalMillis;
+        // A longer stride would count as lag, and would delay the beats.
+        this.idleStrideTicks =
+                Math.max(1, Math.min(IDLE_STRIDE_TICKS_MAX, timing.electionTimeoutMinMillis() / 7 / intervalMillis));
         this.uncrowdedReplicasMax = uncrowdedReplicasMax;
         this.links = links;
         this.limits = limits;
@@ -111,8 +122,10 @@ public final class HostTicks {
         return placement;
     }
 
-    public long intervalNanos() {
-        return intervalNanos;
+    /** Returns the nanoseconds from the last tick to the next. */
+    public synchronized long planTick() {
+        strideTicks = awakeReplicas == 0 ? idleStrideTicks : 1;
+        return strideTicks * intervalNanos;
     }
 
     long lastTickNanos() {
@@ -127,9 +140,11 @@ public final class HostTicks {
     /** Returns the time between an iteration of an awake replica and its next tick, or 0 for each tick. */
     long pauseMillis(Timing ofReplica) {
         HostView.Load load = beats.load();
-        return load.isCrowded()
-                ? Math.min(load.stretch(ofReplica.heartbeatMillis()), ofReplica.electionTimeoutMinMillis() / 2)
-                : 0;
+        if (!load.isCrowded()) {
+            return 0;
+        }
+        long millis = Math.max(load.stretch(ofReplica.heartbeatMillis()), awakeReplicas() / CORE_TICKS_PER_MILLI);
+        return Math.min(millis, ofReplica.electionTimeoutMinMillis() / 2);
     }
 
     synchronized void countAwake(int more) {
@@ -162,7 +177,7 @@ public final class HostTicks {
     }
 
     private synchronized List<Timer> advance() {
-        long current = tick + 1;
+        long current = tick + strideTicks;
         tick = current;
         List<Timer> due = new ArrayList<>();
         while (!timers.isEmpty() && timers.firstKey() <= current) {
@@ -173,7 +188,7 @@ public final class HostTicks {
     }
 
     /**
-     * Begins the next tick. One timer calls this method at the {@linkplain #intervalNanos interval}.
+     * Begins the next tick. One timer calls this method, at the times of {@link #planTick}.
      *
      * @param cores runs each core as a separate task, so that a hanging one holds back no other
      */

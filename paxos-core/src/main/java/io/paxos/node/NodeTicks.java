@@ -44,6 +44,11 @@ public interface NodeTicks {
         return false;
     }
 
+    /** Returns how many ticks a core with its own thread may wait for an input. Any thread may call this method. */
+    default int ticksToWait() {
+        return 1;
+    }
+
     /** Reports that the node has stopped. */
     default void end() {}
 

@@ -104,7 +104,7 @@ final class CoreLoop implements SerialTask {
     @Override
     public long runOnce() {
         lock.runWhenFree();
-        return tickNanos;
+        return ticks().ticksToWait() * tickNanos;
     }
 
     /**

@@ -106,7 +106,7 @@ public final class SharedThreads extends ThreadSource {
             long dueNanos = System.nanoTime();
             long count = 0;
             while (!isClosed) {
-                dueNanos = Math.max(dueNanos + ticks.intervalNanos(), System.nanoTime());
+                dueNanos = Math.max(dueNanos + ticks.planTick(), System.nanoTime());
                 for (long left = dueNanos - System.nanoTime(); left > 0; left = dueNanos - System.nanoTime()) {
                     Thread.interrupted();
                     LockSupport.parkNanos(left);

@@ -35,7 +35,7 @@ final class SimulatedHostThreads {
             runReadyCores();
         }
         if (!process.hasEnded()) {
-            cluster.scheduler().after(ticks.intervalNanos() / 1_000, this::runTimer);
+            cluster.scheduler().after(ticks.planTick() / 1_000, this::runTimer);
         }
     }
 

@@ -89,7 +89,7 @@ final class SimulatedInbox implements Transport.Receiver, HostTicks.TimedTask {
             droppedFrames = 0;
             batch.clear();
             spareInputs = batch;
-            scheduleIterationBy(scheduler.nowMicros() + config.tickMicros());
+            scheduleIterationBy(scheduler.nowMicros() + ticks().ticksToWait() * config.tickMicros());
         }
     }
 
