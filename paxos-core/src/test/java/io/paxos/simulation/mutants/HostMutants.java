@@ -75,7 +75,7 @@ final class HostMutants {
                         .in(
                                 "message/BundleFields",
                                 "return one.group() == other.group()",
-                                "return one.group() != other.group() || true"),
+                                "return true || one.group() == other.group()"),
                 Mutant.of("shared-backlog-hides-leader", "V14", "the data of other groups hides a dead leader")
                         .in("host/ReplicaTransport", "return excused;", "return peers;"),
                 Mutant.of("copy-leaves-host-running", "S20", "a replica stops as a copy, but its host continues")

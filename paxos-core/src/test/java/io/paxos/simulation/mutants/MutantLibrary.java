@@ -40,6 +40,7 @@ import javax.tools.ToolProvider;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.commons.support.AnnotationSupport;
@@ -285,11 +286,20 @@ final class MutantLibrary {
         }
     }
 
-    /** Gives a parameterized class its first value, and calls the {@code @BeforeEach} methods. */
+    /** Gives a parameterized class its first value, fills {@code @TempDir} fields,
+     * and calls the {@code @BeforeEach} methods. */
     private static void prepare(Object test) throws ReflectiveOperationException {
         for (Field field : AnnotationSupport.findAnnotatedFields(test.getClass(), Parameter.class)) {
             field.setAccessible(true);
             field.set(test, test.getClass().getAnnotation(ValueSource.class).ints()[0]);
+        }
+        for (Field field : AnnotationSupport.findAnnotatedFields(test.getClass(), TempDir.class)) {
+            field.setAccessible(true);
+            try {
+                field.set(test, Files.createTempDirectory(Path.of("target"), "planted-bug"));
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
         }
         for (Method setUp : AnnotationSupport.findAnnotatedMethods(
                 test.getClass(), BeforeEach.class, HierarchyTraversalMode.TOP_DOWN)) {
