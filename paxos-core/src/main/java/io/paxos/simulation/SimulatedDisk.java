@@ -8,6 +8,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -57,7 +58,7 @@ final class SimulatedDisk implements Storage {
     private boolean keepsOlderSectors;
     private SimulatedVolume volume = new SimulatedVolume(this::bytesUsed);
     private boolean hasFailed;
-    private boolean hasEverFailed;
+    private final List<Throwable> injectedFailures = new ArrayList<>();
 
     SimulatedDisk(String name, SplittableRandom random) {
         this.name = name;
@@ -141,7 +142,12 @@ final class SimulatedDisk implements Storage {
     }
 
     boolean hasEverFailed() {
-        return hasEverFailed;
+        return !injectedFailures.isEmpty();
+    }
+
+    /** Returns whether this disk has injected the failure or one of its causes, even before {@link #forgetFailures}. */
+    boolean hasCaused(@Nullable Throwable failure) {
+        return failure != null && (injectedFailures.contains(failure) || hasCaused(failure.getCause()));
     }
 
     void forgetFailures() {
@@ -356,8 +362,9 @@ final class SimulatedDisk implements Storage {
 
     private IOException failure(String what) {
         hasFailed = true;
-        hasEverFailed = true;
-        return new IOException(what);
+        IOException failure = new IOException(what);
+        injectedFailures.add(failure);
+        return failure;
     }
 
     @Override

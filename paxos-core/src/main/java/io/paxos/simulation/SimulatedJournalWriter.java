@@ -201,9 +201,10 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
         process.fail("the journal failed: " + failed.getMessage(), isInjected(failed));
     }
 
-    /** The failed force of an unused file appears at its next use, which may follow the repair of the disk. */
+    /** A failure of idle work or of an unused file appears at the next use, which may follow the disk's repair. */
     private boolean isInjected(Exception failed) {
         return node.disk().hasFailed()
+                || node.disk().hasCaused(failed)
                 || (node.disk().hasEverFailed() && failed.toString().contains(FilePool.FAILED_CLOSE));
     }
 

@@ -96,4 +96,15 @@ class SimulatedDiskTest {
         assertTrue(disk.hasFailed());
         assertArrayEquals(filled(10, 1), read(file, 10));
     }
+
+    @Test
+    void aRepairedDiskRecognizesOnlyItsOwnFailures() throws IOException {
+        SimulatedDisk repaired = new SimulatedDisk("repaired", new SplittableRandom(1));
+        repaired.failForce(1);
+        IOException injected = assertThrows(IOException.class, repaired.create("file")::force);
+        repaired.forgetFailures();
+
+        assertTrue(repaired.hasCaused(new IOException("reported later", injected)));
+        assertFalse(repaired.hasCaused(new IOException(injected.getMessage())));
+    }
 }
