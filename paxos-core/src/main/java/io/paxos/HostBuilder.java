@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -57,7 +58,7 @@ public final class HostBuilder<M extends StateMachine> {
     boolean sharedForce = true;
     int incomingReplicasMax = 2;
     int snapshotWritersMax = 2;
-    int meteredGroupsMax = 256;
+    OptionalInt meteredGroupsMax = OptionalInt.empty();
     long backlogBytesMax = 256L << 20;
     Duration leaderWait = Duration.ofSeconds(30);
 
@@ -195,10 +196,11 @@ public final class HostBuilder<M extends StateMachine> {
 
     /**
      * Sets how many groups have their own {@linkplain HostMetrics metrics}, 0 to 16,384. They are those with the lowest
-     * numbers in the cluster. The default is 256. Use the same value on all hosts.
+     * numbers in the cluster. By default, all have them in a cluster of up to 4,096 groups, and 256 in a larger one.
+     * Use the same value on all hosts.
      */
     public HostBuilder<M> meteredGroupsMax(int groups) {
-        this.meteredGroupsMax = groups;
+        this.meteredGroupsMax = OptionalInt.of(groups);
         return this;
     }
 

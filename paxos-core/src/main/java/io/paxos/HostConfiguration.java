@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
@@ -57,7 +58,7 @@ final class HostConfiguration<M extends StateMachine> {
     final boolean formatIfEmpty;
     final boolean join;
     final int snapshotWritersMax;
-    final int meteredGroupsMax;
+    final OptionalInt meteredGroupsMax;
     final long backlogBytesMax;
     final long stateBytesMax;
     final @Nullable ToLongFunction<? super M> stateBytes;
@@ -99,8 +100,8 @@ final class HostConfiguration<M extends StateMachine> {
                 .build();
         stateBytesMax = AllowedRange.require("stateBytesMax", builder.stateBytesMax, "bytes", 1, Long.MAX_VALUE);
         stateBytes = builder.stateBytes;
-        meteredGroupsMax = (int)
-                AllowedRange.require("meteredGroupsMax", builder.meteredGroupsMax, 0, PlacementSettings.GROUPS_MAX);
+        meteredGroupsMax = builder.meteredGroupsMax;
+        AllowedRange.require("meteredGroupsMax", meteredGroupsMax.orElse(0), 0, PlacementSettings.GROUPS_MAX);
         hostLog = HostLogOptions.of(builder.sharedForce, template.directWrites);
         boolean restoring = builder.restoring;
         List<PlannedHost> firstHosts = hosts;

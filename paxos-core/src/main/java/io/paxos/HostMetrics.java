@@ -5,6 +5,7 @@ import static io.paxos.Metric.flag;
 import static io.paxos.Metric.gauge;
 
 import io.paxos.model.HoldName;
+import io.paxos.placement.PlacementSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HostMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
+    private static final int METERED_GROUPS_OF_LARGE_CLUSTER = 256;
     private static final long FIGURES_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SAMPLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -117,7 +119,7 @@ public final class HostMetrics {
         int firstOther = firstOtherGroup();
         // While the placement is replayed, more replicas can run than it lists.
         groupsBelow(firstOther).stream()
-                .limit(runtime.configuration.meteredGroupsMax)
+                .limit(meteredGroupsMax())
                 .map(group -> replicas.get(group.node()))
                 .filter(Objects::nonNull)
                 .forEach(replica -> all.addAll(replica.listing().tagged));
@@ -127,10 +129,17 @@ public final class HostMetrics {
         return Collections.unmodifiableList(all);
     }
 
+    /** A cluster of a size that older releases allow keeps all its series, because dashboards may use them. */
+    private int meteredGroupsMax() {
+        boolean isLarge = runtime.placement().groups().size() > PlacementSettings.LEVEL_1_GROUPS_MAX;
+        return runtime.configuration.meteredGroupsMax.orElse(
+                isLarge ? METERED_GROUPS_OF_LARGE_CLUSTER : PlacementSettings.LEVEL_1_GROUPS_MAX);
+    }
+
     /** All hosts choose the same groups, because an alert counts the leaders of each one. */
     private int firstOtherGroup() {
         return runtime.placement().groups().keySet().stream()
-                .skip(runtime.configuration.meteredGroupsMax)
+                .skip(meteredGroupsMax())
                 .findFirst()
                 .orElse(Integer.MAX_VALUE);
     }

@@ -62,6 +62,7 @@ final class LeadershipTransfer {
     private long beganMillis;
     private long nextOfferMillis;
     private long excusedUntilMillis;
+    private long healthyAtMillis;
     private @Nullable NodeId requestedTarget;
     private NodeId target = NodeId.NONE;
 
@@ -105,6 +106,9 @@ final class LeadershipTransfer {
 
     /** Starts a transfer if the leader is unhealthy. Also repeats the offer and enforces the timeout. */
     void onTime(EffectsBuilder out) {
+        if (!health.needsSuccessor()) {
+            healthyAtMillis = out.nowMillis();
+        }
         if (state == State.NONE) {
             boolean cannotLead = proposer.isElected() && health.needsSuccessor() && !excusesSlowness(out.nowMillis());
             if (cannotLead && (!health.mayVote() || successor(null, out) != null)) {
@@ -194,13 +198,14 @@ final class LeadershipTransfer {
 
     /**
      * On overloaded hosts, every disk and state machine seems slow at times. A transfer would only add load. Such a
-     * rating outlasts the overload, so the excuse does too.
+     * rating outlasts the overload, so the excuse does too. It has a limit, because a real hang can coincide with load.
      */
     private boolean excusesSlowness(long nowMillis) {
         if (peers.load().isCrowded() && peers.load().isLagging()) {
             excusedUntilMillis = nowMillis + peers.excusedMillis();
         }
-        return nowMillis < excusedUntilMillis && health.canLeadSlowly();
+        return nowMillis < Math.min(excusedUntilMillis, healthyAtMillis + 2 * peers.excusedMillis())
+                && health.canLeadSlowly();
     }
 
     private boolean stillLeads() {

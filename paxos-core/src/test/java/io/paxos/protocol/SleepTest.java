@@ -263,4 +263,16 @@ class SleepTest {
                 List.of(new Proposal(2, ballot, Given.value("x", 140))),
                 Stepper.acceptsTo(B, a.submit(Given.command(1, "x"))));
     }
+
+    @Test
+    void aLastingOverloadExcusesAHangingDiskForTwentyTimeouts() {
+        sleepAsLeader();
+        load = new HostView.Load(true, true);
+        see(idle(B, 1), idle(C, 1));
+        a.step(new Event.HealthChanged(false, true, true));
+        a.later(8_999);
+        assertEquals(Role.LEADING, a.replica.status().role());
+        a.later(1);
+        assertEquals(Role.HANDING_OVER, a.replica.status().role());
+    }
 }

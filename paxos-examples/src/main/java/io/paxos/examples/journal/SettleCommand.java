@@ -41,7 +41,7 @@ final class SettleCommand implements Callable<Integer> {
         List<String> problems = settle();
         problems.forEach(problem -> spec.commandLine().getErr().println(spec.qualifiedName() + ": " + problem));
         if (problems.isEmpty()) {
-            spec.commandLine().getOut().println("No replica in " + directory + " needs the host log.");
+            spec.commandLine().getOut().println(directory + " is settled: each replica now holds its whole log.");
         }
         return problems.isEmpty() ? 0 : 1;
     }

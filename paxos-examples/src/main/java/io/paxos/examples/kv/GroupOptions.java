@@ -110,7 +110,8 @@ final class GroupOptions {
     @Option(
             names = "--metered-groups-max",
             paramLabel = "N",
-            description = "Groups with their own metrics. The others share one summary (default: 256).")
+            description = "Groups with their own metrics. The others share one summary"
+                    + " (default: all; 256 above 4096 groups).")
     private @Nullable Integer meteredGroupsMax;
 
     boolean isEnabled() {
