@@ -20,6 +20,6 @@ public record HostLogOptions(
 
     /** Returns the settings of a real host. */
     public static HostLogOptions of(boolean isEnabled, boolean directWrites) {
-        return new HostLogOptions(isEnabled ? Sharing.WHEN_CROWDED : Sharing.NEVER, 32 << 20, 16, 10_000, directWrites);
+        return new HostLogOptions(isEnabled ? Sharing.WHEN_CROWDED : Sharing.NEVER, 32 << 20, 8, 10_000, directWrites);
     }
 }
