@@ -29,7 +29,7 @@ record Mutant(
         RunKind runs) {
 
     private static final Set<String> OF_LIVENESS =
-            Set.of("ProgressAfterFaults", "EqualState", "Durability", "GroupsReachTheirTargets");
+            Set.of("ProgressAfterFaults", "EqualState", "Durability", "GroupsReachTheirTargets", "IdleGroupsSleep");
 
     /**
      * A change of one file.

@@ -44,6 +44,7 @@ final class SleepMutants {
                 Mutant.of("stuck-host-beats", "V8", "a host whose cores hang keeps its sleeping leaders")
                         .in("host/HostTicks", " && !lag.isStuck()", ""),
                 Mutant.of("sleeper-sends-heartbeats", "V8", "idle groups never become quiet")
+                        .thatStalls()
                         .in(SLEEP, "peers.setAsleep(sleeps,", "peers.setAsleep(sleeps && proposer.isIdle(),"),
                 Mutant.of("lease-kept-in-sleep", "P19", "a leader that cannot detect a pause keeps its lease")
                         .in(SLEEP, "readRounds.onPause();", "")
