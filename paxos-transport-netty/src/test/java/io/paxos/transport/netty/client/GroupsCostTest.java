@@ -20,9 +20,11 @@ class GroupsCostTest {
     private static final int IN_FLIGHT = 256;
     private static final int COMMANDS = 4_000;
     private static final int BLOCKS_MAX = 25;
-    private static final Bound FORCES = new Bound("64 groups", "forces per command", 0.1, "HostLog");
+
+    // The limits are 1.4 times the measured costs, because batching depends on thread scheduling.
+    private static final Bound FORCES = new Bound("64 groups", "forces per command", 0.125, "HostLog");
     private static final Bound FRAMES =
-            new Bound("64 groups", "frames between hosts per command", 0.4, "Lane and FrameBundles");
+            new Bound("64 groups", "frames between hosts per command", 0.25, "Lane and FrameBundles");
 
     @Test
     void busyGroupsShareForcesAndFrames(@TempDir Path root) throws IOException {
