@@ -131,9 +131,9 @@ public final class HostMetrics {
 
     /** A cluster of a size that older releases allow keeps all its series, because dashboards may use them. */
     private int meteredGroupsMax() {
-        boolean isLarge = runtime.placement().groups().size() > PlacementSettings.LEVEL_1_GROUPS_MAX;
+
         return runtime.configuration.meteredGroupsMax.orElse(
-                isLarge ? METERED_GROUPS_OF_LARGE_CLUSTER : PlacementSettings.LEVEL_1_GROUPS_MAX);
+                runtime.placement().isLarge() ? METERED_GROUPS_OF_LARGE_CLUSTER : PlacementSettings.LEVEL_1_GROUPS_MAX);
     }
 
     /** All hosts choose the same groups, because an alert counts the leaders of each one. */

@@ -370,7 +370,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
 
     /**
      * Transfers the first groups at once. The others transfer when they close, so that no transfer times out behind
-     * thousands of others. So does a group with leader tasks, after they have stopped.
+     * thousands of others. A group with leader tasks also transfers when it closes, after the tasks have stopped.
      */
     private void transferLeaderships() {
         CompletableFuture<?> transfers = CompletableFuture.allOf(core.replicas().stream()

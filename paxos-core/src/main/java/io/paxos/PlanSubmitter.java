@@ -37,7 +37,7 @@ record PlanSubmitter(PaxosNode node, PlacementMachine machine, Predicate<NodeId>
             if (plan.isEmpty()) {
                 return CompletableFuture.completedFuture(false);
             }
-            if (plan.isLarge() && read.value().groups().size() <= PlacementSettings.LEVEL_1_GROUPS_MAX) {
+            if (plan.isLarge() && !read.value().isLarge()) {
                 requireLargePlans(read.value());
             }
             return node.submit(PlacementCodec.encode(plan), timeout).thenCompose(result -> {

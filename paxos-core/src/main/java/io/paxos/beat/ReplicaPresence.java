@@ -83,7 +83,7 @@ public final class ReplicaPresence implements NodeTicks {
     }
 
     @Override
-    public synchronized void afterIteration(Driver driver, int inputs) {
+    public synchronized void afterIteration(Driver driver) {
         if (!hasEnded) {
             HostedDriver hosted = driver.hosted();
             publish(hosted.claim(), hosted.otherVoters());

@@ -29,7 +29,6 @@ final class BacklogMonitor {
     private final Consumer<NodeId> listener;
     private final Map<NodeId, Period> periods = new TreeMap<>();
     private long pollAtMillis;
-    private boolean isCrowded;
 
     /** @param listener receives the peer of each report */
     BacklogMonitor(
@@ -41,12 +40,8 @@ final class BacklogMonitor {
         this.listener = listener;
     }
 
-    void setCrowded(boolean isHostCrowded) {
-        isCrowded = isHostCrowded;
-    }
-
     /** Asks the transport twice per heartbeat interval, or twice per election timeout on a crowded host. */
-    void pollIfDue(boolean expectsNoMessage) {
+    void pollIfDue(boolean expectsNoMessage, boolean isCrowded) {
         if (expectsNoMessage) {
             periods.clear();
             return;

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Drives one {@link Replica}, called the <em>core</em>: delivers events to it and executes its effects in a safe order.
  * One thread at a time runs the driver, in iterations:
  * <pre>{@code
- * driver.beginIteration(now);
+ * driver.beginIteration(now, false);
  * driver.receive(…); driver.onForced(…); driver.onApplied(…); driver.onChosenRead(…); driver.submit(…);   // the input
  * driver.endIteration();
  * }</pre>
@@ -137,7 +137,6 @@ public final class Driver {
         this.messages = new MessageRouter(parts, snapshots, divergenceDetector, duties, options.timing());
         this.hosted = new HostedDriver(
                 parts,
-                messages.backlogs(),
                 List.of(
                         this::dueMillis,
                         session::dueMillis,
@@ -158,12 +157,8 @@ public final class Driver {
      * A's timers fired first, A would start an election against a healthy leader.
      *
      * @param nowMillis monotonic time with an arbitrary origin; normally at most one heartbeat after the previous call
+     * @param mayBeBrief see {@code BriefIterations}. If it is true, {@link #afterInput} must follow each input
      */
-    public void beginIteration(long nowMillis) {
-        beginIteration(nowMillis, false);
-    }
-
-    /** Begins an iteration that may be one of the {@code BriefIterations}. Each input needs {@link #afterInput}. */
     public void beginIteration(long nowMillis, boolean mayBeBrief) {
         if (divergedReason != null) {
             core.stop(divergedReason);
@@ -211,7 +206,7 @@ public final class Driver {
     private void runDuties() {
         if (!core.isStopped()) {
             hosted.endIteration();
-            messages.backlogs().pollIfDue(hosted.expectsNoMessage());
+            messages.backlogs().pollIfDue(hosted.expectsNoMessage(), hosted.isCrowded());
             duties.pollRivals();
         }
         if (clock.wasPaused()) {

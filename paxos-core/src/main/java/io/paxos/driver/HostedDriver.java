@@ -19,16 +19,16 @@ public final class HostedDriver {
     }
 
     private final DriverParts parts;
-    private final BacklogMonitor backlogs;
+
     private final List<Timed> timed;
     private @Nullable HostView view;
     private boolean isViewNew;
     private boolean hasPermit;
     private boolean isRequested;
 
-    HostedDriver(DriverParts parts, BacklogMonitor backlogs, List<Timed> timed) {
+    HostedDriver(DriverParts parts, List<Timed> timed) {
         this.parts = parts;
-        this.backlogs = backlogs;
+
         this.timed = timed;
     }
 
@@ -43,7 +43,7 @@ public final class HostedDriver {
         hasPermit = true;
     }
 
-    /** Reports that the driver has needed no iteration until this time. That is no pause of the process. */
+    /** Reports that the driver has needed no iteration until this time. The gap does not count as a pause. */
     public void onSlept(long untilMillis) {
         parts.clock.onSlept();
         parts.leaderMonitor.onTickSkipped(untilMillis);
@@ -65,7 +65,7 @@ public final class HostedDriver {
         }
         if (isViewNew) {
             isViewNew = false;
-            backlogs.setCrowded(current.load().isCrowded());
+
             parts.core.stepAndDrain(new Event.HostViewChanged(current));
         }
     }

@@ -68,7 +68,7 @@ public final class HostTicks {
     /** While all replicas sleep, one run of the timer covers up to this many ticks. */
     private static final int IDLE_STRIDE_TICKS_MAX = 4;
 
-    /** A crowded host spaces the ticks of each core so that all together get about this many. */
+    /** The rate of ticks, for all cores together, at which a crowded host aims. */
     private static final int CORE_TICKS_PER_MILLI = 1;
 
     private final long intervalNanos;
@@ -218,7 +218,7 @@ public final class HostTicks {
 
     /**
      * Throws if the timer hangs, for example in a transport that blocks. Its sleeping leaders would never resign. One
-     * other thread calls this method periodically. A pause of the process counts for little.
+     * other thread calls this method periodically. A pause of the process counts as one second at most.
      */
     void requireProgress(long nowMillis) {
         stalledMillis = tick == checkedTick ? stalledMillis + Math.min(PAUSE_MILLIS_MAX, nowMillis - checkedMillis) : 0;

@@ -56,6 +56,7 @@ final class ReplicaTransport extends SharedTransport {
 
     @Override
     public void send(NodeId to, Frame frame) {
+        // Only group 0 manages addresses. A request for them would keep the other replicas awake.
         if (!isClosed && !(frame.message() instanceof Message.Addresses)) {
             links.send(to, FrameRouter.inGroup(group, frame));
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     └──── a tick finds no work ────────────▶ asleep ──────────────── input or deadline ──▶ open
  * </pre>
  *
- * <p>Only a sleep also stops the replica's watchdog.
+ * <p>The replica's watchdog pauses during a sleep, but not while the gate is merely closed.
  */
 final class TickGate implements NodeTicks {
     private final HostTicks ticks;
@@ -98,8 +98,8 @@ final class TickGate implements NodeTicks {
     }
 
     @Override
-    public void afterIteration(Driver driver, int inputs) {
-        presence.afterIteration(driver, inputs);
+    public void afterIteration(Driver driver) {
+        presence.afterIteration(driver);
         long millis = sleepMillis > 0 ? sleepMillis : ticks.pauseMillis(timing);
         if (millis > 0) {
             close(millis, sleepMillis > 0, Objects.requireNonNull(load));

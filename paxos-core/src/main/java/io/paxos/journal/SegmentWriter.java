@@ -77,12 +77,10 @@ final class SegmentWriter implements Closeable {
         header.encode(buffer);
     }
 
-    /** Returns the borrowed buffer with the header, which the file already has. Call it before any other method. */
+    /** Discards the buffered header, because the file already has it. Call it before any other method. */
     void skipHeader() {
         bufferFileOffset = SegmentHeader.BYTES;
-        hold(new byte[0]);
-        Objects.requireNonNull(pool).giveBack(Objects.requireNonNull(memory));
-        memory = null;
+        returnBuffer(new byte[0]);
     }
 
     SegmentHeader header() {
@@ -144,9 +142,7 @@ final class SegmentWriter implements Closeable {
         if (pool != null) {
             byte[] lastBlock = new byte[buffer.position()];
             buffer.get(0, lastBlock);
-            hold(lastBlock);
-            pool.giveBack(Objects.requireNonNull(memory));
-            memory = null;
+            returnBuffer(lastBlock);
         }
     }
 
@@ -169,6 +165,12 @@ final class SegmentWriter implements Closeable {
             compressed = new CompressedBlock(held.get(0));
             held = new ArrayList<>();
         }
+    }
+
+    private void returnBuffer(byte[] lastBlock) {
+        hold(lastBlock);
+        Objects.requireNonNull(pool).giveBack(Objects.requireNonNull(memory));
+        memory = null;
     }
 
     private void borrowBuffer() {

@@ -29,15 +29,14 @@ public interface NodeTicks {
     /** Reports that an input was queued. */
     default void onInput() {}
 
-    /** Returns whether the next tick is planned, and not due yet. A brief iteration needs no other call. */
+    /** Returns whether the next tick is planned, but not due yet. The caller then skips {@link #beforeIteration}. */
     default boolean allowsBriefIteration() {
         return false;
     }
 
     default void beforeIteration(Driver driver) {}
 
-    /** Runs after an iteration with this many inputs. */
-    default void afterIteration(Driver driver, int inputs) {}
+    default void afterIteration(Driver driver) {}
 
     /** Returns whether the core may sleep after the current iteration, which must then publish its status. */
     default boolean prepareSleep(Driver driver, int inputs) {

@@ -51,6 +51,11 @@ public record Placement(
         return isAccepted ? update.result() : this;
     }
 
+    /** Returns whether there are more groups than older releases allow. */
+    public boolean isLarge() {
+        return groups.size() > PlacementSettings.LEVEL_1_GROUPS_MAX;
+    }
+
     /** Returns the groups that were added, removed or changed since the earlier placement, and possibly others. */
     @SuppressWarnings("ReferenceEquality") // An update keeps the records that it does not change.
     public List<Integer> groupsChangedSince(Placement earlier) {

@@ -116,8 +116,8 @@ public final class PlacementCodec {
     }
 
     public static byte[] encode(Placement placement) {
-        boolean isLarge = placement.groups().size() > PlacementSettings.LEVEL_1_GROUPS_MAX;
-        PlacementWriter out = new PlacementWriter().u8(isLarge ? LARGE_LEVEL : LEVEL);
+
+        PlacementWriter out = new PlacementWriter().u8(placement.isLarge() ? LARGE_LEVEL : LEVEL);
         out.u64(placement.revision()).u64(placement.planVersion()).optional(placement.settings(), out::settings);
         out.list(
                 placement.hosts().values(),

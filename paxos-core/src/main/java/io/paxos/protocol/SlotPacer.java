@@ -28,7 +28,7 @@ final class SlotPacer {
     /** On a faster link, a slot closes before the core's clock could release a waiting command. */
     private static final long SLOT_MILLIS_MIN = 4;
 
-    /** At this size, a batch costs more than its slot. */
+    /** From this size on, the fixed cost of a slot no longer dominates. */
     private static final int SMALL_BATCH_BYTES = 64 << 10;
 
     private static final int AVERAGED_SLOTS = 8;

@@ -54,8 +54,6 @@ final class ApplyExecutor implements Executor {
 
     private synchronized void record(long nanos) {
         latency.record(nanos);
-        if (isFast != latency.isFast()) {
-            isFast = latency.isFast();
-        }
+        isFast = latency.isFast();
     }
 }

@@ -163,7 +163,7 @@ final class CoreLoop implements SerialTask {
             ports.onStatus(status, nowMillis);
             callbacks.runDeferred();
         }
-        ticks().afterIteration(driver, inputs.size());
+        ticks().afterIteration(driver);
     }
 
     /** Returns the number of completed iterations. Any thread may use it to check the core's progress. */

@@ -18,7 +18,8 @@
  *
  * <pre>
  *   paxos-n1-cores-*    run the drivers, one thread per two processors
- *   paxos-n1-apply-*    run the fast state machines, likewise
+ *   paxos-n1-apply-*    run the fast state machines, one thread per two processors
+ *   paxos-n1-hostlog    writes and forces the host log
  *   paxos-n1-workers-*  run all other tasks; the pool grows while tasks block
  *   paxos-n1-timer      gives each task its ticks
  *   paxos-n1-agent      follows the placement; starts and deletes replicas through paxos-n1-agent-disk

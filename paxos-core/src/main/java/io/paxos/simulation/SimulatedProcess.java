@@ -230,7 +230,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
                     && driver.replicaStatus().inFlightSlots() > 0) {
                 fail("it sleeps with an open slot", false);
             }
-            ticks().afterIteration(driver, inputs.size());
+            ticks().afterIteration(driver);
         } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
             fail("the core threw " + thrown, false);
         }

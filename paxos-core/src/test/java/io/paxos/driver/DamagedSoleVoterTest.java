@@ -66,7 +66,7 @@ class DamagedSoleVoterTest {
                 history);
         Driver driver = cluster.node(node.log, damaged, new RestorePoint(appliedSlot, 0, 0)).driver;
         for (long nowMillis = 0; nowMillis < 2_000; nowMillis += TurnedCluster.TICK_MILLIS) {
-            driver.beginIteration(nowMillis);
+            driver.beginIteration(nowMillis, false);
             driver.endIteration();
         }
         return driver.status().replica().promised().isAbove(intact.promised());

@@ -46,12 +46,12 @@ class InstallWhileReadingTest {
         cluster.settle().submit("x", 5_000);
         cluster.run(1_000);
         TurnedNode again = cluster.restart(1, 2);
-        again.driver.beginIteration(cluster.nowMillis);
+        again.driver.beginIteration(cluster.nowMillis, false);
         again.driver.endIteration();
         JournalRead read = again.held().logReads.get(0);
         List<Proposal> page = again.log.readChosen(read.slots(), read.bytesMax());
 
-        again.driver.beginIteration(cluster.nowMillis + 10);
+        again.driver.beginIteration(cluster.nowMillis + 10, false);
         RestorePoint restored = new RestorePoint(50, 7, 100);
         again.driver
                 .snapshots()

@@ -30,9 +30,9 @@ class RestoredStartTest {
         TurnedNode restarted = cluster.node(node.log, remembered, restored);
         Driver again = restarted.driver;
 
-        again.beginIteration(1_000_000_000);
+        again.beginIteration(1_000_000_000, false);
         again.endIteration();
-        again.beginIteration(1_000_000_010);
+        again.beginIteration(1_000_000_010, false);
         again.endIteration();
 
         assertEquals(List.of(), restarted.stops);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicas and routes of a host, for all connections of its endpoint. Thread-safe. */
 final class ServedHost {
-    /** A count of a user's sessions visits all replicas. So it serves one further opening per this many groups. */
+    /** Counting a user's sessions visits all replicas. So a count is reused once per this many groups. */
     private static final int GROUPS_PER_REUSE = 64;
 
     /** @param sessions those of all replicas at the last count, and the openings here since then */
