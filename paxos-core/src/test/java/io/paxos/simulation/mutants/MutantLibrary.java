@@ -286,8 +286,10 @@ final class MutantLibrary {
         }
     }
 
-    /** Gives a parameterized class its first value, fills {@code @TempDir} fields,
-     * and calls the {@code @BeforeEach} methods. */
+    /**
+     * Gives a parameterized class its first value, fills {@code @TempDir} fields, and calls the {@code @BeforeEach}
+     * methods.
+     */
     private static void prepare(Object test) throws ReflectiveOperationException {
         for (Field field : AnnotationSupport.findAnnotatedFields(test.getClass(), Parameter.class)) {
             field.setAccessible(true);

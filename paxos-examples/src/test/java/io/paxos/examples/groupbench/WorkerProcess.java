@@ -42,10 +42,8 @@ record WorkerProcess(Process process, Path log) {
     }
 
     void signal(String name) throws IOException, InterruptedException {
-        if (new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
-                        .start()
-                        .waitFor()
-                != 0) {
+        Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start();
+        if (kill.waitFor() != 0) {
             throw new IOException("a process did not take the signal " + name + "; see " + log);
         }
     }

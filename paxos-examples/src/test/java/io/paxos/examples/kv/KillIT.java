@@ -157,8 +157,10 @@ class KillIT {
             HostFiles files =
                     HostFiles.of(operator.home().resolve("n" + (host + 1))).orElseThrow();
             for (Path replica : files.replicas().values()) {
-                count +=
-                        Integer.bitCount(Files.readAllBytes(replica.resolve("identity"))[FLAGS_OFFSET] & FLAG_HOST_LOG);
+                byte flags = Files.readAllBytes(replica.resolve("identity"))[FLAGS_OFFSET];
+                if ((flags & FLAG_HOST_LOG) != 0) {
+                    count++;
+                }
             }
             return count;
         } catch (IOException failed) {
