@@ -3,7 +3,7 @@ package io.paxos.beat;
 
 import io.paxos.beat.ElectionPermits.Rank;
 import io.paxos.driver.Driver;
-import io.paxos.driver.HostedDriver;
+import io.paxos.driver.TickPort;
 import io.paxos.message.Claim;
 import io.paxos.model.NodeId;
 import io.paxos.node.NodeTicks;
@@ -71,23 +71,23 @@ public final class ReplicaPresence implements NodeTicks {
         missedTicks = 0;
         if (isViewStale || !load.equals(beats.load())) {
             isViewStale = false;
-            HostView view = beats.view(group, driver.hosted().otherVoters(), leaderOrder);
+            HostView view = beats.view(group, driver.tickPort().otherVoters(), leaderOrder);
             load = view.load();
-            driver.hosted().setView(view);
+            driver.tickPort().setView(view);
         }
         if (hasNewPermit) {
             hasNewPermit = false;
             holdsPermit = true;
-            driver.hosted().permitElection();
+            driver.tickPort().permitElection();
         }
     }
 
     @Override
     public synchronized void afterIteration(Driver driver) {
         if (!hasEnded) {
-            HostedDriver hosted = driver.hosted();
-            publish(hosted.claim(), hosted.otherVoters());
-            queue(hosted.electionNeed(), hosted.isRequested());
+            TickPort tickPort = driver.tickPort();
+            publish(tickPort.claim(), tickPort.otherVoters());
+            queue(tickPort.electionNeed(), tickPort.isRequested());
         }
     }
 

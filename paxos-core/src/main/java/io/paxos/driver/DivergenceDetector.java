@@ -176,8 +176,9 @@ final class DivergenceDetector {
      */
     private void compareUnexpectedSlots(long applied) {
         for (TreeMap<Long, StateDigest> voterHashes : received.values()) {
-            for (Long slot : voterHashes.keySet()) {
-                if (slot > Math.max(completeAbove, floor) && slot <= applied && !own.containsKey(slot)) {
+            for (Long slot :
+                    voterHashes.tailMap(Math.max(completeAbove, floor), false).keySet()) {
+                if (slot > completeAbove && slot <= applied && !own.containsKey(slot)) {
                     onApplied(StateDigest.ofOrdinarySlot(slot));
                 }
             }
@@ -233,7 +234,7 @@ final class DivergenceDetector {
         return new StateDigest(message.slot(), message.release(), message.log(), message.results(), message.digest());
     }
 
-    /** See {@link HostedDriver.Timed}. */
+    /** See {@link TickPort.Timed}. */
     long dueMillis() {
         boolean repeats = own.tailMap(floor, false).values().stream().anyMatch(hashes -> hashes.repeatsLeft > 0);
         return repeats || hasUncheckedHashes ? repeatAtMillis : Long.MAX_VALUE;

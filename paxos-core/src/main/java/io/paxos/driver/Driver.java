@@ -5,12 +5,10 @@ import io.paxos.apply.AppliedReport;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.CommandStatus;
 import io.paxos.apply.InstallResult;
-import io.paxos.apply.LogIndex;
 import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadBatchResult;
 import io.paxos.apply.ReadTask;
 import io.paxos.apply.RestorePoint;
-import io.paxos.apply.StateDigest;
 import io.paxos.message.Frame;
 import io.paxos.model.Command;
 import io.paxos.model.DurableState;
@@ -70,7 +68,8 @@ public final class Driver {
     private final ChosenValueDispatcher chosenDispatcher;
     private final MemberDuties duties;
     private final MessageRouter messages;
-    private final HostedDriver hosted;
+    private final AppliedProgress progress;
+    private final TickPort tickPort;
 
     /**
      * The reason to stop because this node's state has diverged, or null. The stop waits for the next iteration, so
@@ -80,9 +79,6 @@ public final class Driver {
 
     private boolean started;
     private boolean hasSkippedTimers;
-
-    /** Log timestamp (agreed time) at which the next session expires, as last reported to the core. */
-    private long nextExpiryMillis = Long.MAX_VALUE;
 
     /**
      * @param replica a replica created from {@code recovered}
@@ -135,7 +131,8 @@ public final class Driver {
         this.duties =
                 new MemberDuties(parts, recovered, restored, release, options, snapshots, divergenceDetector, reads);
         this.messages = new MessageRouter(parts, snapshots, divergenceDetector, duties, options.timing());
-        this.hosted = new HostedDriver(
+        this.progress = new AppliedProgress(parts, snapshots, log, load, duties, divergenceDetector);
+        this.tickPort = new TickPort(
                 parts,
                 List.of(
                         this::dueMillis,
@@ -178,7 +175,7 @@ public final class Driver {
         if (timeAdvanced && !clock.wasPaused()) {
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }
-        hosted.beginIteration();
+        tickPort.beginIteration();
         if (isFirst && feed.applied() < snapshots.floor()) {
             core.stepAndDrain(new Event.SnapshotLost());
         }
@@ -198,15 +195,15 @@ public final class Driver {
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }
         runDuties();
-        parts.brief.afterFullIteration(hosted.isCrowded() && isReady() && reads.isEmpty() && logReads.isEmpty());
+        parts.brief.afterFullIteration(tickPort.isCrowded() && isReady() && reads.isEmpty() && logReads.isEmpty());
         return true;
     }
 
     /** Each step may stop the core, so the later steps check that again. */
     private void runDuties() {
         if (!core.isStopped()) {
-            hosted.endIteration();
-            messages.backlogs().pollIfDue(hosted.expectsNoMessage(), hosted.isCrowded());
+            tickPort.endIteration();
+            messages.backlogs().pollIfDue(tickPort.expectsNoMessage(), tickPort.isCrowded());
             duties.pollRivals();
         }
         if (clock.wasPaused()) {
@@ -216,7 +213,7 @@ public final class Driver {
         session.expire(clock.iterationMillis());
         outcomeQueries.expire(clock.iterationMillis());
         if (!core.isStopped()) {
-            duties.endIteration(hosted.isCrowded());
+            duties.endIteration(tickPort.isCrowded());
         }
         parts.commandFeeder.endIteration();
         if (!core.isStopped()) {
@@ -286,7 +283,7 @@ public final class Driver {
                 || !outcomeQueries.isEmpty()
                 || parts.mark.isAwaited();
         long loadedMillis = load.dueMillis(clock);
-        return hasWork ? 0 : Math.min(loadedMillis, duties.dueMillis(hosted.runningVoters()));
+        return hasWork ? 0 : Math.min(loadedMillis, duties.dueMillis(tickPort.runningVoters()));
     }
 
     private void checkDisk() {
@@ -300,8 +297,8 @@ public final class Driver {
 
     // ---- input ----------------------------------------------------------------------------------------------
 
-    public HostedDriver hosted() {
-        return hosted;
+    public TickPort tickPort() {
+        return tickPort;
     }
 
     /** Processes a received frame. */
@@ -367,28 +364,7 @@ public final class Driver {
 
     /** Reports applied slots. */
     public void onApplied(AppliedReport report) {
-        if (core.isStopped()) {
-            return;
-        }
-        if (session.showsAnotherProcess(report)) {
-            core.stopAsCopy(session.reasonToStopAsCopy());
-            return;
-        }
-        parts.brief.onSlotInput();
-        snapshots.onApplied(report);
-        load.onStateChanged(report.hasOwnSession());
-        feed.applied(report.slot(), report.bytes());
-        log.setIndex(report.logIndex());
-        session.onApplied(report, clock.iterationMillis());
-        if (report.agreedTimeMillis() > parts.replica.agreedTimeMillis()) {
-            core.step(new Event.TimeApplied(report.agreedTimeMillis()));
-        }
-        reportNextExpiry(report.nothingExpiresBeforeMillis());
-        duties.members().onApplied(report.members());
-        duties.reportVoters();
-        for (StateDigest digest : report.digests()) {
-            divergenceDetector.onApplied(digest);
-        }
+        progress.onApplied(report);
     }
 
     /**
@@ -433,7 +409,7 @@ public final class Driver {
 
     /** Submits a command through this node's session. */
     public void submit(SubmittedCommand submission) {
-        hosted.onRequest();
+        tickPort.onRequest();
         if (duties.rivals().isAnyKnown()) {
             limiter.release(submission.payload().length);
             submission.completion().complete(RivalClusters.REFUSED);
@@ -473,14 +449,14 @@ public final class Driver {
      * retried. The applying thread reports outcomes, and {@link DriverPorts#onNotice} reports refusals.
      */
     public void submitForClients(List<Command> commands) {
-        hosted.onRequest();
+        tickPort.onRequest();
         parts.brief.onSlotInput();
         parts.commandFeeder.addClientCommands(commands);
     }
 
     /** Schedules a read. */
     public void read(ReadTask read) {
-        hosted.onRequest();
+        tickPort.onRequest();
         reads.add(read, clock.iterationMillis());
     }
 
@@ -506,22 +482,9 @@ public final class Driver {
         }
     }
 
-    /** Reports a changed session expiry time to the core. */
-    private void reportNextExpiry(long agreedMillis) {
-        if (agreedMillis != nextExpiryMillis) {
-            nextExpiryMillis = agreedMillis;
-            core.step(new Event.NextExpiry(agreedMillis));
-        }
-    }
-
     private void onSnapshotInstalled(InstallResult report) {
         chosenDispatcher.onStateReplaced();
-        log.setIndex(LogIndex.startingAfter(
-                report.restored().slot(), report.restored().agreedTimeMillis()));
-        load.onStateChanged(report.restored().hasOwnSession());
-        duties.members().onApplied(report.restored().members());
-        divergenceDetector.onRestored(report.restored().slot());
-        reportNextExpiry(report.nothingExpiresBeforeMillis());
+        progress.onSnapshotInstalled(report);
     }
 
     // ---- status ---------------------------------------------------------------------------------------------

@@ -69,7 +69,7 @@ final class LoadTracker {
         return loading;
     }
 
-    /** See {@link HostedDriver.Timed}. */
+    /** See {@link TickPort.Timed}. */
     long dueMillis(PauseAwareClock clock) {
         boolean waits = loading && leaderDeadlineMillis != Long.MAX_VALUE && clock.coreMillis() < leaderDeadlineMillis;
         return waits ? clock.iterationMillis() + leaderDeadlineMillis - clock.coreMillis() : Long.MAX_VALUE;

@@ -207,7 +207,7 @@ final class LogReads {
         }
     }
 
-    /** See {@link HostedDriver.Timed}. */
+    /** See {@link TickPort.Timed}. */
     long dueMillis() {
         long dueMillis = recent == null
                 ? Long.MAX_VALUE

@@ -168,7 +168,7 @@ final class MemberDuties {
     }
 
     /** Advances removal, addresses, changes and the exchange of member states. */
-    void endIteration(boolean isHostCrowded) {
+    void endIteration(boolean isCrowded) {
         // Wait until all chosen slots are applied, so that callers get the results that precede the removal.
         removed = members.isOutsideMembership()
                 && feed.applied() == feed.knownChosen()
@@ -178,7 +178,7 @@ final class MemberDuties {
             reads.onRemoved();
         }
         members.publishPeers();
-        members.pollConnections(clock.iterationMillis(), (isHostCrowded ? CROWDED_POLL_FACTOR : 1) * heartbeatMillis);
+        members.pollConnections(clock.iterationMillis(), (isCrowded ? CROWDED_POLL_FACTOR : 1) * heartbeatMillis);
         members.announceAddress(parts.session);
         changes.endIteration(removed);
         // Before the first leader, a member may not have stored the founding, and would count the frame as foreign.
@@ -187,7 +187,7 @@ final class MemberDuties {
         }
     }
 
-    /** See {@link HostedDriver.Timed}. */
+    /** See {@link TickPort.Timed}. */
     long dueMillis(Set<NodeId> runningVoters) {
         long pollMillis = leaderMonitor.isKnown() ? memberStates.dueMillis(runningVoters) : Long.MAX_VALUE;
         long statusMillis = reportsEndMillis > clock.iterationMillis() ? reportsEndMillis : Long.MAX_VALUE;

@@ -310,7 +310,7 @@ final class NodeSession {
         return leaderTakesCommands && !commands.isEmpty();
     }
 
-    /** See {@link HostedDriver.Timed}. */
+    /** See {@link TickPort.Timed}. */
     long dueMillis() {
         return awaitsLeader() ? 0 : commands.nextDeadlineMillis();
     }

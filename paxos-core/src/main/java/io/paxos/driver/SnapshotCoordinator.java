@@ -167,7 +167,7 @@ public final class SnapshotCoordinator {
         retainServed();
     }
 
-    /** See {@link HostedDriver.Timed}. */
+    /** See {@link TickPort.Timed}. */
     long dueMillis() {
         boolean hasWork = !trimmedPeers.isEmpty() || fetch.isActive() || schedule.isTaking() || !heldSnapshot.isNone();
         return hasWork ? 0 : Math.min(policy.expiryMillis(), log.dueMillis());

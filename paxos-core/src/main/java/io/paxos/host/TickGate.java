@@ -84,7 +84,7 @@ final class TickGate implements NodeTicks {
         if (sleepMillis > 0) {
             sleepMillis = 0;
             set(0, false);
-            driver.hosted().onSlept(TimeUnit.NANOSECONDS.toMillis(wokeNanos));
+            driver.tickPort().onSlept(TimeUnit.NANOSECONDS.toMillis(wokeNanos));
         }
         presence.beforeIteration(driver);
     }
@@ -92,7 +92,7 @@ final class TickGate implements NodeTicks {
     /** Only a tick begins a sleep, so that frequent local reads do not publish a status each. */
     @Override
     public boolean prepareSleep(Driver driver, int inputs) {
-        long millis = inputs > 0 ? 0 : driver.hosted().millisUntilDue();
+        long millis = inputs > 0 ? 0 : driver.tickPort().millisUntilDue();
         sleepMillis = millis == 0 || Objects.requireNonNull(load).needsTicks() ? 0 : millis;
         return sleepMillis > 0;
     }

@@ -21,8 +21,8 @@ public record HostView(
     /** For how many maximum election timeouts a claim excuses the silence of a replica that is awake. */
     public static final int EXCUSED_TIMEOUTS = 10;
 
-    /** The view of a node without a host. No claim replaces its heartbeats. */
-    static final HostView NONE = new HostView(Collections.emptySortedMap(), true, Load.LIGHT, List.of(), false);
+    /** The view of a node that receives no beats. No claim replaces its heartbeats, and it needs every tick. */
+    public static final HostView NONE = new HostView(Collections.emptySortedMap(), true, Load.LIGHT, List.of(), false);
 
     /**
      * How busy the hosts are.

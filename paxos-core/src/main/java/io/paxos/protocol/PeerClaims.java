@@ -32,6 +32,11 @@ final class PeerClaims {
         }
     }
 
+    /** Whether a view has arrived. Only then does the end of a claim wake a replica that skips ticks. */
+    boolean hasView() {
+        return awakeSinceMillis >= 0;
+    }
+
     HostView view() {
         return view;
     }

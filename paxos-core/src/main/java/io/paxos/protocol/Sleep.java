@@ -108,6 +108,9 @@ final class Sleep {
 
     /** See {@link Replica#millisUntilDue}. */
     long millisUntilDue(Election election, long nowMillis) {
+        if (!peers.hasView()) {
+            return 0;
+        }
         if (shared.grants.isBound(nowMillis)) {
             return 0; // A grant is measured on the clock that detects pauses.
         }

@@ -8,10 +8,14 @@ import io.paxos.protocol.Event;
 import io.paxos.protocol.HostView;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/** What a host exchanges with the {@link Driver} of a replica. Use it between iterations, on the driver's thread. */
-public final class HostedDriver {
+/**
+ * What the source of a node's ticks exchanges with its {@link Driver}: the view of the peers, permits for elections,
+ * and the time until the next tick is needed. Without a view, no claim excuses a peer, and the driver needs every tick.
+ *
+ * <p>Use it between iterations, on the driver's thread.
+ */
+public final class TickPort {
     /** A part of the driver with timers. A part that is not listed loses them while its replica sleeps. */
     interface Timed {
         /** Returns when the part needs an iteration: 0 for each tick, {@code Long.MAX_VALUE} for none. */
@@ -21,12 +25,12 @@ public final class HostedDriver {
     private final DriverParts parts;
 
     private final List<Timed> timed;
-    private @Nullable HostView view;
+    private HostView view = HostView.NONE;
     private boolean isViewNew;
     private boolean hasPermit;
     private boolean isRequested;
 
-    HostedDriver(DriverParts parts, List<Timed> timed) {
+    TickPort(DriverParts parts, List<Timed> timed) {
         this.parts = parts;
 
         this.timed = timed;
@@ -56,25 +60,18 @@ public final class HostedDriver {
 
     /** Precedes the inputs of an iteration. */
     void beginIteration() {
-        HostView current = view;
-        if (current == null) {
-            return;
-        }
-        if (parts.replica.isAsleep() || current.load().isCrowded()) {
+        if (parts.replica.isAsleep() || isCrowded()) {
             parts.leaderMonitor.onHeartbeatsReplaced();
         }
         if (isViewNew) {
             isViewNew = false;
 
-            parts.core.stepAndDrain(new Event.HostViewChanged(current));
+            parts.core.stepAndDrain(new Event.HostViewChanged(view));
         }
     }
 
     /** Follows the inputs, which may have made a canvass needless. */
     void endIteration() {
-        if (view == null) {
-            return;
-        }
         if (hasPermit) {
             hasPermit = false;
             parts.core.stepAndDrain(new Event.ElectionPermitted());
@@ -84,16 +81,16 @@ public final class HostedDriver {
 
     /** Whether the replica expects no message, so that a slow link does not concern it. */
     boolean expectsNoMessage() {
-        return view != null && parts.replica.millisUntilDue() > 0 && !parts.session.awaitsLeader();
+        return parts.replica.millisUntilDue() > 0 && !parts.session.awaitsLeader();
     }
 
     /** Returns the other voters that are known to run. */
     Set<NodeId> runningVoters() {
-        return view == null ? Set.of() : view.claims().keySet();
+        return view.claims().keySet();
     }
 
     boolean isCrowded() {
-        return view != null && view.load().isCrowded();
+        return view.load().isCrowded();
     }
 
     public Claim claim() {
