@@ -27,6 +27,7 @@ public final class NothingBelowTheFloor implements Property {
     public Set<TraceEvent.Kind> watches() {
         return EnumSet.of(
                 TraceEvent.Kind.STARTED,
+                TraceEvent.Kind.DISK_FAULT,
                 TraceEvent.Kind.FORCED,
                 TraceEvent.Kind.RESTORED,
                 TraceEvent.Kind.APPLIED,
@@ -37,6 +38,8 @@ public final class NothingBelowTheFloor implements Property {
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Started started) {
             members.put(started.member().node(), started.member());
+        } else if (event instanceof TraceEvent.DiskFault fault && fault.harm() == TraceEvent.Harm.ROLLED_BACK) {
+            floors.keySet().removeIf(member -> member.node().equals(fault.node())); // The copy has its own floor.
         } else if (event instanceof TraceEvent.Forced forced) {
             return checkRecords(forced);
         } else if (event instanceof TraceEvent.Restored restored) {

@@ -346,6 +346,9 @@ class PropertiesTest {
                         5, 1, A.node(), B.node(), new io.paxos.message.Message.Accept(new Proposal(7, ONE, V)), 100));
         // A new incarnation of the node does not inherit the floor.
         passes(new NothingBelowTheFloor(), start, trimmed, started(member(1, 9), 1, ONE, 0), applied(A, 1, V));
+        // Nor does an older copy of its directory.
+        TraceEvent copied = new TraceEvent.DiskFault(4, A.node(), TraceEvent.Harm.ROLLED_BACK, "x");
+        passes(new NothingBelowTheFloor(), start, trimmed, copied, again, below);
     }
 
     @Test
