@@ -9,7 +9,6 @@ import io.paxos.node.FileTask;
 import io.paxos.node.JournalTasks;
 import io.paxos.node.JournalWrite;
 import io.paxos.simulation.trace.TraceEvent;
-import io.paxos.storage.FilePool;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -203,9 +202,7 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
 
     /** A failure of idle work or of an unused file appears at the next use, which may follow the disk's repair. */
     private boolean isInjected(Exception failed) {
-        return node.disk().hasFailed()
-                || node.disk().hasCaused(failed)
-                || (node.disk().hasEverFailed() && failed.toString().contains(FilePool.FAILED_CLOSE));
+        return node.disk().hasFailed() || node.disk().hasCaused(failed);
     }
 
     /** Reads a range of chosen (committed) values at once. */

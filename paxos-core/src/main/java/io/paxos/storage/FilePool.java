@@ -10,9 +10,6 @@ import org.jspecify.annotations.Nullable;
  * use opens them again. Internal: applications must not depend on this class. Thread-safe.
  */
 public final class FilePool {
-    /** Begins the message of a force that reports an earlier failure. */
-    public static final String FAILED_CLOSE = "closing an unused file has failed";
-
     /** This share of the limit stays open even if unused. So a small host never needs a descriptor for a write. */
     private static final int KEPT_DIVISOR = 16;
 

@@ -134,7 +134,7 @@ final class PooledFile implements StorageFile {
     public void force() throws IOException {
         var unused = call(open -> {
             if (failure != null) {
-                throw new IOException(FilePool.FAILED_CLOSE + ": " + name + ": " + failure, failure);
+                throw new IOException("closing an unused file has failed: " + name + ": " + failure, failure);
             }
             open.force();
             hasUnforcedWrites = false;
