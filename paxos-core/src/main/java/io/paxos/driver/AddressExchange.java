@@ -6,6 +6,7 @@ import io.paxos.model.MemberAddress;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Timing;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -104,7 +105,8 @@ final class AddressExchange {
     }
 
     private void askIfNeeded(long nowMillis, List<NodeId> others) {
-        List<NodeId> reachable = others.stream().filter(ports::isReachable).toList();
+        List<NodeId> reachable = new ArrayList<>(others);
+        reachable.removeIf(other -> !ports.isReachable(other));
         if (!reachable.isEmpty() && reachable.size() < others.size()) {
             askAtMillis = nowMillis + askIntervalMillis;
             NodeId asked = reachable.get(Math.floorMod(requestCount++, reachable.size()));

@@ -5,7 +5,8 @@ import io.paxos.model.range.AllowedRange;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,11 +75,12 @@ public record MembershipHistory(
 
     /** Returns the nodes of the current and the previous voters, in ascending order. */
     public List<NodeId> voterNodes() {
-        return Stream.concat(current.voters().stream(), previous == null ? Stream.empty() : previous.voters().stream())
-                .map(MemberId::node)
-                .distinct()
-                .sorted()
-                .toList();
+        SortedSet<NodeId> nodes = new TreeSet<>();
+        current.voters().forEach(voter -> nodes.add(voter.node()));
+        if (previous != null) {
+            previous.voters().forEach(voter -> nodes.add(voter.node()));
+        }
+        return List.copyOf(nodes);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,9 +25,9 @@ final class AddressBook {
 
     private record PeerList(MemberId owner, Map<NodeId, String> addresses) {}
 
-    private final Map<NodeId, String> currentAddresses = new TreeMap<>();
+    private final Map<NodeId, String> currentAddresses = new HashMap<>();
     private final Map<NodeId, PeerList> peerLists = new TreeMap<>();
-    private final Map<NodeId, AddressPorts> latestProcesses = new TreeMap<>();
+    private final Map<NodeId, AddressPorts> latestProcesses = new HashMap<>();
     private final Map<MemberId, List<MemberAddress>> storedAddresses = new TreeMap<>();
 
     String addressOf(NodeId node) {
@@ -40,7 +41,7 @@ final class AddressBook {
 
     /** Replaces the node's peer list with these nodes and their current addresses. Takes effect at the next start. */
     void configure(SimulatedNode node, List<NodeId> peers) {
-        Map<NodeId, String> addresses = new TreeMap<>();
+        Map<NodeId, String> addresses = new HashMap<>();
         peers.forEach(peer -> addresses.put(peer, addressOf(peer)));
         peerLists.put(node.id(), new PeerList(node.member(), addresses));
     }

@@ -82,6 +82,11 @@ final class LossBudget {
 
     /** Returns whether the membership lists the node as a voter, with its current data directory or another one. */
     static boolean listsAsVoter(Membership membership, NodeId node) {
-        return membership.voters().stream().anyMatch(voter -> voter.node().equals(node));
+        for (MemberId voter : membership.voters()) {
+            if (voter.node().equals(node)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -57,7 +57,7 @@ final class SimulatedConnection {
         this.node = node;
         this.process = process;
         this.random = random;
-        this.reportedLeader = process.status().replica().leader();
+        this.reportedLeader = process.leader();
     }
 
     SimulatedNode node() {
@@ -104,7 +104,7 @@ final class SimulatedConnection {
 
     /** Notifies the client if the node follows another leader than at the previous call. */
     void reportLeaderChange() {
-        Ballot leader = process.status().replica().leader();
+        Ballot leader = process.leader();
         if (!leader.isNone() && !leader.equals(reportedLeader)) {
             sendToClient(session::onLeaderChanged);
         }

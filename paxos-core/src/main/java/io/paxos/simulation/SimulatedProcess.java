@@ -22,6 +22,7 @@ import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.Journal;
 import io.paxos.message.Frame;
+import io.paxos.model.Ballot;
 import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
@@ -300,6 +301,10 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
 
     DriverStatus status() {
         return driver.status();
+    }
+
+    Ballot leader() {
+        return driver.replicaStatus().leader();
     }
 
     /** Returns whether this process leads, and takes commands. */

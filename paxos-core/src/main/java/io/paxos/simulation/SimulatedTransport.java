@@ -3,11 +3,11 @@ package io.paxos.simulation;
 
 import io.paxos.model.NodeId;
 import io.paxos.transport.Peer;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The peers that one process connects to and admits. The rules are those of the Netty transport.
@@ -27,9 +27,9 @@ final class SimulatedTransport {
     private final String address;
     private final Map<NodeId, String> configuredAddresses;
     private final boolean oldRelease;
-    private final Map<NodeId, Peer> peersInLog = new TreeMap<>();
-    private final Map<NodeId, String> announcedAddresses = new TreeMap<>();
-    private final Set<NodeId> inboundPeers = new TreeSet<>();
+    private final Map<NodeId, Peer> peersInLog = new HashMap<>();
+    private final Map<NodeId, String> announcedAddresses = new HashMap<>();
+    private final Set<NodeId> inboundPeers = new HashSet<>();
     private Map<NodeId, String> hints = Map.of();
 
     SimulatedTransport(NodeId self, String address, Map<NodeId, String> configuredAddresses, boolean oldRelease) {

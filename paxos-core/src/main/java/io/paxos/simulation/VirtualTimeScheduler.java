@@ -4,13 +4,15 @@ package io.paxos.simulation;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs actions in virtual time. The clock jumps to the next action, so nothing ever waits. Actions with equal times run
  * in the order in which they were scheduled.
  *
- * <p>The queue is a binary heap over plain arrays, because queue operations dominate the cost of a run.
+ * <p>The queue is a binary heap of numbers, because queue operations dominate the cost of a run. Each action stays in
+ * one cell of an array meanwhile, since moving a reference costs a type check and a write barrier.
  */
 final class VirtualTimeScheduler {
 
@@ -21,9 +23,17 @@ final class VirtualTimeScheduler {
 
     private static final int INITIAL_CAPACITY = 256;
 
+    /** The low bits of a ticket hold the action's cell, and the high bits its sequence number. */
+    private static final int CELL_BITS = 24;
+
+    private static final int CELL_MASK = (1 << CELL_BITS) - 1;
+
     private long[] dueMicros = new long[INITIAL_CAPACITY];
-    private long[] sequences = new long[INITIAL_CAPACITY];
-    private @Nullable Action[] actions = new @Nullable Action[INITIAL_CAPACITY];
+
+    /** Beyond the heap's size, this array lists the free cells. */
+    private long[] tickets = LongStream.range(0, INITIAL_CAPACITY).toArray();
+
+    private @Nullable Action[] cells = new @Nullable Action[INITIAL_CAPACITY];
     private int size;
 
     private final long seed;
@@ -58,12 +68,22 @@ final class VirtualTimeScheduler {
 
     /** Schedules an action. A time in the past means the current time. */
     void at(long atMicros, Action action) {
-        if (size == actions.length) {
-            dueMicros = Arrays.copyOf(dueMicros, 2 * size);
-            sequences = Arrays.copyOf(sequences, 2 * size);
-            actions = Arrays.copyOf(actions, 2 * size);
+        if (size == cells.length) {
+            grow();
         }
-        siftUp(size++, Math.max(nowMicros, atMicros), ++lastSequence, action);
+        int cell = (int) tickets[size] & CELL_MASK;
+        cells[cell] = action;
+        siftUp(size++, Math.max(nowMicros, atMicros), (++lastSequence << CELL_BITS) | cell);
+    }
+
+    private void grow() {
+        if (size > CELL_MASK) {
+            throw new IllegalStateException("the run has scheduled more than " + size + " actions at once");
+        }
+        dueMicros = Arrays.copyOf(dueMicros, 2 * size);
+        tickets = LongStream.concat(Arrays.stream(tickets), LongStream.range(size, 2L * size))
+                .toArray();
+        cells = Arrays.copyOf(cells, 2 * size);
     }
 
     void after(long delayMicros, Action action) {
@@ -77,60 +97,58 @@ final class VirtualTimeScheduler {
             return false;
         }
         nowMicros = dueMicros[0];
-        Action next = Objects.requireNonNull(actions[0]);
+        int cell = (int) tickets[0] & CELL_MASK;
+        Action next = Objects.requireNonNull(cells[cell]);
+        cells[cell] = null;
         size--;
-        Action last = Objects.requireNonNull(actions[size]);
-        actions[size] = null;
-        if (size > 0) {
-            siftDown(dueMicros[size], sequences[size], last);
-        }
+        siftDown(dueMicros[size], tickets[size]);
+        tickets[size] = cell;
         next.run();
         return true;
     }
 
     // ---- the heap: a parent is due before its children ------------------------------------------------------
 
-    private void siftUp(int freeIndex, long atMicros, long sequence, Action action) {
+    private void siftUp(int freeIndex, long atMicros, long ticket) {
         int index = freeIndex;
         while (index > 0) {
             int parent = (index - 1) >>> 1;
-            if (isBefore(parent, atMicros, sequence)) {
+            if (isBefore(parent, atMicros, ticket)) {
                 break;
             }
             move(parent, index);
             index = parent;
         }
-        put(index, atMicros, sequence, action);
+        put(index, atMicros, ticket);
     }
 
-    private void siftDown(long atMicros, long sequence, Action action) {
+    private void siftDown(long atMicros, long ticket) {
         int index = 0;
         int child = 1;
         while (child < size) {
-            if (child + 1 < size && isBefore(child + 1, dueMicros[child], sequences[child])) {
+            if (child + 1 < size && isBefore(child + 1, dueMicros[child], tickets[child])) {
                 child++;
             }
-            if (!isBefore(child, atMicros, sequence)) {
+            if (!isBefore(child, atMicros, ticket)) {
                 break;
             }
             move(child, index);
             index = child;
             child = 2 * index + 1;
         }
-        put(index, atMicros, sequence, action);
+        put(index, atMicros, ticket);
     }
 
-    private boolean isBefore(int index, long atMicros, long sequence) {
-        return dueMicros[index] < atMicros || (dueMicros[index] == atMicros && sequences[index] < sequence);
+    private boolean isBefore(int index, long atMicros, long ticket) {
+        return dueMicros[index] < atMicros || (dueMicros[index] == atMicros && tickets[index] < ticket);
     }
 
     private void move(int from, int to) {
-        put(to, dueMicros[from], sequences[from], actions[from]);
+        put(to, dueMicros[from], tickets[from]);
     }
 
-    private void put(int index, long atMicros, long sequence, @Nullable Action action) {
+    private void put(int index, long atMicros, long ticket) {
         dueMicros[index] = atMicros;
-        sequences[index] = sequence;
-        actions[index] = action;
+        tickets[index] = ticket;
     }
 }
