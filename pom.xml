@@ -690,7 +690,6 @@
         <test.timeout>30 m</test.timeout>
         <test.forks>3</test.forks>
         <test.jvm.jit>${jit.little.inlining}</test.jvm.jit>
-        <test.simulations.jit/>
         <errorprone.irrelevant/>
       </properties>
     </profile>

@@ -1,15 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
 /**
- * Measures how many seeds the simulator runs per second.
+ * Runs a range of seeds on all processors, and prints the failures and the rate. Exits with 1 if a seed fails.
  *
- * <p>Usage: {@code java … io.paxos.simulation.SimulationSpeed firstSeed seeds [nodesMin nodesMax]}. The property
- * {@code simulation.kind} selects {@code plain}, {@code stores} or {@code hosts}.
+ * <p>Usage: {@code java … io.paxos.simulation.SimulationSpeed firstSeed seeds [nodesMin nodesMax [none]]}. The property
+ * {@code simulation.kind} selects {@code plain}, {@code stores} or {@code hosts}. {@code none} disables the faults.
  */
 final class SimulationSpeed {
 
-    private SimulationSpeed() {}
+    private static final int LAP_SEEDS = 500;
+    private static final int DETAILED_SEEDS_MAX = 5;
+
+    private final boolean printsDetails;
+
+    // Guarded by this object.
+    private long finished;
+    private long bad;
+    private long lapNanos = System.nanoTime();
+
+    private SimulationSpeed(boolean printsDetails) {
+        this.printsDetails = printsDetails;
+    }
 
     public static void main(String[] arguments) {
         long first = Long.parseLong(arguments[0]);
@@ -22,26 +37,37 @@ final class SimulationSpeed {
             options = options.withFaults(FaultPlan.none());
         }
         Simulation<?, ?, ?> simulation = TestRuns.ofKind(System.getProperty("simulation.kind", "plain"), options);
-        long began = System.nanoTime();
-        long bad = 0;
-        long lap = began;
-        for (long seed = first; seed < first + count; seed++) {
-            SimulationResult result = simulation.run(seed);
-            if (!result.isGood()) {
-                bad++;
-                System.out.println(result.summary());
-            } else if (count <= 5) {
-                System.out.println(result.summary() + " " + result.cluster() + " "
-                        + result.trace().counts());
-            }
-            if ((seed - first) % 500 == 499) {
-                long now = System.nanoTime();
-                System.out.printf(
-                        "%d seeds, the last 500 at %.1f/s, %d bad%n", seed - first + 1, 500e9 / (now - lap), bad);
-                lap = now;
-            }
+        var search = new SimulationSpeed(count <= DETAILED_SEEDS_MAX);
+        long beganNanos = System.nanoTime();
+
+        // The threads take the seeds in ascending order, so an interrupted search can continue near its last line.
+        var next = new AtomicLong(first);
+        IntStream.range(0, Runtime.getRuntime().availableProcessors())
+                .parallel()
+                .forEach(thread -> {
+                    for (long seed = next.getAndIncrement(); seed < first + count; seed = next.getAndIncrement()) {
+                        search.report(simulation.run(seed));
+                    }
+                });
+
+        double seconds = (System.nanoTime() - beganNanos) / 1e9;
+        System.out.printf("%d seeds in %.1f s: %.1f seeds/s, %d bad%n", count, seconds, count / seconds, search.bad);
+        System.exit(search.bad == 0 ? 0 : 1);
+    }
+
+    private synchronized void report(SimulationResult result) {
+        if (!result.isGood()) {
+            bad++;
+            System.out.println(result.summary());
+        } else if (printsDetails) {
+            System.out.println(result.summary() + " " + result.cluster() + " "
+                    + result.trace().counts());
         }
-        double seconds = (System.nanoTime() - began) / 1e9;
-        System.out.printf("%d seeds in %.1f s: %.1f seeds/s, %d bad%n", count, seconds, count / seconds, bad);
+        if (++finished % LAP_SEEDS == 0) {
+            long nowNanos = System.nanoTime();
+            double rate = LAP_SEEDS * 1e9 / (nowNanos - lapNanos);
+            System.out.printf("at seed %d, the last %d at %.1f/s, %d bad%n", result.seed(), LAP_SEEDS, rate, bad);
+            lapNanos = nowNanos;
+        }
     }
 }
