@@ -107,6 +107,16 @@ final class CatchUp {
         return highestReported;
     }
 
+    /**
+     * Notes that time has passed without a step. Suppose the last step of B was 150 ms ago, and a heartbeat reports a
+     * slot whose notice follows in the same frame. B has lacked nothing in that time, so it must not count as stalled.
+     */
+    void onClockAdvanced(long nowMillis) {
+        if (highestReported <= learner.knownChosen()) {
+            prefixMovedMillis = nowMillis;
+        }
+    }
+
     /** Sends a request if one is due. Called at the end of each step. */
     void requestIfNeeded(EffectsBuilder out) {
         long now = out.nowMillis();

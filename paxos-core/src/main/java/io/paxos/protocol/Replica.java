@@ -121,6 +121,7 @@ public final class Replica {
         }
         if (event instanceof Event.ClockAdvanced clock) {
             nowMillis = Math.max(nowMillis, clock.nowMillis());
+            shared.catchUp.onClockAdvanced(nowMillis);
             return Effects.NONE;
         }
         boolean completed = false;

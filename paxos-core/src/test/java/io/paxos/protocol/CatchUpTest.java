@@ -94,6 +94,15 @@ class CatchUpTest {
     }
 
     @Test
+    void timeWithoutAStepCountsAsAStallOnlyWhileASlotIsMissing() {
+        a.at(1_000);
+        a.step(new Event.ClockAdvanced(1_150));
+        wanted().of(hears(B, 5));
+        a.step(new Event.ClockAdvanced(1_250));
+        assertEquals(B.node(), askedIn(hears(B, 5)));
+    }
+
+    @Test
     void aPageIsLearntWrittenAndFollowedByTheNextRequest() {
         hears(B, 3);
         long nonce = nonceIn(a.hear(B, new ChosenNotice(OLD, slot(3), 3)));
