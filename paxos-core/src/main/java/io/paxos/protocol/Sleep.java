@@ -16,14 +16,21 @@ import io.paxos.model.MemberId;
  *
  * <p>A follower needs the claim of its leader. A leader needs those of a quorum, and of every voter that runs. Each
  * step decides again, so no message begins or ends a sleep. A sleeper keeps its ballot, and handles all events.
+ *
+ * <p>Each change of a claim costs every voter an iteration. On a crowded host, that exceeds the cost of the ticks that
+ * a short sleep saves. So a replica whose work returns soon waits longer before it is idle again.
  */
 final class Sleep {
+    private static final int QUIET_HEARTBEATS_MIN = 2;
+    private static final int QUIET_HEARTBEATS_MAX = 12;
+
     private final SharedState shared;
     private final PeerClaims peers;
     private final Proposer proposer;
     private final ReadRounds readRounds;
-    private final long quietMillisMin;
+    private final long heartbeatMillis;
     private long activeMillis;
+    private int quietHeartbeats = QUIET_HEARTBEATS_MIN;
     private boolean isIdle;
 
     Sleep(SharedState shared, Proposer proposer, ReadRounds readRounds) {
@@ -31,7 +38,7 @@ final class Sleep {
         this.peers = shared.peers;
         this.proposer = proposer;
         this.readRounds = readRounds;
-        this.quietMillisMin = 2 * shared.timing.heartbeatMillis();
+        this.heartbeatMillis = shared.timing.heartbeatMillis();
     }
 
     /** Heartbeats and the renewals of a lease are no work. */
@@ -40,13 +47,17 @@ final class Sleep {
                 || message instanceof Message.HeartbeatAck
                 || message instanceof Message.ReadRound
                 || message instanceof Message.ReadRoundAnswer)) {
+            if (isIdle) {
+                boolean isSoon = nowMillis - activeMillis < QUIET_HEARTBEATS_MAX * heartbeatMillis;
+                quietHeartbeats = isSoon && peers.load().isCrowded() ? QUIET_HEARTBEATS_MAX : QUIET_HEARTBEATS_MIN;
+            }
             activeMillis = nowMillis;
         }
     }
 
     void update(long nowMillis) {
         isIdle = !peers.view().hasOldHost()
-                && nowMillis - activeMillis >= quietMillisMin
+                && nowMillis - activeMillis >= quietHeartbeats * heartbeatMillis
                 && isLogSettled()
                 && isRoleSettled(nowMillis);
         boolean sleeps =

@@ -175,6 +175,36 @@ class SleepTest {
         }
     }
 
+    /** Wakes the follower, and returns for how long it then stays active. */
+    private long activeMillisAfterWork() {
+        a.hear(B, new Message.ProgressRequest(0));
+        long millis = 0;
+        for (; a.replica.claim().state() == Claim.State.ACTIVE; millis += 10) {
+            a.later(10);
+        }
+        return millis;
+    }
+
+    @Test
+    void workThatReturnsSoonDelaysTheNextSleepOnlyOnACrowdedHost() {
+        sleepAsFollower();
+        assertEquals(100, activeMillisAfterWork());
+        assertEquals(100, activeMillisAfterWork());
+        load = new HostView.Load(true, false);
+        see(idle(B, 0), active(C));
+        a.later(499);
+        assertEquals(600, activeMillisAfterWork());
+        assertEquals(100, activeMillisAfterWork());
+    }
+
+    @Test
+    void aReplicaWithoutAViewNeedsEveryTick() {
+        a.at(0);
+        assertEquals(0, a.replica.millisUntilDue());
+        see(Claim.NONE, Claim.NONE);
+        assertTrue(a.replica.millisUntilDue() > 0);
+    }
+
     @Test
     void anAwakeFollowerWaitsTenTimeoutsForALeaderWhoseHostBeats() {
         sleepAsFollower();
