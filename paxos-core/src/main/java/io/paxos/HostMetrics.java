@@ -67,6 +67,10 @@ public final class HostMetrics {
                 gauge("paxos.groups.awake", "Replicas that do not sleep", () -> runtime.core
                         .ticks()
                         .awakeReplicas()),
+                flag(
+                        "paxos.hostlog.paused",
+                        "1 if the host log cannot be written, so that each group forces alone",
+                        runtime.core.journals().log()::isPaused),
                 gauge("paxos.groups.failed", "Replicas that have failed on this host", () -> host.failedGroups()
                         .size()),
                 gauge(

@@ -54,6 +54,7 @@ class HostMetricsTest {
                             .count());
             assertEquals(1, value(host, "paxos.commands.2.done"));
             assertEquals(2, registry.get("paxos.groups.hosted").gauge().value());
+            assertEquals(0, value(host, "paxos.hostlog.paused"));
             assertEquals(1, registry.get("paxos.journal.force").timers().size());
             eventually(
                     "the host has measured its replicas",
@@ -62,7 +63,8 @@ class HostMetricsTest {
             assertEachNameHasOneSetOfTags(host.metrics().all());
             assertEquals(
                     "availability.pct certificate.expiry consensus.latency consensus.latency.ms disk.free"
-                            + " frames.dropped live member.reachable proposal.rejection.rate ready throughput.rps",
+                            + " frames.dropped hostlog.paused live member.reachable proposal.rejection.rate ready"
+                            + " throughput.rps",
                     host.metrics().all().stream()
                             .filter(metric -> !metric.tags().containsKey("group"))
                             .map(metric -> metric.name().substring("paxos.".length()))

@@ -170,6 +170,11 @@ public final class HostLog implements Closeable {
         }
     }
 
+    /** Returns whether a write has failed, so that each replica forces its own segment. */
+    public synchronized boolean isPaused() {
+        return isPaused;
+    }
+
     public synchronized boolean isEmpty() {
         return shares.isEmpty();
     }

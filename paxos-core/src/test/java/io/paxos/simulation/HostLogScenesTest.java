@@ -213,8 +213,10 @@ class HostLogScenesTest {
         batchOf(a);
         assertEquals(a.lastSlot - 1, a.acknowledged.lastKey());
         assertFalse(b.vote(10));
+        assertTrue(rig.log.isPaused());
         rig.advance(HostLogRig.LEAVE_MILLIS);
         batchOf(a, b);
+        assertFalse(rig.log.isPaused());
         assertEquals(a.lastSlot, a.acknowledged.lastKey());
     }
 
