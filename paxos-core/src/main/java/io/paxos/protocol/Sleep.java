@@ -30,6 +30,10 @@ final class Sleep {
     private final ReadRounds readRounds;
     private final long heartbeatMillis;
     private long activeMillis;
+
+    /** The last work before the replica became idle. */
+    private long quietSinceMillis;
+
     private int quietHeartbeats = QUIET_HEARTBEATS_MIN;
     private boolean isIdle;
 
@@ -47,19 +51,22 @@ final class Sleep {
                 || message instanceof Message.HeartbeatAck
                 || message instanceof Message.ReadRound
                 || message instanceof Message.ReadRoundAnswer)) {
-            if (isIdle) {
-                boolean isSoon = nowMillis - activeMillis < QUIET_HEARTBEATS_MAX * heartbeatMillis;
-                quietHeartbeats = isSoon && peers.load().isCrowded() ? QUIET_HEARTBEATS_MAX : QUIET_HEARTBEATS_MIN;
-            }
             activeMillis = nowMillis;
         }
     }
 
     void update(long nowMillis) {
+        boolean wasIdle = isIdle;
         isIdle = !peers.view().hasOldHost()
                 && nowMillis - activeMillis >= quietHeartbeats * heartbeatMillis
                 && isLogSettled()
                 && isRoleSettled(nowMillis);
+        if (isIdle) {
+            quietSinceMillis = activeMillis;
+        } else if (wasIdle) {
+            boolean isSoon = nowMillis - quietSinceMillis < QUIET_HEARTBEATS_MAX * heartbeatMillis;
+            quietHeartbeats = isSoon && peers.load().isCrowded() ? QUIET_HEARTBEATS_MAX : QUIET_HEARTBEATS_MIN;
+        }
         boolean sleeps =
                 isIdle && (proposer.isIdle() ? agrees(shared.followed.ballot().owner()) : allVotersAgree());
         if (sleeps && !proposer.isIdle()) {

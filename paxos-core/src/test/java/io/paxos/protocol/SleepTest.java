@@ -198,6 +198,21 @@ class SleepTest {
     }
 
     @Test
+    void aLocalCommandThatFollowsSoonDelaysTheNextSleepOfACrowdedLeader() {
+        sleepAsLeader();
+        load = new HostView.Load(true, false);
+        see(idle(B, 1), idle(C, 1));
+        a.submit(Given.command(1, "x"));
+        a.force();
+        a.votes(B, ballot, Given.slot(2));
+        see(idle(B, 2), idle(C, 2));
+        sentWithin(590, Heartbeat.class);
+        assertEquals(active(A), a.replica.claim());
+        a.later(10);
+        assertEquals(idle(A, 2), a.replica.claim());
+    }
+
+    @Test
     void aReplicaWithoutAViewNeedsEveryTick() {
         a.at(0);
         assertEquals(0, a.replica.millisUntilDue());
