@@ -57,14 +57,21 @@ public final class Pass {
         return !isReleased;
     }
 
-    /** Asks to run the work on this thread, after the waiting actions. A lending pass grants the first request. */
+    /**
+     * Asks to run the work on this thread, after the waiting actions. A lending pass grants the first request, unless
+     * it was released. Its thread may then hang again before the pass ends.
+     */
     public boolean tryBorrow(Runnable work) {
-        if (!lendsThread) {
+        if (!lendsThread || isReleased()) {
             return false;
         }
         lendsThread = false;
         borrower = work;
         return true;
+    }
+
+    private synchronized boolean isReleased() {
+        return isReleased;
     }
 
     /** Ends the pass. The outermost one runs the actions in their order, including those that they add. */

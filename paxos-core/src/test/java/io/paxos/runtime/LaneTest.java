@@ -96,6 +96,18 @@ class LaneTest {
     }
 
     @Test
+    void aThreadThatWasFoundStalledBorrowsNoLane() {
+        pass.beginLending();
+        try {
+            pass.release();
+            lane.execute(() -> events.add(Thread.currentThread().getName()));
+            awaitEvents("lane");
+        } finally {
+            pass.end();
+        }
+    }
+
+    @Test
     void anActionThatThrowsLosesNoOther() {
         var failure = new IllegalStateException("planted");
         lane.execute(() -> {
