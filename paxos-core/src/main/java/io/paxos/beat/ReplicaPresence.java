@@ -10,6 +10,7 @@ import io.paxos.node.NodeTicks;
 import io.paxos.protocol.ElectionNeed;
 import io.paxos.protocol.HostView;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ public final class ReplicaPresence implements NodeTicks {
     private static final int IDLE_TICKS = 5;
 
     private final int group;
-    private final List<NodeId> leaderOrder;
+    private final Supplier<List<NodeId>> leaderOrder;
     private final HostBeats beats;
     private final ElectionPermits permits;
     private final Runnable onChange = this::onChange;
@@ -38,8 +39,11 @@ public final class ReplicaPresence implements NodeTicks {
     private long missedTicks;
     private boolean hasEnded;
 
-    /** @param leaderOrder see {@link HostView#leaderOrder} */
-    public ReplicaPresence(int group, List<NodeId> leaderOrder, HostBeats beats, ElectionPermits permits) {
+    /**
+     * @param leaderOrder returns the current {@link HostView#leaderOrder}, and must not block. Voters that kept the
+     *     orders of their starts could each leave an election to the other
+     */
+    public ReplicaPresence(int group, Supplier<List<NodeId>> leaderOrder, HostBeats beats, ElectionPermits permits) {
         this.group = group;
         this.leaderOrder = leaderOrder;
         this.beats = beats;
@@ -71,7 +75,7 @@ public final class ReplicaPresence implements NodeTicks {
         missedTicks = 0;
         if (isViewStale || !load.equals(beats.load())) {
             isViewStale = false;
-            HostView view = beats.view(group, driver.tickPort().otherVoters(), leaderOrder);
+            HostView view = beats.view(group, driver.tickPort().otherVoters(), leaderOrder.get());
             load = view.load();
             driver.tickPort().setView(view);
         }

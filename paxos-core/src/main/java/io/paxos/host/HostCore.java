@@ -66,6 +66,9 @@ public final class HostCore<N extends HostedNode> {
     /** Commands find their replica without a lock. */
     private final GroupTable<N> replicas = new GroupTable<>();
 
+    /** The placement that the agent has read last. */
+    private volatile Placement agentPlacement = Placement.EMPTY;
+
     private volatile HostedNode.@Nullable Failure failure;
 
     /**
@@ -125,12 +128,16 @@ public final class HostCore<N extends HostedNode> {
     }
 
     private HostPlatform.ReplicaParts partsFor(HostPorts.ReplicaStart start) {
-        GroupRecord group = platform.placement().groups().get(start.group());
-        var gate = new TickGate(ticks, ticks.newPresence(start.group(), group == null ? List.of() : group.target()));
-        var environment =
-                new NodeEnvironment(nameOf(start.group()), "", IDLE_CHECK_MILLIS, gate, limits.newShare(gate));
+        int group = start.group();
+        var gate = new TickGate(ticks, ticks.newPresence(group, () -> targetOf(group)));
+        var environment = new NodeEnvironment(nameOf(group), "", IDLE_CHECK_MILLIS, gate, limits.newShare(gate));
         return new HostPlatform.ReplicaParts(
-                environment, links.replicaTransport(start.group(), start.founding()), files.pooling(journals::open));
+                environment, links.replicaTransport(group, start.founding()), files.pooling(journals::open));
+    }
+
+    private List<NodeId> targetOf(int group) {
+        GroupRecord known = agentPlacement.groups().get(group);
+        return known == null ? List.of() : known.target();
     }
 
     private String nameOf(int group) {
@@ -237,7 +244,9 @@ public final class HostCore<N extends HostedNode> {
     private final class AgentPorts implements HostPorts {
         @Override
         public Placement placement() {
-            return platform.placement();
+            Placement current = platform.placement();
+            agentPlacement = current;
+            return current;
         }
 
         @Override

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,11 +110,11 @@ public final class HostTicks {
         this.permits = new ElectionPermits(
                 Math.max(1, 2 * uncrowdedReplicasMax), timing, () -> TimeUnit.NANOSECONDS.toMillis(lastTickNanos));
         this.lag = new LagMeter(timing);
-        this.placement = newPresence(0, List.of());
+        this.placement = newPresence(0, List::of);
         links.passBeatsTo(beats);
     }
 
-    ReplicaPresence newPresence(int group, List<NodeId> leaderOrder) {
+    ReplicaPresence newPresence(int group, Supplier<List<NodeId>> leaderOrder) {
         return new ReplicaPresence(group, leaderOrder, beats, permits);
     }
 

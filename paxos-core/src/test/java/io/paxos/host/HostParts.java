@@ -54,7 +54,7 @@ public final class HostParts {
     }
 
     public NodeEnvironment newReplica(Load load) {
-        TickGate gate = new TickGate(ticks, ticks.newPresence(1, List.of()));
+        TickGate gate = new TickGate(ticks, ticks.newPresence(1, List::of));
         SharedLimits share = limits.newShare(gate);
         share.join(load);
         return new NodeEnvironment("n1/g1", "", 1, gate, share);
