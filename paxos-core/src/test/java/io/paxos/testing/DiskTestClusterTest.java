@@ -48,7 +48,8 @@ class DiskTestClusterTest {
             }
             cluster.await("all logs are trimmed", () -> cluster.nodes().stream()
                     .allMatch(node -> node.status().floor() > 0));
-            assertTrue(Files.exists(directory.resolve("store/current/counter")));
+            // Each flush deletes the counter's file before it writes it again.
+            cluster.await("the store has its file", () -> Files.exists(directory.resolve("store/current/counter")));
 
             cluster.restart(cluster.leader());
             assertEquals(61, add(cluster.leader(), 1));
