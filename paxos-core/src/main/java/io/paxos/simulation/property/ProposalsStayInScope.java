@@ -4,6 +4,7 @@ package io.paxos.simulation.property;
 import io.paxos.message.Message;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.simulation.trace.TraceEvent;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * B's proposal in such a slot would outrank the chosen value. The check therefore rejects the proposal itself.
  *
  * <p>A ballot's first prepare names its first slot. A sole voter sends no prepare, so its first proposal names it.
+ *
+ * <p>A crash can leave a node with a completed change beyond its commit index. It then asks the new voters from an
+ * earlier slot. That is safe, because their quorum reports all earlier slots as chosen. Such a ballot belongs to the
+ * new voters, and must not propose in a slot of the old ones.
  */
 final class ProposalsStayInScope implements Property {
 
@@ -28,6 +33,9 @@ final class ProposalsStayInScope implements Property {
 
     /** For each running node, the highest commit index that it has stored, applied or announced. */
     private final Map<NodeId, Long> knownChosen = new TreeMap<>();
+
+    /** For each running node, the first slot of the completed membership with which it started, or 0. */
+    private final Map<NodeId, Long> completedFrom = new TreeMap<>();
 
     @Override
     public Set<TraceEvent.Kind> watches() {
@@ -44,7 +52,10 @@ final class ProposalsStayInScope implements Property {
         } else if (event instanceof TraceEvent.Applied applied) {
             raiseKnownChosen(applied.node(), applied.proposal().slot());
         } else if (event instanceof TraceEvent.Started started) {
-            knownChosen.put(started.member().node(), started.remembered().knownChosen());
+            NodeId node = started.member().node();
+            MembershipHistory history = started.remembered().history();
+            knownChosen.put(node, started.remembered().knownChosen());
+            completedFrom.put(node, history != null && history.isComplete() ? history.effectiveFrom() : 0);
         } else {
             memberships.observe(event);
         }
@@ -56,7 +67,7 @@ final class ProposalsStayInScope implements Property {
             String violation = checkVoters(accept.proposal());
             return violation != null ? violation : checkIsOpen(from, accept.proposal());
         } else if (message instanceof Message.Prepare prepare) {
-            firstSlots.putIfAbsent(prepare.ballot(), prepare.from());
+            firstSlots.putIfAbsent(prepare.ballot(), Math.max(prepare.from(), completedFrom.getOrDefault(from, 0L)));
         } else if (message instanceof Message.Heartbeat heartbeat) {
             raiseKnownChosen(from, heartbeat.knownChosen());
         }
@@ -89,8 +100,8 @@ final class ProposalsStayInScope implements Property {
             return null;
         }
         long firstSlot = firstSlots.computeIfAbsent(proposal.ballot(), ballot -> proposal.slot());
-        long changeSlot = memberships.firstSlotOfOtherVoters(firstSlot);
-        return proposal.slot() < changeSlot
+        long changeSlot = memberships.firstSlotOfOtherVoters(Math.min(firstSlot, proposal.slot()));
+        return Math.max(firstSlot, proposal.slot()) < changeSlot
                 ? null
                 : "ballot " + proposal.ballot() + " proposes slot " + proposal.slot()
                         + ", but it asked the voters of slot " + firstSlot + ", and others took over in slot "

@@ -216,6 +216,18 @@ class MembershipPropertiesTest {
     }
 
     @Test
+    void aNodeThatStartsWithACompletedChangeMayProposeOnlyInSlotsOfTheNewVoters() {
+        changeAndFill(new ProposalsStayInScope());
+        propose(proposal(B, 4, MembershipCommands.complete(2)), B, D);
+        var remembered = new DurableState(
+                D, 2, null, false, Ballot.NONE, 0, 0, 0, 0, List.of(), List.of(), List.of(), false, history());
+        record(new TraceEvent.Started(0, remembered));
+        send(D, new Message.Prepare(new Ballot(1, D), 1, 1));
+        propose(proposal(D, 5, Command.noOp()));
+        assertViolates("proposes slot 3", () -> propose(proposal(D, 3, Command.noOp())));
+    }
+
+    @Test
     void aLeaderMayNotProposeInASlotThatItKnowsAsChosen() {
         raiseLevel(new ProposalsStayInScope());
         write(A, new DurableRecord.KnownChosen(1));
