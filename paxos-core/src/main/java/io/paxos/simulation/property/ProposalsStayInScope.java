@@ -7,6 +7,7 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
+import io.paxos.model.Slots;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Suppose that A, B and C promise B's ballot, and D, E and F then decide some slots with a lower ballot. A vote for
  * B's proposal in such a slot would outrank the chosen value. The check therefore rejects the proposal itself.
  *
- * <p>A ballot's first prepare names its first slot. A sole voter sends no prepare, so its first proposal names it.
+ * <p>A ballot's first prepare names its first slot. A sole voter sends no prepare, so its first proposal names it. A
+ * prepare from {@link Slots#MAX} names no slot, because it asks for no votes.
  *
  * <p>A crash can leave a node with a completed change beyond its commit index. It then asks the new voters from an
  * earlier slot. That is safe, because their quorum reports all earlier slots as chosen. Such a ballot belongs to the
@@ -66,7 +68,7 @@ final class ProposalsStayInScope implements Property {
         if (message instanceof Message.Accept accept) {
             String violation = checkVoters(accept.proposal());
             return violation != null ? violation : checkIsOpen(from, accept.proposal());
-        } else if (message instanceof Message.Prepare prepare) {
+        } else if (message instanceof Message.Prepare prepare && prepare.from() < Slots.MAX) {
             firstSlots.putIfAbsent(prepare.ballot(), Math.max(prepare.from(), completedFrom.getOrDefault(from, 0L)));
         } else if (message instanceof Message.Heartbeat heartbeat) {
             raiseKnownChosen(from, heartbeat.knownChosen());

@@ -19,6 +19,7 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
+import io.paxos.model.Slots;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -225,6 +226,14 @@ class MembershipPropertiesTest {
         send(D, new Message.Prepare(new Ballot(1, D), 1, 1));
         propose(proposal(D, 5, Command.noOp()));
         assertViolates("proposes slot 3", () -> propose(proposal(D, 3, Command.noOp())));
+    }
+
+    @Test
+    void aPrepareThatAsksForNoVotesLeavesTheScopeToTheFirstProposal() {
+        changeAndFill(new ProposalsStayInScope());
+        send(D, new Message.Prepare(new Ballot(1, D), 1, Slots.MAX));
+        propose(proposal(D, 3, Command.noOp()));
+        assertViolates("asked the voters of slot 3", () -> propose(proposal(D, 4, Command.noOp())));
     }
 
     @Test
