@@ -8,7 +8,9 @@ import io.paxos.protocol.Timing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,9 @@ final class BeatLink {
 
     final OutgoingClaims outgoing = new OutgoingClaims();
 
+    /** The groups for which the peer has a notice instead of a claim; see {@link HostBeats}. */
+    final Set<Integer> noticedGroups = new TreeSet<>();
+
     private final long process;
     private final Map<Integer, Claim> claims = new TreeMap<>();
     private State state = State.SILENT;
@@ -56,8 +61,9 @@ final class BeatLink {
             if (state == State.ALIVE && boot <= peerBoot) {
                 return; // This may be a late beat of an earlier process.
             }
-            claims.keySet().forEach(changed::accept);
+            List<Integer> groups = List.copyOf(claims.keySet());
             claims.clear();
+            groups.forEach(changed::accept);
             received = new Beat.Count(beat.sent().process(), 0, 0);
             peerBoot = boot;
         }
@@ -128,6 +134,11 @@ final class BeatLink {
     @Nullable
     Claim claimOf(int group) {
         return state == State.ALIVE ? claims.get(group) : null;
+    }
+
+    /** Returns whether the peer's last claim is idle, even if the link is silent. */
+    boolean isIdle(int group) {
+        return claims.getOrDefault(group, Claim.NONE).state() == Claim.State.IDLE;
     }
 
     HostView.Load load() {

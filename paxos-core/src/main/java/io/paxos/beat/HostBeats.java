@@ -4,6 +4,8 @@ package io.paxos.beat;
 import io.paxos.message.Claim;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
+import io.paxos.model.Ballot;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.HostView;
 import io.paxos.protocol.Timing;
@@ -14,10 +16,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges claims with the hosts that share a group with this one. The work follows the changes of claims and of
  * hosts, so a replica whose claim stays the same costs nothing. Thread-safe.
+ *
+ * <p>A replica sends its claim to the voters that it knows. Suppose that A is down while D and E replace B and C. After
+ * its restart, A claims only to B and C, so D and E would continue to sleep without it. A's host therefore answers the
+ * idle claim of an unknown voter with a <em>notice</em>: a suspended claim. The leader then sends heartbeats again.
  */
 public final class HostBeats {
     /** With more replicas, a wrong suspicion causes many elections. So a connected host gets a longer timeout. */
@@ -33,6 +40,10 @@ public final class HostBeats {
     private final long process;
     private final Map<NodeId, BeatLink> links = new TreeMap<>();
     private final Map<Integer, Local> replicas = new TreeMap<>();
+
+    /** The directory of each running replica, also if it has no vote. */
+    private final Map<Integer, Incarnation> running = new TreeMap<>();
+
     private long nowMillis;
     private volatile HostView.Load load = HostView.Load.LIGHT;
 
@@ -57,6 +68,42 @@ public final class HostBeats {
         }
         var ofGroup = new Claim.OfGroup(group, claim);
         peers.forEach(peer -> linkTo(peer).outgoing.put(ofGroup));
+        if (before == null || !before.peers.equals(peers)) {
+            updateNotices(group);
+        }
+    }
+
+    /**
+     * Records that the group's replica runs. Call it after the first {@link #publish}.
+     *
+     * @param directory null if the replica has ended or hangs
+     */
+    synchronized void setRunning(int group, @Nullable Incarnation directory) {
+        if (directory == null) {
+            running.remove(group);
+        } else {
+            running.put(group, directory);
+        }
+        updateNotices(group);
+    }
+
+    private void updateNotices(int group) {
+        links.forEach((peer, link) -> updateNotice(peer, link, group));
+    }
+
+    private void updateNotice(NodeId peer, BeatLink link, int group) {
+        Local replica = replicas.get(group);
+        Incarnation directory = running.get(group);
+        if (replica != null && replica.peers.contains(peer)) {
+            link.noticedGroups.remove(group); // the replica's claim has replaced the notice
+        } else if (directory != null && link.isIdle(group)) {
+            if (link.noticedGroups.add(group)) {
+                link.outgoing.put(
+                        new Claim.OfGroup(group, new Claim(Claim.State.SUSPENDED, directory, Ballot.NONE, 0)));
+            }
+        } else if (link.noticedGroups.remove(group)) {
+            link.outgoing.put(new Claim.OfGroup(group, Claim.NONE));
+        }
     }
 
     private BeatLink linkTo(NodeId peer) {
@@ -84,7 +131,9 @@ public final class HostBeats {
     }
 
     public synchronized void receive(NodeId from, long boot, Message.Beat beat) {
-        linkTo(from).receive(beat, boot, nowMillis, group -> {
+        BeatLink link = linkTo(from);
+        link.receive(beat, boot, nowMillis, group -> {
+            updateNotice(from, link, group);
             Local replica = replicas.get(group);
             if (replica != null) {
                 replica.onChange.run();

@@ -37,6 +37,7 @@ public final class ReplicaPresence implements NodeTicks {
     private @Nullable Rank queuedAs;
     private boolean holdsPermit;
     private long missedTicks;
+    private boolean isRunning;
     private boolean hasEnded;
 
     /**
@@ -91,6 +92,10 @@ public final class ReplicaPresence implements NodeTicks {
         if (!hasEnded) {
             TickPort tickPort = driver.tickPort();
             publish(tickPort.claim(), tickPort.otherVoters());
+            if (!isRunning) {
+                isRunning = true;
+                beats.setRunning(group, tickPort.incarnation());
+            }
             queue(tickPort.electionNeed(), tickPort.isRequested());
         }
     }
@@ -144,6 +149,10 @@ public final class ReplicaPresence implements NodeTicks {
     }
 
     private void withdraw() {
+        if (isRunning) {
+            isRunning = false;
+            beats.setRunning(group, null);
+        }
         publish(Claim.NONE, List.of());
         queue(ElectionNeed.NONE, false);
     }

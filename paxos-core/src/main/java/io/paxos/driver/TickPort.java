@@ -2,6 +2,7 @@
 package io.paxos.driver;
 
 import io.paxos.message.Claim;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.ElectionNeed;
 import io.paxos.protocol.Event;
@@ -95,6 +96,10 @@ public final class TickPort {
 
     public Claim claim() {
         return parts.core.isStopped() ? Claim.NONE : parts.replica.claim();
+    }
+
+    public Incarnation incarnation() {
+        return parts.self.incarnation();
     }
 
     public List<NodeId> otherVoters() {

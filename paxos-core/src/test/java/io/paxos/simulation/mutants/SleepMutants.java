@@ -46,6 +46,11 @@ final class SleepMutants {
                 Mutant.of("sleeper-sends-heartbeats", "V8", "idle groups never become quiet")
                         .thatStalls()
                         .in(SLEEP, "peers.setAsleep(sleeps,", "peers.setAsleep(sleeps && proposer.isIdle(),"),
+                Mutant.of("stale-voter-unnoticed", "V8", "a group sleeps without a running voter that missed a change")
+                        .in("beat/HostBeats", "directory != null && link.isIdle(group)", "false")
+                        .caughtBy(
+                                "io.paxos.beat.HostBeatsTest#voterThatMissedAChangeReachesTheSleepingLeader",
+                                "thousands of runs rarely replace all other voters while one is down"),
                 Mutant.of("lease-kept-in-sleep", "P19", "a leader that cannot detect a pause keeps its lease")
                         .in(SLEEP, "readRounds.onPause();", "")
                         .caughtBy(
