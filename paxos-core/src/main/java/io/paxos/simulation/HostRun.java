@@ -138,9 +138,18 @@ final class HostRun<S, I, O> {
             new HeldMove(cluster, activeGroups().get(0)).run(this::await);
             reachTargets();
         } else if (isSceneDue(1) && config.permits(FaultClass.POWER_LOSS)) {
+            outlastStalls();
             new ReplicaFailures(cluster, activeGroups(), this::await).loseIdleLeader();
             reachTargets();
         } else if (isSceneDue(2) && config.permits(FaultClass.RESTORES) && operator.maybeBeginRestore()) {
+            reachTargets();
+        }
+    }
+
+    /** A hanging state machine costs its replica the lead, which later returns in an orderly transfer. */
+    private void outlastStalls() {
+        if (scheduler.nowMicros() < cluster.stallsEndMicros()) {
+            runUntil(cluster.stallsEndMicros());
             reachTargets();
         }
     }
