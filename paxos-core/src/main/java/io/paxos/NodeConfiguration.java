@@ -143,7 +143,9 @@ public final class NodeConfiguration {
                 Math.min(SnapshotOptions.DEFAULT.pieceBytes(), limits.pageBytesMax()),
                 SnapshotOptions.DEFAULT.piecesMax(),
                 AllowedRange.require(
-                        "snapshotFetchBytesPerSecond", builder.snapshotFetchBytesPerSecond, 0, snapshotLimit));
+                        "snapshotFetchBytesPerSecond", builder.snapshotFetchBytesPerSecond, 0, snapshotLimit),
+                SnapshotOptions.DEFAULT.copyKeptMillis(),
+                Math.min(SnapshotOptions.DEFAULT.pieceBytesMax(), limits.pageBytesMax()));
     }
 
     private static LogRetention retention(NodeBuilder builder) {

@@ -37,6 +37,7 @@ final class PieceWindow {
     private final SnapshotOptions options;
     private final Ports ports;
     private final FetchBudget budget;
+    private final FetchPace pace;
 
     /** Outstanding requests by offset. {@link #arrivedPieces} holds the pieces that wait for an earlier one. */
     private final TreeMap<Long, Request> requests = new TreeMap<>();
@@ -51,6 +52,7 @@ final class PieceWindow {
         this.options = options;
         this.ports = ports;
         this.budget = new FetchBudget(options);
+        this.pace = new FetchPace(options);
     }
 
     /** Begins a transfer whose bytes before the offset are stored. */
@@ -63,6 +65,7 @@ final class PieceWindow {
     void resume(long nowMillis) {
         nextRequestOffset = nextWriteOffset;
         lastProgressMillis = nowMillis;
+        pace.restart(nowMillis);
     }
 
     /** Forgets the requests, and the pieces that wait for them. */
@@ -96,11 +99,14 @@ final class PieceWindow {
         Request request = Objects.requireNonNull(requests.remove(piece.offset()));
         lastProgressMillis = nowMillis;
         if (request.nonces().indexOf(piece.nonce()) == request.nonces().size() - 1) {
+            pace.onRoundTrip(nowMillis - request.atMillis());
             repeatLost(request.atMillis(), nowMillis);
         }
+        pace.onPiece(piece.piece().length(), nowMillis);
         arrivedPieces.put(piece.offset(), piece.piece());
         int missingBytes = request.length() - piece.piece().length();
         if (missingBytes > 0) {
+            pace.onShortPiece(piece.piece().length());
             request(piece.offset() + piece.piece().length(), missingBytes, nowMillis);
         }
         for (Value next = arrivedPieces.remove(nextWriteOffset);
@@ -117,11 +123,13 @@ final class PieceWindow {
         if (requests.isEmpty()) {
             lastProgressMillis = nowMillis; // no request is outstanding, so the source is not overdue
         }
-        long piecesBeingStored = (bytesBeingStored(storedBytes) + options.pieceBytes() - 1) / options.pieceBytes();
+        int pieceBytes = pace.pieceBytes();
+        long piecesBeingStored = (bytesBeingStored(storedBytes) + pieceBytes - 1) / pieceBytes;
         while (nextRequestOffset < endOffset
                 && requests.size() + arrivedPieces.size() + piecesBeingStored < options.piecesMax()
+                && nextRequestOffset - storedBytes < pace.windowBytes()
                 && budget.hasBytes()) {
-            int length = (int) Math.min(options.pieceBytes(), endOffset - nextRequestOffset);
+            int length = (int) Math.min(pieceBytes, endOffset - nextRequestOffset);
             request(nextRequestOffset, length, nowMillis);
             nextRequestOffset += length;
             budget.spend(length);
@@ -152,6 +160,7 @@ final class PieceWindow {
     private void repeatLost(long beforeMillis, long nowMillis) {
         for (Map.Entry<Long, Request> each : List.copyOf(requests.entrySet())) {
             if (each.getValue().atMillis() < beforeMillis) {
+                pace.onLoss();
                 request(each.getKey(), each.getValue().length(), nowMillis);
             }
         }

@@ -96,7 +96,7 @@ public final class SnapshotCoordinator {
         this.isGapDamaged = recovered.unknown().stream()
                 .anyMatch(damaged -> damaged.contains(knownChosenAtStart + 1) && damaged.contains(restored.slot()));
         this.schedule = new SnapshotSchedule(options.snapshots(), seed + 1);
-        this.server = new SnapshotServer(options.snapshots().pieceBytes());
+        this.server = new SnapshotServer(options.snapshots().pieceBytesMax());
         this.fetch = new SnapshotFetch(
                 options.snapshots(), options.timing().electionTimeoutMaxMillis(), ports, outbox::send, seed + 2);
         if (options.retention().isLogTheState()) {

@@ -207,8 +207,17 @@ final class RunConfig {
         int pieceBytes = pick(random, 64, 100, 512);
         int piecesMax = random.nextInt(1, 9);
         long bytesPerSecond = pick(random, 0, 0, 20_000, 100_000);
+        // The pieces grow in a quarter of the runs. A further draw would change the runs of all seeds.
+        int pieceBytesMax = everySlots % 4 == 0 ? 3 * pieceBytes : pieceBytes;
         return new SnapshotOptions(
-                everyBytes, everySlots, retainedBytesMax, pieceBytes, piecesMax, bytesPerSecond, COPY_KEPT_MILLIS);
+                everyBytes,
+                everySlots,
+                retainedBytesMax,
+                pieceBytes,
+                piecesMax,
+                bytesPerSecond,
+                COPY_KEPT_MILLIS,
+                pieceBytesMax);
     }
 
     /** Scales all timings by {@code halves / 2}. */
@@ -361,7 +370,7 @@ final class RunConfig {
                 submittedBytesMax,
                 inboxBytesMax,
                 limits.pageBytesMax() + FRAME_OVERHEAD_BYTES,
-                (long) snapshots.piecesMax() * snapshots.pieceBytes());
+                snapshots.windowBytesMax());
     }
 
     @Override

@@ -68,7 +68,7 @@ class StoreServingTest {
         DiskApplication application = (DiskApplication) store.asApplicationIn(directory);
         stores = (FileTree) application.tree();
         DirectoryTree limitedStores = overriding(DirectoryTree.class, stores, "usableBytes", () -> usableBytes);
-        var options = new SnapshotOptions(0, 8, 0, 1_000, 4, 0, KEPT_MILLIS);
+        var options = new SnapshotOptions(0, 8, 0, 1_000, 4, 0, KEPT_MILLIS, 1_000);
         node = new SoleVoter(
                 overriding(DiskApplication.class, application, "tree", () -> limitedStores),
                 overriding(Storage.class, files, "usableBytes", () -> usableBytes),

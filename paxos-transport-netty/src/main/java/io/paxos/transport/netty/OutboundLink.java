@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.message.Message;
 import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.EventLoops;
@@ -265,10 +266,22 @@ final class OutboundLink implements PeerConnector.Listener {
             case URGENT -> true;
             case VALUES -> values.passOrQueue(frame);
             case BULK -> {
-                bulk.add(frame);
+                queueBulk(frame);
                 yield false;
             }
         };
+    }
+
+    /** The snapshot transfers of several groups can request more than the budget. Values keep a quarter of it. */
+    private void queueBulk(Outgoing frame) {
+        boolean isSurplus = frame.frame().message() instanceof Message.SnapshotPiece
+                && !bulk.isEmpty()
+                && bulk.waitingBytes() + frame.bytes() > local.limits().peerBudgetBytesMax() / 4 * 3;
+        if (isSurplus) {
+            drop(1, frame.bytes());
+        } else {
+            bulk.add(frame);
+        }
     }
 
     private void writeNext(Channel channel, SendQueue sendQueue) {

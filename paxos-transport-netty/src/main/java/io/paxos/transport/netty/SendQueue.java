@@ -15,6 +15,7 @@ final class SendQueue {
     private final int inSocketBytesMax;
     private final ArrayDeque<OutboundLink.Outgoing> waiting = new ArrayDeque<>();
     private long inSocketBytes;
+    private long waitingBytes;
 
     /** @param inSocketBytesMax limit of unwritten bytes in the channel; a single frame may exceed it */
     SendQueue(int inSocketBytesMax) {
@@ -36,6 +37,12 @@ final class SendQueue {
 
     void add(OutboundLink.Outgoing frame) {
         waiting.add(frame);
+        waitingBytes += frame.bytes();
+    }
+
+    /** Returns the size of the frames that are not in the channel yet. */
+    long waitingBytes() {
+        return waitingBytes;
     }
 
     private boolean hasCapacityFor(OutboundLink.Outgoing frame) {
@@ -55,6 +62,7 @@ final class SendQueue {
                 first != null && hasCapacityFor(first);
                 first = waiting.peek()) {
             waiting.remove();
+            waitingBytes -= first.bytes();
             inSocketBytes += first.bytes();
             frames.add(first);
         }
@@ -70,6 +78,7 @@ final class SendQueue {
     List<OutboundLink.Outgoing> takeAll() {
         List<OutboundLink.Outgoing> frames = List.copyOf(waiting);
         waiting.clear();
+        waitingBytes = 0;
         return frames;
     }
 }

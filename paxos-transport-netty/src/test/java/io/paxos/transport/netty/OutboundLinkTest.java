@@ -129,6 +129,43 @@ class OutboundLinkTest {
         }
     }
 
+    /** The peer reads nothing, and the budget is 1 MiB. */
+    @Test
+    void snapshotPiecesLeaveAPartOfTheBudgetToValues() throws Exception {
+        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            RateLimitedLog warnings =
+                    new RateLimitedLog(LoggerFactory.getLogger(OutboundLinkTest.class), System::nanoTime);
+            TransportContext local = Fixtures.local(frame -> {}, warnings);
+            EventLoop loop = loops.next();
+            OutboundLink link = new OutboundLink(local, N2, loop, work -> {});
+            Channel socket = new NioSocketChannel();
+            socket.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
+                @Override
+                public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+                    ReferenceCountUtil.release(message);
+                }
+            });
+            loop.register(socket).sync();
+            socket.connect(listening.getLocalSocketAddress()).sync();
+
+            loop.submit(() -> {
+                        link.onConnected(socket, Fixtures.greeting(2, 1), 0);
+                        for (int i = 0; i < 30; i++) {
+                            link.offer(Fixtures.piece(1, 1, 50_000));
+                            link.flush();
+                        }
+                        assertEquals(13, local.metrics().framesDropped.sum(), "2 are in the channel, and 15 wait");
+                        link.offer(Fixtures.accept(1, 1, 60_000));
+                        link.offer(Fixtures.accept(1, 1, 60_000));
+                        assertEquals(13, local.metrics().framesDropped.sum());
+                    })
+                    .get(30, TimeUnit.SECONDS);
+        } finally {
+            loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        }
+    }
+
     @Test
     void flushOnTheEventLoopSendsImmediately() throws Exception {
         node.eventLoopGroup()
