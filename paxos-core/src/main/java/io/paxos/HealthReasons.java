@@ -71,6 +71,13 @@ final class HealthReasons {
                 + (unrepaired.size() < 2 ? "" : "; and " + (unrepaired.size() - 1) + " more places");
     }
 
+    private static String describeFetch(SnapshotProgress progress) {
+        return progress.isInstalling()
+                ? "installing a snapshot of " + progress.bytes() + " bytes from " + progress.from()
+                : progress.storedBytes() + " of " + progress.bytes() + " bytes of a snapshot came from "
+                        + progress.from();
+    }
+
     private static String describeMissingLeader(ClusterView cluster, List<String> unreachable) {
         String reason = "no leader is known";
         if (!unreachable.isEmpty()) {
@@ -131,8 +138,7 @@ final class HealthReasons {
             return gap + ", and the state machine is at slot "
                     + status.applied() + ": "
                     + status.snapshotProgress()
-                            .map(progress -> progress.storedBytes() + " of " + progress.bytes()
-                                    + " bytes of a snapshot came from " + progress.from())
+                            .map(HealthReasons::describeFetch)
                             .orElse("waiting for a snapshot from another member. If the others have their state on"
                                     + " disk, a node in memory needs a store too");
         }

@@ -46,6 +46,11 @@ record NodeHandle<M extends StateMachine>(HostedGroup<M> group) implements Hoste
     }
 
     @Override
+    public boolean isRestoring() {
+        return runtime().isRestoring();
+    }
+
+    @Override
     public long applyStalledMillis() {
         return group.node().status().applyStalledMillis();
     }

@@ -181,7 +181,10 @@ public final class NodeStatus {
         return MembershipViews.of(status, reachable);
     }
 
-    /** Returns how long the state machine has worked on its current slots, query or snapshot, or 0 if it is idle. */
+    /**
+     * Returns how long the state machine has worked on its current slots, query or snapshot, or 0 if it is idle. A
+     * restore counts from its last read of the snapshot.
+     */
     public long applyStalledMillis() {
         return stalls.applyMillis();
     }

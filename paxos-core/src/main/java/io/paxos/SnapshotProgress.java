@@ -12,4 +12,10 @@ import io.paxos.model.NodeId;
  * @param storedBytes the number of bytes that this node has stored
  * @param bytesPerSecond the average rate since the transfer began or resumed
  */
-public record SnapshotProgress(NodeId from, long slot, long bytes, long storedBytes, long bytesPerSecond) {}
+public record SnapshotProgress(NodeId from, long slot, long bytes, long storedBytes, long bytesPerSecond) {
+
+    /** Returns whether all bytes have arrived, so that the node now verifies the snapshot and restores from it. */
+    public boolean isInstalling() {
+        return storedBytes == bytes;
+    }
+}

@@ -4,13 +4,15 @@ package io.paxos;
 import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
  * The deterministic state of the application. Every node applies the same commands to its own instance.
  *
  * <p><b>Threads.</b> The node makes one call at a time, in slot order, so the state needs no lock. The exceptions are
- * {@link #validate} and the methods of {@link Snapshot}, which run concurrently with other calls.
+ * {@link #validate}, {@link #prepareRestore} and the methods of {@link Snapshot}, which run concurrently with other
+ * calls.
  *
  * <p><b>Determinism.</b> The same entries must lead to the same state and results on every node. Do not use a clock,
  * random numbers, hash order or the environment.
@@ -34,6 +36,7 @@ import java.util.OptionalLong;
  *   <tr><td>{@link #snapshot}, {@link Snapshot#writeTo}</td><td>The node logs it and keeps its log.</td></tr>
  *   <tr><td>{@link Snapshot#releaseCapture}</td><td>The node logs it and continues.</td></tr>
  *   <tr><td>{@link #restore}</td><td>The node stops, or does not start.</td></tr>
+ *   <tr><td>{@link #prepareRestore}</td><td>The node logs it and calls {@link #restore}.</td></tr>
  * </table>
  */
 @FunctionalInterface
@@ -169,6 +172,33 @@ public interface StateMachine {
      */
     default void restore(DataInput in) throws IOException {
         throw new UnsupportedOperationException(getClass().getName() + " takes no snapshots");
+    }
+
+    /**
+     * Builds a new state from a snapshot that is still arriving from another member. The transfer and the restore then
+     * overlap, which shortens the join of a large state. Optional: without it, the node calls {@link #restore} after
+     * the transfer. A start always uses {@link #restore}.
+     *
+     * <pre>{@code
+     * public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+     *     TreeMap<String, Long> next = readBalances(in);
+     *     return Optional.of(() -> balances = next);
+     * }
+     * }</pre>
+     *
+     * <p>A separate thread calls this method, concurrently with all methods, including itself. So it must not read or
+     * change the current state. Reads of the input block until their bytes arrive. If the transfer ends early, they
+     * throw an exception, which this method should pass on.
+     *
+     * <p>The node runs the returned action instead of {@link #restore}, when the whole snapshot is verified and
+     * durable. It drops the action if the transfer fails, so the new state must hold no resource except memory. The
+     * heap needs space for both states. The node never calls this method on a {@link DiskStateMachine}.
+     *
+     * @param in the output of {@link Snapshot#writeTo}; read all of it
+     * @return a fast action that replaces the whole state with the new one; or empty, the default
+     */
+    default Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+        return Optional.empty();
     }
 
     /**

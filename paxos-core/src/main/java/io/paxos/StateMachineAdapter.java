@@ -9,6 +9,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,6 +90,11 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
     @Override
     public void restore(DataInput in) throws IOException {
         machine.restore(in);
+    }
+
+    @Override
+    public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+        return Objects.requireNonNull(machine.prepareRestore(in), "prepareRestore() returned null");
     }
 
     private record Capture(Snapshot snapshot) implements CapturedState {

@@ -118,8 +118,8 @@ class HostIsolationTest {
                 host.runtime().core.onFailure(new OutOfMemoryError("planted"));
                 counters.release.complete(null);
                 assertEquals(
-                        "the host stopped permanently: java.lang.OutOfMemoryError: planted. Groups [1] were applying"
-                                + " commands, so the next start leaves them stopped",
+                        "the host stopped permanently: java.lang.OutOfMemoryError: planted. Groups [1] were changing"
+                                + " their state, so the next start leaves them stopped",
                         host.awaitEnd().reason());
             }
             assertEquals("1\n", Files.readString(hosts.directory(1).resolve("out-of-memory")));

@@ -4,6 +4,7 @@ package io.paxos.apply;
 import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The driver's view of the application's state machine. The applying thread makes one call at a time. */
@@ -52,5 +53,13 @@ public interface Application {
      */
     default void restore(DataInput in) throws IOException {
         throw new UnsupportedOperationException("this application takes no snapshots");
+    }
+
+    /**
+     * Builds a new state, and returns the action that makes it the current one. Returns empty if the application needs
+     * {@link #restore}. Like {@link #validate}, it can run during other calls.
+     */
+    default Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+        return Optional.empty();
     }
 }

@@ -9,6 +9,7 @@ import io.paxos.session.SessionReceiver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** A task for the applying thread. Tasks run sequentially, so snapshots are captured and installed between slots. */
 public sealed interface ApplyTask {
@@ -55,8 +56,9 @@ public sealed interface ApplyTask {
      * Replaces the state with a snapshot.
      *
      * @param id a durable and verified snapshot
+     * @param prepared the restore that has begun during the transfer, or null
      */
-    record Install(SnapshotId id) implements ApplyTask {}
+    record Install(SnapshotId id, @Nullable PreparedRestore prepared) implements ApplyTask {}
 
     /**
      * Starts delivering the results of a client session through this node.

@@ -435,12 +435,23 @@ public final class LogApplier {
      */
     public InstallResult restore(SnapshotId id, long slotTimeMillis, long snapshotChain, byte[] table, DataInput state)
             throws IOException {
+        return restore(id, slotTimeMillis, snapshotChain, table, () -> application.restore(state));
+    }
+
+    /** Replaces the application's state. */
+    @FunctionalInterface
+    interface StateReplacement {
+        void run() throws IOException;
+    }
+
+    InstallResult restore(SnapshotId id, long slotTimeMillis, long snapshotChain, byte[] table, StateReplacement state)
+            throws IOException {
         requireIntact();
         boolean older = id.slot() <= applied;
         if (!older) {
             broken = true;
             tables = ReplicatedTables.decode(table);
-            application.restore(state);
+            state.run();
             agreedTimeMillis = slotTimeMillis;
             continueAfter(id.slot(), snapshotChain);
             reportSessions();

@@ -16,6 +16,9 @@ import io.paxos.snapshot.SnapshotWriter;
 import io.paxos.snapshot.WriteThrottle;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,12 +44,19 @@ public final class SnapshotFiles {
     /** Null if the state is in memory. */
     private @Nullable OfferedCheckpoints checkpoints;
 
+    private ObjLongConsumer<SnapshotId> restoreObserver = (id, bytes) -> {};
+
     public SnapshotFiles(SnapshotStore store) {
         this.store = store;
     }
 
     public SnapshotStore store() {
         return store;
+    }
+
+    /** Reports the number of bytes that a restore has read so far. Call it before any restore. */
+    public void observeRestores(ObjLongConsumer<SnapshotId> observer) {
+        restoreObserver = observer;
     }
 
     /** Serves the checkpoints of a store too. Call it before any transfer. */
@@ -156,7 +166,7 @@ public final class SnapshotFiles {
 
     /** Opens a snapshot, and checks its cluster as {@link #restore} does. The caller closes the reader. */
     SnapshotReader open(SnapshotId id, @Nullable FoundingId founding) throws IOException {
-        SnapshotReader reader = store.read(id);
+        SnapshotReader reader = store.read(id, bytes -> restoreObserver.accept(id, bytes));
         FoundingId found = reader.meta().founding();
         if (founding != null && !founding.equals(found)) {
             reader.close();
@@ -177,6 +187,18 @@ public final class SnapshotFiles {
         IncomingSnapshot transfer = store.receive(id);
         incoming = transfer;
         return transfer.offset();
+    }
+
+    /**
+     * Creates a restore that follows the snapshot of the last {@link #receive}. The caller runs or cancels it.
+     *
+     * @param onFailure see {@link PreparedRestore}
+     */
+    public PreparedRestore prepareRestore(Application application, Consumer<Throwable> onFailure) throws IOException {
+        IncomingSnapshot transfer = Objects.requireNonNull(incoming, "no snapshot is being received");
+        SnapshotId id = transfer.id();
+        return new PreparedRestore(
+                transfer.follow(), application, bytes -> restoreObserver.accept(id, bytes), onFailure);
     }
 
     /** Stores a piece. Returns false if the transfer of that snapshot has ended. */

@@ -68,8 +68,11 @@ final class ProgressReports {
 
     String describeLag(NodeId node, long lag) {
         Integer percent = snapshotPercent().get(node);
-        return String.format(Locale.ROOT, "%s is %,d %s behind", node, lag, lag == 1 ? "slot" : "slots")
-                + (percent == null ? "" : ", snapshot " + percent + " %");
+        String behind = String.format(Locale.ROOT, "%s is %,d %s behind", node, lag, lag == 1 ? "slot" : "slots");
+        if (percent == null) {
+            return behind;
+        }
+        return behind + (percent == 100 ? ", and installs a snapshot" : ", snapshot " + percent + " %");
     }
 
     /**

@@ -222,7 +222,7 @@ public final class HostCore<N extends HostedNode> {
                 cause instanceof OutOfMemoryError ? MemoryFailures.suspectsAmong(replicas.toMap()) : new TreeSet<>();
         String hint = suspects.isEmpty()
                 ? ""
-                : ". Groups " + suspects + " were applying commands, so the next start leaves them stopped";
+                : ". Groups " + suspects + " were changing their state, so the next start leaves them stopped";
         var first = new HostedNode.Failure("the host stopped permanently: " + reason + hint, needsOperator, cause);
         synchronized (this) {
             if (failure != null) {

@@ -12,7 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits for all replicas of a host together: queued bytes, writes of states, log lines and the volume.
+ * The limits for all replicas of a host together: queued bytes, writes of states, restores during a transfer, log
+ * lines and the volume.
  *
  * <p>Above the limit of queued bytes, a replica with more than an equal share receives no commands and no values. Only
  * replicas with queued bytes get a share. The timer measures, so the bytes of one tick can exceed the limit. It stops
@@ -25,6 +26,9 @@ final class HostLimits {
     /** After a burst, they may write one line per this many ticks. */
     static final int TICKS_PER_ROUTINE_LINE = 10;
 
+    /** The restores that may run during their transfers. The other replicas restore after their transfers. */
+    static final int PREPARATIONS_MAX = 2;
+
     private final long backlogBytesMax;
     private final WritePermits permits;
     private final VolumeShare.Usage volumeUsage = new VolumeShare.Usage();
@@ -34,6 +38,9 @@ final class HostLimits {
 
     /** Guarded by this object. */
     private int routineCreditTicks = ROUTINE_LINES_MAX * TICKS_PER_ROUTINE_LINE;
+
+    /** Guarded by this object. */
+    private int preparations;
 
     /** Guarded by itself. */
     private final List<Share> woken = new ArrayList<>();
@@ -52,6 +59,16 @@ final class HostLimits {
         boolean hasCredit = routineCreditTicks >= TICKS_PER_ROUTINE_LINE;
         routineCreditTicks -= hasCredit ? TICKS_PER_ROUTINE_LINE : 0;
         return hasCredit;
+    }
+
+    private synchronized boolean tryBeginPreparation() {
+        boolean hasCapacity = preparations < PREPARATIONS_MAX;
+        preparations += hasCapacity ? 1 : 0;
+        return hasCapacity;
+    }
+
+    private synchronized void endPreparation() {
+        preparations--;
     }
 
     synchronized void measure() {
@@ -161,6 +178,16 @@ final class HostLimits {
         @Override
         public WritePermit requestWrite(StateWrite kind, Runnable onTurn) {
             return permits.request(kind, onTurn);
+        }
+
+        @Override
+        public boolean tryBeginPreparation() {
+            return HostLimits.this.tryBeginPreparation();
+        }
+
+        @Override
+        public void endPreparation() {
+            HostLimits.this.endPreparation();
         }
 
         @Override

@@ -35,6 +35,11 @@ public interface HostedNode {
         return false;
     }
 
+    /** Returns whether the state machine builds a state from a received snapshot. */
+    default boolean isRestoring() {
+        return false;
+    }
+
     /** Returns for how long the current call of the state machine has not returned. */
     default long applyStalledMillis() {
         return 0;

@@ -80,7 +80,7 @@ final class MemoryFailures {
         replicas.forEach((group, replica) -> {
             if (replica.hasApplyLackedMemory()) {
                 failed.add(group);
-            } else if (replica.applyStalledMillis() >= BUSY_MILLIS_MIN) {
+            } else if (replica.isRestoring() || replica.applyStalledMillis() >= BUSY_MILLIS_MIN) {
                 busy.add(group);
             }
         });

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
+import io.paxos.apply.Application;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.CapturedState;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.LogIndex;
+import io.paxos.apply.PreparedRestore;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.SnapshotContent;
 import io.paxos.apply.SnapshotFiles;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * is due.
  */
 final class MemoryKeeper implements StateKeeper {
+    private final Application application;
     private final StateFiles files;
     private final SnapshotFiles snapshots;
     private final boolean isLogTheState;
@@ -38,7 +41,13 @@ final class MemoryKeeper implements StateKeeper {
     /** The capture that waits for {@link SnapshotTask.ResumeWrite}. */
     private SnapshotTask.@Nullable Write postponed;
 
-    MemoryKeeper(StateFiles files, LogRetention retention, ReportInbox inbox, SnapshotTasks.Host host) {
+    MemoryKeeper(
+            Application application,
+            StateFiles files,
+            LogRetention retention,
+            ReportInbox inbox,
+            SnapshotTasks.Host host) {
+        this.application = application;
         this.files = files;
         this.snapshots = files.snapshots();
         this.isLogTheState = retention.isLogTheState();
@@ -130,6 +139,16 @@ final class MemoryKeeper implements StateKeeper {
             abandon(capture, new IOException(cancel.reason()));
         } else {
             throw new IllegalArgumentException("unknown task: " + task);
+        }
+    }
+
+    @Override
+    public @Nullable PreparedRestore prepareRestore(SnapshotId id) {
+        try {
+            return snapshots.prepareRestore(application, thrown -> host.onPreparationFailed(id, thrown));
+        } catch (IOException failure) {
+            host.onPreparationFailed(id, failure);
+            return null;
         }
     }
 

@@ -66,8 +66,9 @@ public record NodeWorkers(
             keeper = new StoreKeeper(application, logApplier, files, inbox, snapshotHost);
         } else {
             StateFiles files = StateFiles.open(directory, null, retention, recovered.floor());
-            keeper = new MemoryKeeper(files, retention, inbox, snapshotHost);
+            keeper = new MemoryKeeper(logApplier.application(), files, retention, inbox, snapshotHost);
         }
+        keeper.files().snapshots().observeRestores(snapshotHost::onRestoreProgress);
         StartupState startup;
         RestorePoint restored;
         try {

@@ -46,6 +46,14 @@ public interface SharedLimits {
         return () -> true;
     }
 
+    /** Returns whether the node may build a second state during a transfer. Each needs a thread and memory. */
+    default boolean tryBeginPreparation() {
+        return true;
+    }
+
+    /** Follows each successful {@link #tryBeginPreparation}, on any thread. */
+    default void endPreparation() {}
+
     /** Returns the logs with which the node shares its volume. The node asks once. */
     default VolumeShare.Usage volumeUsage() {
         return new VolumeShare.Usage();

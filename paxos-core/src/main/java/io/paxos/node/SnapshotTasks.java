@@ -2,6 +2,7 @@
 package io.paxos.node;
 
 import io.paxos.apply.ApplyTask;
+import io.paxos.apply.PreparedRestore;
 import io.paxos.apply.SnapshotFiles;
 import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.model.HoldName;
@@ -62,6 +63,21 @@ public final class SnapshotTasks {
 
         default void onReceiving(SnapshotId id, long offset) {}
 
+        /**
+         * Runs the restore on another thread, because it waits for the pieces that this thread stores.
+         *
+         * @return false if no thread is available
+         */
+        default boolean tryStart(PreparedRestore restore) {
+            return false;
+        }
+
+        /** The state cannot be built during the transfer. The node restores it afterwards. */
+        default void onPreparationFailed(SnapshotId id, Throwable thrown) {}
+
+        /** A restore has read this many bytes of the snapshot. Called for each chunk. */
+        default void onRestoreProgress(SnapshotId id, long bytes) {}
+
         default void onReceived(SnapshotId id) {}
 
         default void onReceiveFailed(SnapshotId id, IOException failure) {}
@@ -79,6 +95,9 @@ public final class SnapshotTasks {
     private final SnapshotFiles files;
     private final ReportInbox inbox;
     private final Host host;
+
+    /** The restore that follows the latest transfer, or null. */
+    private @Nullable PreparedRestore prepared;
 
     SnapshotTasks(StateKeeper keeper, ReportInbox inbox, Host host) {
         this.keeper = keeper;
@@ -124,7 +143,7 @@ public final class SnapshotTasks {
         } else if (task instanceof SnapshotTask.Finish finish) {
             runReceiveStep(finish.id(), () -> finish(finish.id(), applyQueue));
         } else if (task instanceof SnapshotTask.StopReceiving) {
-            files.stopReceiving();
+            stopReceiving();
         } else {
             keeper.runFileStep(task, applyQueue);
         }
@@ -133,7 +152,7 @@ public final class SnapshotTasks {
     /** Closes the file of an incoming snapshot, and releases a capture that waits. */
     public void close() {
         keeper.close();
-        files.stopReceiving();
+        stopReceiving();
     }
 
     /** Stores the holds, and reports the outcome to the driver. */
@@ -170,15 +189,20 @@ public final class SnapshotTasks {
         try {
             step.run();
         } catch (IOException failure) {
-            files.stopReceiving();
+            stopReceiving();
             host.onReceiveFailed(id, failure);
             inbox.put(driver -> driver.snapshots().onStoreFailed(id));
         }
     }
 
     private void receive(SnapshotId id) throws IOException {
+        stopReceiving();
         long offset = files.receive(id);
         host.onReceiving(id, offset);
+        prepared = keeper.prepareRestore(id);
+        if (prepared != null && !host.tryStart(prepared)) {
+            cancelPreparation();
+        }
         inbox.put(driver -> driver.snapshots().onStored(id, offset));
     }
 
@@ -193,7 +217,19 @@ public final class SnapshotTasks {
     private void finish(SnapshotId id, Consumer<ApplyTask> applyQueue) throws IOException {
         if (files.finish(id)) {
             host.onReceived(id);
-            applyQueue.accept(new ApplyTask.Install(id));
+            applyQueue.accept(new ApplyTask.Install(id, prepared));
+        }
+    }
+
+    private void stopReceiving() {
+        cancelPreparation();
+        files.stopReceiving();
+    }
+
+    private void cancelPreparation() {
+        if (prepared != null) {
+            prepared.cancel();
+            prepared = null;
         }
     }
 }

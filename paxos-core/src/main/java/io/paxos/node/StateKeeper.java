@@ -5,6 +5,7 @@ import io.paxos.apply.ApplyTask;
 import io.paxos.apply.DiskState;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogApplier;
+import io.paxos.apply.PreparedRestore;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.apply.StartupState;
@@ -70,6 +71,11 @@ interface StateKeeper {
 
     /** Runs a step of a save, or a deletion. Every write and copy of the state passes this method. */
     void runFileStep(SnapshotTask task, Consumer<ApplyTask> applyQueue);
+
+    /** Returns a restore that can run during the transfer that has just begun, or null. */
+    default @Nullable PreparedRestore prepareRestore(SnapshotId id) {
+        return null;
+    }
 
     /** Releases a save that waits. */
     default void close() {}

@@ -7,6 +7,7 @@ import io.paxos.apply.CommandStatus;
 import io.paxos.apply.DiskState;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogApplier;
+import io.paxos.apply.PreparedRestore;
 import io.paxos.apply.ReadBatchResult;
 import io.paxos.apply.StoreFailedException;
 import io.paxos.model.Founding;
@@ -50,6 +51,9 @@ public final class TaskApplier {
 
         /** Precedes a call that blocks further slots. Its name is for the operator, such as "a query". */
         default void beforeCall(String name) {}
+
+        /** Precedes an installation, instead of {@link #beforeCall}. It may take long while it makes progress. */
+        default void beforeInstall(String name) {}
 
         default void afterCall() {}
 
@@ -171,7 +175,7 @@ public final class TaskApplier {
 
     private void runTask(ApplyTask task, Host host) throws IOException {
         if (task instanceof ApplyTask.Install install) {
-            host.beforeCall(keeper.installName());
+            host.beforeInstall(keeper.installName());
             host.readFiles(() -> install(install, host));
             host.afterCall();
         } else if (task instanceof ApplyTask.Reads reads) {
@@ -192,7 +196,12 @@ public final class TaskApplier {
     }
 
     private void install(ApplyTask.Install install, Host host) throws IOException {
-        InstallResult report = keeper.install(install.id(), logApplier);
+        PreparedRestore prepared = install.prepared();
+        InstallResult early = prepared == null ? null : prepared.install(logApplier);
+        if (early == null && prepared != null && host.isStopped()) {
+            return; // the stop has cancelled the preparation
+        }
+        InstallResult report = early == null ? keeper.install(install.id(), logApplier) : early;
         host.afterInstall(report);
         inbox.put(driver -> driver.snapshots().onInstallFinished(report));
     }

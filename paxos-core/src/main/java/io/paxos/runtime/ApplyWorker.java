@@ -261,6 +261,11 @@ final class ApplyWorker implements SerialTask, TaskApplier.Host {
     }
 
     @Override
+    public void beforeInstall(String name) {
+        stalls.beginInstall(name, logApplier.applied());
+    }
+
+    @Override
     public void afterCall() {
         stalls.endWork();
     }

@@ -90,6 +90,10 @@ final class EventReporter {
             fetchLoggedMillis = nowMillis;
         } else if (nowMillis - fetchLoggedMillis >= REPEAT_MILLIS) {
             fetchLoggedMillis = nowMillis;
+            if (report.fetchedBytes() == report.fetching().bytes()) {
+                LOG.info("{}: has fetched snapshot {}, and still installs it", node, report.fetching());
+                return;
+            }
             LOG.info(
                     "{}: fetches snapshot {} from {}: {} bytes, {} %, {} bytes/s",
                     node,

@@ -487,6 +487,11 @@ public final class NodeRuntime {
         return reason != null && reason.needsOperator(isStateOnDisk);
     }
 
+    /** Returns whether the state machine builds a state from a received snapshot. */
+    public boolean isRestoring() {
+        return instruments.stalls().isRestoring();
+    }
+
     /** Returns whether the node has stopped because {@code apply} ran out of memory. */
     public boolean hasApplyLackedMemory() {
         StopSignal.Stop reason = stop.reason();

@@ -76,5 +76,6 @@ final class SnapshotRunner implements SerialTask {
     public void finish() {
         worker.afterLastTask();
         tasks.close();
+        worker.awaitRestoreThreads();
     }
 }

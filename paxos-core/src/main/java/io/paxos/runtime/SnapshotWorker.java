@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.apply.PreparedRestore;
 import io.paxos.apply.SnapshotContent;
 import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.model.SnapshotId;
+import io.paxos.node.SharedLimits;
 import io.paxos.node.SnapshotTask;
 import io.paxos.node.SnapshotTasks;
 import io.paxos.snapshot.WriteThrottle;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,10 +30,13 @@ final class SnapshotWorker implements SnapshotTasks.Host {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
 
+    private static final long PROGRESS_MILLIS = 5_000;
+
     private final String node;
     private final WaitingCallers<Long> callers;
     private final StopSignal stop;
     private final NodeInstruments instruments;
+    private final SharedLimits limits;
     private final DutyCycleThrottle throttle;
     private final BatchQueue<SnapshotTask> queue = new BatchQueue<>();
 
@@ -39,8 +46,16 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     private final AtomicLong refusedArchives = new AtomicLong();
     private volatile boolean ended;
 
+    /** When a restore last logged its progress, or read its first chunk. */
+    private volatile long restoreLoggedMillis;
+
+    private volatile SnapshotId restoring = SnapshotId.NONE;
+
     /** The last {@link UnsupportedOperationException} that was logged, as text. Only the apply thread uses it. */
     private String loggedUnsupported = "";
+
+    /** The threads of preparations that may still run. Only the snapshot thread uses this list. */
+    private final List<Thread> restoreThreads = new ArrayList<>();
 
     // The write in progress. Only the snapshot thread uses these fields.
     private long writeStartNanos;
@@ -53,7 +68,9 @@ final class SnapshotWorker implements SnapshotTasks.Host {
             CallbackExecutor callbacks,
             StopSignal stop,
             DutyCycleThrottle throttle,
-            NodeInstruments instruments) {
+            NodeInstruments instruments,
+            SharedLimits limits) {
+        this.limits = limits;
         this.instruments = instruments;
         this.node = node;
         this.callers = new WaitingCallers<>(callbacks);
@@ -193,6 +210,58 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     @Override
     public void onReceiving(SnapshotId id, long offset) {
         LOG.info("{}: receives snapshot {}, starting at byte {}", node, id, offset);
+    }
+
+    @Override
+    public boolean tryStart(PreparedRestore restore) {
+        if (!limits.tryBeginPreparation()) {
+            return false;
+        }
+        instruments.stalls().beginPreparation();
+        restore.afterRelease(() -> {
+            instruments.stalls().endPreparation();
+            limits.endPreparation();
+        });
+        restoreThreads.removeIf(ended -> !ended.isAlive());
+        try {
+            Thread thread = new LibraryThread(restore, "paxos-" + node + "-restore");
+            thread.start();
+            restoreThreads.add(thread);
+            return true;
+        } catch (OutOfMemoryError noThread) {
+            onPreparationFailed(restore.id(), noThread);
+            return false;
+        }
+    }
+
+    /** Waits for the application to leave its cancelled preparations. The shutdown limits its wait for this call. */
+    void awaitRestoreThreads() {
+        while (!restoreThreads.isEmpty()) {
+            try {
+                restoreThreads.get(0).join();
+                restoreThreads.remove(0);
+            } catch (InterruptedException ignored) {
+                // Application code may have set the interrupt flag.
+            }
+        }
+    }
+
+    @Override
+    public void onPreparationFailed(SnapshotId id, Throwable thrown) {
+        LOG.warn("{}: restores snapshot {} after its transfer, because its preparation failed", node, id, thrown);
+    }
+
+    @Override
+    public void onRestoreProgress(SnapshotId id, long bytes) {
+        instruments.stalls().onRestoreProgress();
+        long nowMillis = instruments.clock().nowMillis();
+        if (!id.equals(restoring)) {
+            restoring = id;
+            restoreLoggedMillis = nowMillis;
+        } else if (nowMillis - restoreLoggedMillis >= PROGRESS_MILLIS) {
+            restoreLoggedMillis = nowMillis;
+            LOG.info("{}: has restored {} % of snapshot {}", node, 100 * bytes / id.bytes(), id);
+        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.paxos.node.NodeTicks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +41,14 @@ final class StallDetector {
     private long firstSlot;
     private long lastSlot;
 
+    /** Whether the current work is an installation, which hangs only if its restore stops reading. */
+    private volatile boolean isInstalling;
+
+    private volatile long restoreProgressNanos;
+
+    /** The number of new states that are being built during a transfer, or wait for their installation. */
+    private final AtomicInteger preparations = new AtomicInteger();
+
     /** Only the thread that calls {@link #check} uses it. */
     private boolean stallLogged;
 
@@ -72,8 +81,35 @@ final class StallDetector {
         workStartNanos.setRelease(clock.nowNanos());
     }
 
+    /** Like {@link #beginTask}, for work that reports to {@link #onRestoreProgress}. */
+    void beginInstall(String name, long appliedSlot) {
+        isInstalling = true;
+        beginTask(name, appliedSlot);
+    }
+
+    /** Records that a restore has read further bytes. Any thread may call this. */
+    void onRestoreProgress() {
+        restoreProgressNanos = clock.nowNanos();
+    }
+
+    void beginPreparation() {
+        preparations.incrementAndGet();
+    }
+
+    void endPreparation() {
+        preparations.decrementAndGet();
+    }
+
+    /** Returns whether the state machine builds a state from a received snapshot. */
+    boolean isRestoring() {
+        return isInstalling || preparations.get() > 0;
+    }
+
     void endWork() {
         workStartNanos.setRelease(IDLE);
+        if (isInstalling) {
+            isInstalling = false;
+        }
     }
 
     void excuseSleepOf(NodeTicks ofCore) {
@@ -128,7 +164,11 @@ final class StallDetector {
 
     private long applyMillis(long nowNanos) {
         long sinceNanos = workStartNanos.get();
-        return sinceNanos == IDLE ? 0 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos));
+        if (sinceNanos == IDLE) {
+            return 0;
+        }
+        long progressNanos = isInstalling ? Math.max(sinceNanos, restoreProgressNanos) : sinceNanos;
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - progressNanos));
     }
 
     /** If the stall ends during this call, the text may describe the next work. */

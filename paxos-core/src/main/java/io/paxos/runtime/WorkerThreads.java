@@ -32,7 +32,13 @@ record WorkerThreads(
         boolean appliesInline = components.threads().mayApplyInline()
                 && components.application().appliesQuickly();
         var throttle = new DutyCycleThrottle(components.settings().snapshotWritePercentMax(), stop);
-        var snapshots = new SnapshotWorker(node, callbacks, stop, throttle, instruments);
+        var snapshots = new SnapshotWorker(
+                node,
+                callbacks,
+                stop,
+                throttle,
+                instruments,
+                components.environment().limits());
         var startup = new StartupReporter(node, recovered.floor());
         NodeWorkers tasks = NodeWorkers.assemble(
                 components.journal(),

@@ -9,6 +9,7 @@
  *   paxos-n1-apply      applies slots, and runs reads and captures between them
  *   paxos-n1-read       reads the log and snapshots, for other members and for the replay at startup
  *   paxos-n1-snapshot   writes snapshots and stores received ones
+ *   paxos-n1-restore    builds a new state while its snapshot arrives; started for each transfer, also on a host
  *   paxos-n1-stop       watches the core, and shuts the node down after a close or failure
  *   paxos-n1-callbacks  completes futures; started on demand, with a watchdog that replaces it if it blocks
  *   paxos-n1-events     notifies the listener; started on demand

@@ -200,6 +200,11 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
         }
 
         @Override
+        public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+            return machine.prepareRestore(in);
+        }
+
+        @Override
         public byte[] query(byte[] query) {
             return machine.query(query);
         }

@@ -13,6 +13,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -147,6 +148,18 @@ final class GuardedMachine {
             machine.restore(new DataInputStream(bytes));
             return bytes.available();
         });
+    }
+
+    /** Calls {@code prepareRestore}, and returns its action. Returns null if the machine does not support it. */
+    @Nullable
+    Runnable prepareRestore(ByteArrayInputStream bytes, String circumstances) {
+        Optional<Runnable> replace = MachineCallException.guard(
+                "prepareRestore", () -> circumstances, () -> machine.prepareRestore(new DataInputStream(bytes)));
+        return replace.<Runnable>map(action -> () -> guard("the action of prepareRestore", () -> {
+                    action.run();
+                    return action;
+                }))
+                .orElse(null);
     }
 
     static byte[] bytesOf(Snapshot snapshot) throws IOException {

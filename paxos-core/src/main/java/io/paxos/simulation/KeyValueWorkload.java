@@ -48,7 +48,7 @@ public final class KeyValueWorkload
     }
 
     private static final class Machine implements StateMachine {
-        private final TreeMap<Integer, Long> map = new TreeMap<>();
+        private TreeMap<Integer, Long> map = new TreeMap<>();
 
         @Override
         public void validate(byte[] command) {
@@ -98,6 +98,13 @@ public final class KeyValueWorkload
             for (int left = in.readInt(); left > 0; left--) {
                 map.put(in.readInt(), in.readLong());
             }
+        }
+
+        @Override
+        public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+            Machine next = new Machine();
+            next.restore(in);
+            return Optional.of(() -> map = next.map);
         }
     }
 

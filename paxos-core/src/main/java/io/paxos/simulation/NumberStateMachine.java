@@ -7,6 +7,7 @@ import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.function.LongBinaryOperator;
 
 /** A state machine that holds one number. Each command combines that number with its own, and returns the result. */
@@ -49,5 +50,11 @@ final class NumberStateMachine implements StateMachine {
     @Override
     public void restore(DataInput in) throws IOException {
         number = in.readLong();
+    }
+
+    @Override
+    public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+        long next = in.readLong();
+        return Optional.of(() -> number = next);
     }
 }

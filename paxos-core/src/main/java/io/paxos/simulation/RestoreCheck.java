@@ -2,6 +2,8 @@
 package io.paxos.simulation;
 
 import io.paxos.Snapshot;
+import java.io.ByteArrayInputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -16,6 +18,9 @@ import java.util.List;
  *   newer      1..n             restore ── k+1..n: the same
  *   other      other commands   restore ── k+1..n: the same
  * </pre>
+ *
+ * <p>If the machine supports {@code prepareRestore}, the check repeats all rows with that method. The instance must
+ * then keep its prior state until the returned action runs.
  */
 final class RestoreCheck {
 
@@ -44,7 +49,11 @@ final class RestoreCheck {
     private final List<ScriptedCommand> reads;
     private final List<ScriptedCommand> otherCommands;
 
-    private RestoreCheck(CheckSubject<?> subject, Workload<?, ?, ?> workload) {
+    /** Whether the instances use {@code prepareRestore} instead of {@code restore}. */
+    private final boolean prepares;
+
+    private RestoreCheck(CheckSubject<?> subject, Workload<?, ?, ?> workload, boolean prepares) {
+        this.prepares = prepares;
         this.subject = subject;
         CommandScript<?> script = CommandScript.draw(subject, workload, subject.seed(), 1, COMMANDS);
         this.commands = script.validCommands();
@@ -60,11 +69,18 @@ final class RestoreCheck {
         if (!subject.newMachine().takesSnapshots()) {
             return;
         }
-        RestoreCheck check = new RestoreCheck(subject, workload);
+        new RestoreCheck(subject, workload, false).restoreAll();
+        GuardedMachine fresh = subject.newMachine();
+        if (fresh.prepareRestore(new ByteArrayInputStream(fresh.snapshotBytes()), "for the initial state") != null) {
+            new RestoreCheck(subject, workload, true).restoreAll();
+        }
+    }
+
+    private void restoreAll() {
         // Fresh instances go first, because a failure there has the fewest possible causes.
         for (PriorState prior : PriorState.values()) {
             for (int snapshotPoint : SNAPSHOT_POINTS) {
-                check.restoreAt(Math.min(snapshotPoint, check.commands.size()), prior);
+                restoreAt(Math.min(snapshotPoint, commands.size()), prior);
             }
         }
     }
@@ -126,13 +142,47 @@ final class RestoreCheck {
                     case OTHER -> otherCommands;
                 });
         String circumstances = "when " + prior.description + " restored a snapshot of " + snapshotPoint + " commands";
-        int unreadBytes = machine.restore(snapshot, circumstances);
+        int unreadBytes = prepares
+                ? restoreInTwoSteps(machine, snapshot, circumstances)
+                : machine.restore(snapshot, circumstances);
         if (unreadBytes > 0) {
             throw subject.failure(
-                    "restore left " + unreadBytes + " of " + snapshot.length + " bytes unread " + circumstances,
-                    "restore must read everything that writeTo wrote");
+                    method() + " left " + unreadBytes + " of " + snapshot.length + " bytes unread " + circumstances,
+                    method() + " must read everything that writeTo wrote");
         }
         return machine;
+    }
+
+    /** Returns the number of bytes that the machine left unread. */
+    private int restoreInTwoSteps(GuardedMachine machine, byte[] snapshot, String circumstances) {
+        List<byte[]> before = observe(machine);
+        ByteArrayInputStream bytes = new ByteArrayInputStream(snapshot);
+        Runnable replace = machine.prepareRestore(bytes, circumstances);
+        if (!Arrays.deepEquals(before.toArray(), observe(machine).toArray())) {
+            throw subject.failure(
+                    "prepareRestore changed the current state " + circumstances,
+                    "only the returned action may change it, because the transfer can still fail");
+        }
+        if (replace == null) {
+            return machine.restore(snapshot, circumstances);
+        }
+        replace.run();
+        return bytes.available();
+    }
+
+    /** Returns all outputs that show the state without changing it. */
+    private List<byte[]> observe(GuardedMachine machine) {
+        List<byte[]> outputs = new ArrayList<>();
+        outputs.add(machine.digest());
+        reads.forEach(read -> outputs.add(machine.queryOrPlaceholder(read)));
+        if (subject.equalSnapshots()) {
+            outputs.add(machine.snapshotBytes());
+        }
+        return outputs;
+    }
+
+    private String method() {
+        return prepares ? "prepareRestore" : "restore";
     }
 
     private void requireEqual(int snapshotPoint, PriorState prior, String output, byte[] expected, byte[] actual) {
@@ -142,9 +192,9 @@ final class RestoreCheck {
                     "restored into " + prior.description + ", the " + output + " differs from that of the original",
                     expected,
                     actual,
-                    prior == PriorState.FRESH
+                    prior == PriorState.FRESH && !prepares
                             ? "look for fields that the snapshot omits, and for hash order in writeTo"
-                            : "look for what restore does not replace");
+                            : "look for what " + method() + " does not replace");
         }
     }
 

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -157,6 +158,14 @@ final class RestoreOracle {
         public void restore(DataInput in) throws IOException {
             followsSnapshot = true;
             machine.restore(in);
+        }
+
+        @Override
+        public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+            return machine.prepareRestore(in).map(replace -> () -> {
+                followsSnapshot = true;
+                replace.run();
+            });
         }
 
         @Override

@@ -502,7 +502,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
     private void markDead() {
         dead = true;
         ticks().end();
-        snapshots.releasePermit();
+        snapshots.onProcessEnded();
         volume.close();
         parts.environment().limits().leave();
         if (parts.link() != null) {

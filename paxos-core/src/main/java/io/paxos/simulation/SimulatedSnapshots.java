@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.apply.PreparedRestore;
 import io.paxos.model.SnapshotId;
 import io.paxos.node.SharedLimits;
 import io.paxos.node.SnapshotTask;
@@ -25,6 +26,10 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
     private final ArrayDeque<SnapshotTask> queue = new ArrayDeque<>();
     private final SharedLimits limits;
     private SharedLimits.@Nullable WritePermit permit;
+
+    /** The restore that follows the latest transfer, or null. */
+    private @Nullable PreparedRestore prepared;
+
     private long queuedBytes;
     private boolean busy;
     private boolean firstReceive = true;
@@ -60,7 +65,15 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
         }
     }
 
-    void releasePermit() {
+    /** Releases this process's share of its host's limits. */
+    void onProcessEnded() {
+        releasePermit();
+        if (prepared != null) {
+            prepared.cancel();
+        }
+    }
+
+    private void releasePermit() {
         if (permit != null) {
             permit.release();
             permit = null;
@@ -78,11 +91,22 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
         if (step != null) {
             node.beginStep(step);
         }
+        if (task instanceof SnapshotTask.Finish && prepared != null && keepsPace(prepared)) {
+            prepared.run();
+        }
         process.runSnapshotTask(task);
         releasePermit();
         if (!node.endStepAndMaybeCrash()) {
             scheduleNext();
         }
+    }
+
+    /**
+     * Returns whether the preparation ends before the snapshot is durable. Otherwise it ends in the installation. The
+     * simulator has no thread that could wait for a piece, so a preparation begins only when all have arrived.
+     */
+    private static boolean keepsPace(PreparedRestore restore) {
+        return restore.hasAllBytes() && (restore.id().checksum() & 1) == 0;
     }
 
     private static CrashPoint.@Nullable Step stepOf(SnapshotTask task) {
@@ -138,6 +162,27 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
             cluster.snapshotCounters().resumedAfterRestart++;
         }
         firstReceive = false;
+    }
+
+    /** A quarter of the snapshots find no thread. */
+    @Override
+    public boolean tryStart(PreparedRestore restore) {
+        if (process.isDead() || (restore.id().checksum() & 3) == 3 || !limits.tryBeginPreparation()) {
+            return false;
+        }
+        restore.afterRelease(limits::endPreparation);
+        prepared = restore;
+        return true;
+    }
+
+    /** Like {@link #onWriteFailed}, fails the run unless the disk is the cause. */
+    @Override
+    public void onPreparationFailed(SnapshotId id, Throwable thrown) {
+        if (!(thrown instanceof SnapshotException)
+                && !node.isDamaged()
+                && !node.disk().hasFailed()) {
+            process.fail("the state machine's prepareRestore failed: " + thrown, false);
+        }
     }
 
     @Override

@@ -5,6 +5,9 @@ package io.paxos.simulation;
 final class SnapshotCounters {
     long installed;
 
+    /** The installed snapshots whose state was built during the transfer. */
+    long prepared;
+
     /** Snapshots that were obsolete when the node tried to store or install them. */
     long obsoleteSnapshots;
 

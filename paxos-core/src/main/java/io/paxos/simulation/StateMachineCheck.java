@@ -260,7 +260,8 @@ public final class StateMachineCheck<M extends StateMachine> {
 
     /**
      * Restores snapshots into fresh and used instances, which must then behave like the original. This finds omitted
-     * fields, a {@code restore} that keeps old state, and a snapshot that later commands modify. A machine without
+     * fields, a {@code restore} that keeps old state, and a snapshot that later commands modify. The same holds for
+     * {@link StateMachine#prepareRestore}, which must also leave the current state unchanged. A machine without
      * snapshots passes.
      *
      * <p>For a {@link DiskStateMachine}, this reopens stores and checkpoints instead, like {@link #assertRecovers}. Its

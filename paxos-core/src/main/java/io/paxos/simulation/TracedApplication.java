@@ -21,6 +21,7 @@ import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -190,5 +191,15 @@ final class TracedApplication implements Application {
     public void restore(DataInput in) throws IOException {
         appliedHash = in.readLong();
         machine.restore(in);
+    }
+
+    @Override
+    public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+        long capturedHash = in.readLong();
+        return machine.prepareRestore(in).map(replace -> () -> {
+            appliedHash = capturedHash;
+            replace.run();
+            cluster.snapshotCounters().prepared++;
+        });
     }
 }

@@ -31,6 +31,7 @@ public final class IncomingSnapshot implements Closeable {
     private final long forceEveryBytes;
     private @Nullable IncomingArchive archive;
     private @Nullable SnapshotMeta meta;
+    private @Nullable GrowingSnapshot follower;
     private long offset;
     private volatile boolean isOpen = true;
 
@@ -117,6 +118,14 @@ public final class IncomingSnapshot implements Closeable {
         }
     }
 
+    /** Opens the file for a thread that reads it while it grows. Call it at most once. The caller closes the result. */
+    public GrowingSnapshot follow() throws SnapshotException {
+        GrowingSnapshot growing = new GrowingSnapshot(parts.openToRead(partFileName), id);
+        growing.onVerified(chunkReader.position());
+        follower = growing;
+        return growing;
+    }
+
     public SnapshotId id() {
         return id;
     }
@@ -164,6 +173,9 @@ public final class IncomingSnapshot implements Closeable {
                 append(bytes);
                 while (chunkReader.next(offset)) {
                     requireExpectedIdIfComplete(meta);
+                }
+                if (follower != null) {
+                    follower.onVerified(chunkReader.position());
                 }
             }
         } catch (SnapshotException failure) {

@@ -57,6 +57,10 @@ final class PartialSnapshots {
         return incoming != null && incoming.isOpen();
     }
 
+    SnapshotFile openToRead(String name) throws SnapshotException {
+        return SnapshotFile.open(storage, name);
+    }
+
     /** Turns a complete, forced partial file into a snapshot. */
     void publish(SnapshotId id) throws SnapshotException {
         store.publish(id, SnapshotFileNames.part(id), WriteThrottle.NONE);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Reads one snapshot. It returns only verified bytes, and reports the end of the state only after it has verified the
@@ -22,7 +23,9 @@ import java.util.function.Consumer;
  */
 public final class SnapshotReader implements Closeable {
 
-    private final SnapshotFile file;
+    private final ChunkSource file;
+    private final Runnable closer;
+    private final LongConsumer progress;
     private final SnapshotId id;
     private final ChunkReader chunks;
     private final SnapshotMeta meta;
@@ -30,12 +33,17 @@ public final class SnapshotReader implements Closeable {
     private final DataInputStream state = new DataInputStream(new PayloadStream(SnapshotLayout.KIND_STATE));
     private int consumedPayloadBytes;
 
-    /** Reads the header and the session table. If this fails, the caller closes the file. */
-    SnapshotReader(SnapshotFile file, SnapshotId id) throws SnapshotException {
+    /**
+     * Reads the header and the session table. If this fails, the caller closes the file.
+     *
+     * @param progress receives the number of bytes read so far
+     */
+    SnapshotReader(ChunkSource file, Runnable closer, SnapshotId id, LongConsumer progress) throws SnapshotException {
         this.file = file;
+        this.closer = closer;
         this.id = id;
+        this.progress = progress;
         chunks = new ChunkReader(file);
-        requireLength(file, id.bytes());
         meta = readHeader(file, chunks, id.slot());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         nextChunk();
@@ -71,7 +79,7 @@ public final class SnapshotReader implements Closeable {
         return chunks.id(meta);
     }
 
-    private static SnapshotMeta readHeader(SnapshotFile file, ChunkReader chunks, long slot) throws SnapshotException {
+    private static SnapshotMeta readHeader(ChunkSource file, ChunkReader chunks, long slot) throws SnapshotException {
         SnapshotMeta meta = chunks.readHeader();
         if (meta.slot() != slot) {
             throw SnapshotException.damaged(file.path(), 0, "its header names slot " + meta.slot());
@@ -90,6 +98,7 @@ public final class SnapshotReader implements Closeable {
     private void nextChunk() throws SnapshotException {
         chunks.requireNext(id.bytes());
         consumedPayloadBytes = 0;
+        progress.accept(chunks.position());
         if (chunks.isAtEnd() && !chunks.id(meta).equals(id)) {
             throw SnapshotException.damaged(file.path(), chunks.position(), "it is " + chunks.id(meta) + ", not " + id);
         }
@@ -157,7 +166,7 @@ public final class SnapshotReader implements Closeable {
 
     @Override
     public void close() {
-        file.close();
+        closer.run();
     }
 
     /** The payloads of the consecutive chunks of one kind. */

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -357,10 +358,16 @@ public final class SnapshotStore {
      *     table is damaged
      */
     public SnapshotReader read(SnapshotId id) throws SnapshotException {
+        return read(id, bytes -> {});
+    }
+
+    /** Like {@link #read(SnapshotId)}, and reports the number of bytes read so far after each chunk. */
+    public SnapshotReader read(SnapshotId id, LongConsumer progress) throws SnapshotException {
         SnapshotFile file = openKept(id);
         SnapshotReader reader = null;
         try {
-            reader = new SnapshotReader(file, id);
+            SnapshotReader.requireLength(file, id.bytes());
+            reader = new SnapshotReader(file, file::close, id, progress);
             return reader;
         } finally {
             if (reader == null) {
@@ -369,7 +376,7 @@ public final class SnapshotStore {
         }
     }
 
-    /** Returns the header of a snapshot. Fails like {@link #read}. */
+    /** Returns the header of a snapshot. Fails like {@link #read(SnapshotId)}. */
     public SnapshotMeta metaOf(SnapshotId id) throws SnapshotException {
         try (SnapshotFile file = openKept(id)) {
             return new ChunkReader(file).readHeader();

@@ -304,6 +304,10 @@ class PendingChangesTest {
         cluster.run(300);
         assertEquals(Map.of(n(4), 43), view(1).snapshotPercent());
         assertTrue(progressOf(ADD_N4).detail().endsWith("slots behind, snapshot 43 %"));
+
+        snapshots.onStored(id, id.bytes());
+        cluster.run(300);
+        assertTrue(progressOf(ADD_N4).detail().endsWith("slots behind, and installs a snapshot"));
     }
 
     @Test

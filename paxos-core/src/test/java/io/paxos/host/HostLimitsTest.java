@@ -44,6 +44,18 @@ class HostLimitsTest {
     }
 
     @Test
+    void twoReplicasAtOnceMayRestoreDuringTheirTransfers() {
+        SharedLimits first = host.newReplica(load).limits();
+        SharedLimits second = host.newReplica(load).limits();
+        SharedLimits third = host.newReplica(load).limits();
+        assertEquals(
+                List.of(true, true, false),
+                List.of(first.tryBeginPreparation(), second.tryBeginPreparation(), third.tryBeginPreparation()));
+        first.endPreparation();
+        assertEquals(List.of(true, false), List.of(third.tryBeginPreparation(), first.tryBeginPreparation()));
+    }
+
+    @Test
     void aReplicaThatHasLeftNoLongerCounts() {
         host.newReplica(load).limits().leave();
         assertEquals(List.of(false, false), refusalsWith(host.newReplica(load).limits(), 300, 0));

@@ -4,6 +4,7 @@ package io.paxos.node;
 import io.paxos.apply.SnapshotFiles;
 import io.paxos.driver.LogRetention;
 import io.paxos.journal.MemoryStorage;
+import io.paxos.model.Entry;
 import io.paxos.snapshot.SnapshotStore;
 
 /** Creates the snapshot worker of a state in memory, without the rest of a node. */
@@ -13,6 +14,7 @@ public final class MemorySnapshotTasks {
     public static SnapshotTasks on(SnapshotStore store, ReportInbox inbox, SnapshotTasks.Host host) {
         var directory = new MemoryStorage();
         var files = new StateFiles(directory, new SnapshotFiles(store), new LogFiles(directory, LogRetention.DEFAULT));
-        return new SnapshotTasks(new MemoryKeeper(files, LogRetention.DEFAULT, inbox, host), inbox, host);
+        return new SnapshotTasks(
+                new MemoryKeeper(Entry::command, files, LogRetention.DEFAULT, inbox, host), inbox, host);
     }
 }

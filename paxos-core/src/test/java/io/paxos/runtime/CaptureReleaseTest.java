@@ -56,7 +56,8 @@ class CaptureReleaseTest {
                         "n1", null, 100, new SnapshotWorkerTest.NodeListenerOfNothing(), stop, ThreadSource.OWN),
                 stop,
                 new DutyCycleThrottle(100, stop),
-                new NodeInstruments("n1", new NodeClock(), 20));
+                new NodeInstruments("n1", new NodeClock(), 20),
+                SharedLimits.NONE);
         store = SnapshotStore.open(new FileStorage(Files.createDirectory(directory.resolve("n1"))));
     }
 

@@ -39,7 +39,8 @@ class SnapshotWorkerTest {
                 callbacks,
                 stop,
                 new DutyCycleThrottle(100, stop),
-                new NodeInstruments("n1", new NodeClock(), 20));
+                new NodeInstruments("n1", new NodeClock(), 20),
+                SharedLimits.NONE);
         SnapshotId first = new SnapshotId(10, 5_000, 1);
         SnapshotId second = new SnapshotId(20, 6_000, 2);
         snapshotWorker.put(new SnapshotTask.Receive(first));

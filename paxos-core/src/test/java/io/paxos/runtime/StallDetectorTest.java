@@ -56,6 +56,27 @@ class StallDetectorTest {
     }
 
     @Test
+    void anInstallationIsStalledOnlyWhenItsRestoreStopsReading() {
+        stalls.beginInstall("restore()", 5);
+        nowMillis = 25_000;
+        stalls.onRestoreProgress();
+        assertEquals(List.of(), reportWithHealthyCoreAt(34_999).reasons());
+        assertEquals(
+                List.of("the state machine has not returned for 10 s, in restore() after slot 5"),
+                reportWithHealthyCoreAt(35_000).reasons());
+    }
+
+    @Test
+    void aRestoreDuringATransferDoesNotExcuseAQuery() {
+        stalls.beginInstall("restore()", 5);
+        stalls.endWork();
+        stalls.beginTask("a query", 5);
+        nowMillis = 9_000;
+        stalls.onRestoreProgress();
+        assertEquals(10_000, reportWithHealthyCoreAt(10_000).applyMillis());
+    }
+
+    @Test
     void theCoreIsStalledAfterTwoSecondsUnlessItsTickIsLonger() {
         nowMillis = 1_999;
         assertEquals(StallReport.NONE, stalls.report());

@@ -54,6 +54,7 @@ class SnapshotScenesTest {
     void twoMembersFetchAtOnceWhileTheOthersGoOn() {
         int together = 0;
         long installed = 0;
+        long prepared = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             Fetching fetching = new Fetching();
             Scene scene = new Scene(seed, OPTIONS, new KeyValueWorkload(4), fetching);
@@ -67,8 +68,10 @@ class SnapshotScenesTest {
             assertEquals("", scene.endedBy(30_000), "seed " + seed);
             together += fetching.together ? 1 : 0;
             installed += scene.cluster.snapshotCounters().installed;
+            prepared += scene.cluster.snapshotCounters().prepared;
         }
         assertTrue(together >= 2 && installed >= 6, together + " runs with two at once, installed " + installed);
+        assertTrue(prepared > 0, "no state was built during its transfer");
     }
 
     /** The node must catch up under load and over slow links, while its peers keep taking snapshots and trimming. */

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -173,6 +174,35 @@ class StateMachineCheckTest {
         }
     }
 
+    private static class Preparing extends Tally {
+        @Override
+        public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+            Tally next = new Tally();
+            next.restore(in);
+            return Optional.of(() -> replaceWith(next));
+        }
+
+        void replaceWith(Tally next) {
+            seen.clear();
+            seen.putAll(next.seen);
+        }
+    }
+
+    private static final class PreparingAMerge extends Preparing {
+        @Override
+        void replaceWith(Tally next) {
+            seen.putAll(next.seen);
+        }
+    }
+
+    private static final class PreparingInPlace extends Tally {
+        @Override
+        public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+            restore(in);
+            return Optional.of(() -> {});
+        }
+    }
+
     private static void assertRestorable(Supplier<? extends StateMachine> machines) {
         StateMachineCheck.of(machines, new CounterWorkload()).assertRestorable();
     }
@@ -197,6 +227,13 @@ class StateMachineCheckTest {
                         .withSnapshotBytesUnequal()
                         .assertRestorable());
         assertTrue(error.getMessage().contains("the result of command"), error.getMessage());
+    }
+
+    @Test
+    void preparedRestoreMustReplaceTheWholeStateAndOnlyInItsAction() {
+        assertRestorable(Preparing::new);
+        assertNotRestorable("look for what prepareRestore does not replace", PreparingAMerge::new);
+        assertNotRestorable("prepareRestore changed the current state", PreparingInPlace::new);
     }
 
     @Test

@@ -83,6 +83,21 @@ final class SnapshotMutants {
                         .caughtBy(
                                 "io.paxos.apply.SnapshotFilesTest#restoreFailsIfTheStateMachineLeavesBytesUnread",
                                 "the supplied state machines read all they wrote"),
+                Mutant.of("prepared-state-dropped", "R4", "an installation moves the slot, but keeps the old state")
+                        .in("apply/PreparedRestore", "state.replace()::run", "() -> {}"),
+                Mutant.of("prepared-state-published-early", "R4", "a state serves before its snapshot is durable")
+                        .in(
+                                "apply/PreparedRestore",
+                                "long unreadBytes = reader.readToEnd();",
+                                "replace.run(); long unreadBytes = reader.readToEnd();")
+                        .caughtBy(
+                                "io.paxos.apply.PreparedRestoreTest#cancellationDropsACompleteState",
+                                "a read must fall between the last piece and the installation"),
+                Mutant.of("half-prepared", "R4", "a prepared state is installed although it leaves bytes unread")
+                        .in("apply/PreparedRestore", "if (unreadBytes != 0) {", "if (unreadBytes < 0) {")
+                        .caughtBy(
+                                "io.paxos.apply.PreparedRestoreTest#stateThatLeavesBytesUnreadIsNotInstalled",
+                                "the supplied state machines read all they wrote"),
                 Mutant.of("pieces-of-another-snapshot", "R5", "pieces of different snapshots are concatenated")
                         .in(
                                 FETCH,

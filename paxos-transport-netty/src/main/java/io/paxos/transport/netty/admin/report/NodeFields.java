@@ -215,7 +215,8 @@ public final class NodeFields {
 
     private static String describeFetch(SnapshotProgress fetch) {
         return "from=" + fetch.from() + ",slot=" + fetch.slot() + ",bytes=" + fetch.bytes() + ",stored="
-                + fetch.storedBytes() + ",bytes_per_second=" + fetch.bytesPerSecond();
+                + fetch.storedBytes() + ",bytes_per_second=" + fetch.bytesPerSecond() + ",phase="
+                + (fetch.isInstalling() ? "install" : "fetch");
     }
 
     /** Lists the first damaged places in this node's log files. The {@code journal verify} command prints all. */
