@@ -3,7 +3,9 @@ package io.paxos.examples.kv;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,9 @@ final class CapturableMap {
 
     /** A node with fewer entries takes some from a sibling, or merges with it. The root is exempt. */
     private static final int ENTRIES_MIN = MapNode.CAPACITY / 4;
+
+    /** A restore leaves space in each node, so that the first insertions need not split them all. */
+    private static final int RESTORED_ENTRIES_MAX = MapNode.CAPACITY * 3 / 4;
 
     /** Receives entries. It must not change the arrays. */
     @FunctionalInterface
@@ -146,20 +151,50 @@ final class CapturableMap {
      * @throws IOException if the keys do not ascend or the source fails; the map is then unchanged
      */
     void restore(int entries, Source source) throws IOException {
-        CapturableMap restored = new CapturableMap();
-        restored.generation = generation;
-        byte[] previousKey = null;
-        for (int i = 0; i < entries; i++) {
-            byte[] key = source.nextKey();
-            if (previousKey != null && Arrays.compareUnsigned(previousKey, key) >= 0) {
-                throw new IOException(
-                        "keys do not ascend: one of " + previousKey.length + " bytes, then one of " + key.length);
-            }
-            restored.put(key, source.nextValue());
-            previousKey = key;
+        List<MapNode> level = readLeaves(entries, source);
+        while (level.size() > 1) {
+            level = parentsOf(level);
         }
-        root = restored.root;
+        root = level.get(0);
         size = entries;
+    }
+
+    private List<MapNode> readLeaves(int entries, Source source) throws IOException {
+        List<MapNode> leaves = new ArrayList<>();
+        byte[] previousKey = null;
+        int left = entries;
+        do {
+            MapNode leaf = new MapNode(true, generation);
+            for (int count = countOfNextNode(left); leaf.count() < count; left--) {
+                byte[] key = source.nextKey();
+                if (previousKey != null && Arrays.compareUnsigned(previousKey, key) >= 0) {
+                    throw new IOException(
+                            "keys do not ascend: one of " + previousKey.length + " bytes, then one of " + key.length);
+                }
+                leaf.insert(leaf.count(), key, source.nextValue());
+                previousKey = key;
+            }
+            leaves.add(leaf);
+        } while (left > 0);
+        return leaves;
+    }
+
+    private List<MapNode> parentsOf(List<MapNode> children) {
+        List<MapNode> parents = new ArrayList<>();
+        int next = 0;
+        while (next < children.size()) {
+            MapNode parent = new MapNode(false, generation);
+            for (int count = countOfNextNode(children.size() - next); parent.count() < count; next++) {
+                parent.insert(parent.count(), children.get(next).key(0), children.get(next));
+            }
+            parents.add(parent);
+        }
+        return parents;
+    }
+
+    /** The last node takes a small remainder too, so that none has fewer than {@link #ENTRIES_MIN}. */
+    private static int countOfNextNode(int entriesLeft) {
+        return entriesLeft < RESTORED_ENTRIES_MAX + ENTRIES_MIN ? entriesLeft : RESTORED_ENTRIES_MAX;
     }
 
     // ---- the tree ---------------------------------------------------------------------------------------------

@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.Snapshot;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +109,11 @@ interface Keyspace {
      * @throws IOException if the input is not a snapshot; the state is then unusable
      */
     void restore(DataInput in) throws IOException;
+
+    /** See {@link io.paxos.StateMachine#prepareRestore}. */
+    default Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+        return Optional.empty();
+    }
 
     /** Returns the estimated memory of a map entry, or 0 for an {@link #ABSENT} one. */
     static long entryBytes(byte[] key, int valueLength) {

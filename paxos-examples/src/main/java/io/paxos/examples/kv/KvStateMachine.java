@@ -8,6 +8,7 @@ import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -112,6 +113,11 @@ sealed class KvStateMachine implements StateMachine permits DiskKvStateMachine {
     @Override
     public void restore(DataInput in) throws IOException {
         keyspace.restore(in);
+    }
+
+    @Override
+    public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+        return keyspace.prepareRestore(in);
     }
 
     /** Use it only for its counters. Keys need a method of this class, because a store on disk has a second writer. */

@@ -7,6 +7,7 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -28,9 +29,9 @@ final class MemoryKeyspace implements Keyspace {
     private static final byte BASIC_VERSION = 1;
     private static final byte EXTENDED_VERSION = 2;
 
-    private final CapturableMap values = new CapturableMap();
-    private final CapturableMap deadlines = new CapturableMap();
-    private final TreeSet<RankedKey> byDeadline = new TreeSet<>(RankedKey.ORDER);
+    private CapturableMap values = new CapturableMap();
+    private CapturableMap deadlines = new CapturableMap();
+    private TreeSet<RankedKey> byDeadline = new TreeSet<>(RankedKey.ORDER);
     private WatchedKeys watchedKeys = new WatchedKeys();
 
     /** Built by the first {@code SCAN}, so that the index costs nothing if no client scans. */
@@ -266,15 +267,39 @@ final class MemoryKeyspace implements Keyspace {
 
     @Override
     public void restore(DataInput in) throws IOException {
-        extended = readIsExtended(in);
-        byHash = null;
+        // Frees the old state first, so that the heap need not hold both. A failure stops the node anyway.
+        values.clear();
         deadlines.clear();
         byDeadline.clear();
-        nextDeadlineMillis = NEVER;
+        byHash = null;
         watchedKeys = new WatchedKeys();
+        prepareRestore(in).orElseThrow().run();
+    }
+
+    @Override
+    public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+        MemoryKeyspace next = new MemoryKeyspace();
+        next.fill(in);
+        return Optional.of(() -> replaceWith(next));
+    }
+
+    private void replaceWith(MemoryKeyspace next) {
+        values = next.values;
+        deadlines = next.deadlines;
+        byDeadline = next.byDeadline;
+        watchedKeys = next.watchedKeys;
+        byHash = null;
+        keyBytes = next.keyBytes;
+        bytes = next.bytes;
+        nowMillis = next.nowMillis;
+        nextDeadlineMillis = next.nextDeadlineMillis;
+        extended = next.extended;
+    }
+
+    /** Loads a snapshot into this new keyspace. */
+    private void fill(DataInput in) throws IOException {
+        extended = readIsExtended(in);
         MapCodec.read(in, values, 0, KvCommand.VALUE_BYTES_LIMIT);
-        bytes = 0;
-        keyBytes = 0;
         values.forEach((key, value) -> {
             keyBytes += key.length;
             adjustBytes(entryBytes(key, value));
@@ -284,8 +309,6 @@ final class MemoryKeyspace implements Keyspace {
             MapCodec.read(in, deadlines, Long.BYTES, Long.BYTES);
             deadlines.forEach(this::indexDeadline);
             watchedKeys.read(in);
-        } else {
-            nowMillis = 0;
         }
     }
 }

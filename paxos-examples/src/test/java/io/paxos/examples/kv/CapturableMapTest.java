@@ -80,6 +80,25 @@ class CapturableMapTest {
         }
     }
 
+    /** The sizes lie around the points at which a restore adds a node or a level. */
+    @Test
+    void aRestoredMapOfAnySizeCanLoseAllItsKeysFromBothEnds() throws IOException {
+        for (int size : new int[] {48, 49, 63, 64, 65, 111, 112, 48 * 49, 48 * 63 + 15, 48 * 63 + 16, 48 * 65 + 1}) {
+            TreeMap<byte[], byte[]> plain = new TreeMap<>(Arrays::compareUnsigned);
+            for (int i = 0; i < size; i++) {
+                plain.put(key(i), key(-i));
+            }
+            CapturableMap map = new CapturableMap();
+            map.restore(size, source(plain));
+            assertContents(plain, map.capture());
+            while (!plain.isEmpty()) {
+                byte[] key = plain.size() % 3 == 0 ? plain.firstKey() : plain.lastKey();
+                assertArrayEquals(plain.remove(key), map.remove(key), "size " + size);
+            }
+            assertContents(plain, map.capture());
+        }
+    }
+
     /** Such keys reach three levels, and differ only before, inside or after the heads that a node compares first. */
     @Test
     void keysWithSharedPrefixesAndZerosStayInOrderWhileTheMapGrowsAndShrinks() throws IOException {

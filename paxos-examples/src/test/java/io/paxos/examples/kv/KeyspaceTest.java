@@ -181,6 +181,26 @@ class KeyspaceTest {
     }
 
     @Test
+    void preparedSnapshotReplacesTheWholeStateOnlyWhenItsActionRuns() throws IOException {
+        run("SET old v PX 500");
+        byte[] older = snapshot();
+        long olderBytes = machine.storeBytes();
+        run("DEL old");
+        run("SET new v PX 900");
+        run("SCAN 0");
+        byte[] newer = snapshot();
+
+        Runnable replace = machine.prepareRestore(new DataInputStream(new ByteArrayInputStream(older)))
+                .orElseThrow();
+        assertArrayEquals(newer, snapshot());
+        replace.run();
+        assertArrayEquals(older, snapshot());
+        assertEquals(olderBytes, machine.storeBytes());
+        assertTrue(run("SCAN 0").contains("old"));
+        assertEquals(":-2", run("PTTL new"));
+    }
+
+    @Test
     void formatOfExtendedCommandsIsFrozen() {
         assertEquals(
                 "010c0004" + "000000016b" + "0000000176" + "000000080000000000000015" + "0000000800000000000003e8",
