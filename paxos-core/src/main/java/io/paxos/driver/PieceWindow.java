@@ -83,10 +83,15 @@ final class PieceWindow {
         return requests.values().stream().anyMatch(request -> request.nonces().contains(nonce));
     }
 
-    /** Returns whether the piece answers the outstanding request for its offset. */
+    /**
+     * Returns whether the piece answers the outstanding request for its offset. A longer piece does not, because no
+     * later piece would begin at its end.
+     */
     boolean awaits(SnapshotPiece piece) {
         Request request = requests.get(piece.offset());
-        return request != null && request.nonces().contains(piece.nonce());
+        return request != null
+                && request.nonces().contains(piece.nonce())
+                && piece.piece().length() <= request.length();
     }
 
     /** Returns when the last piece arrived, or since when the source has had requests. */

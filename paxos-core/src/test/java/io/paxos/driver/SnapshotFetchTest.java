@@ -137,6 +137,20 @@ class SnapshotFetchTest {
     }
 
     @Test
+    void aPieceThatIsLongerThanItsRequestIsFetchedAgain() {
+        List<Asked> first = begun();
+        fetch.onPiece(B, new SnapshotPiece(first.get(0).request().nonce(), TEN, 0, bytes(1_200)), 3);
+        fetch.onPiece(B, piece(first.get(1), TEN), 3);
+        assertEquals(List.of(), ports.take());
+
+        fetch.onTime(2 + TIMEOUT_MILLIS);
+        List<Asked> repeated = takeAsked();
+        assertEquals(List.of(0L), offsets(repeated));
+        fetch.onPiece(B, piece(repeated.get(0), TEN), 3 + TIMEOUT_MILLIS);
+        assertEquals(List.of("store " + TEN + " at 0, 1000", "store " + TEN + " at 1000, 1000"), ports.take());
+    }
+
+    @Test
     void piecesThatComeOutOfOrderAreStoredInOrder() {
         List<Asked> first = begun();
         fetch.onPiece(B, piece(first.get(2), TEN), 3);
