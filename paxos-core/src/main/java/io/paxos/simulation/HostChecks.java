@@ -18,8 +18,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,10 @@ final class HostChecks {
     private final Map<FoundingId, SimulatedGroup<?, ?, ?>> groups = new LinkedHashMap<>();
     private final Map<FoundingId, Founding> restoredFoundings = new LinkedHashMap<>();
     private final Map<FoundingId, SimulatedGroup.RestoredData> restoredData = new LinkedHashMap<>();
+
+    /** The logs that group 0 has applied, but that no agent has read yet, by revision. */
+    private final NavigableMap<Long, List<GroupRecord>> unreadLogs = new TreeMap<>();
+
     private final Set<MemberId> deletedDirectories = new TreeSet<>();
     private BiConsumer<Placement, Placement> placementListener = (previous, next) -> {};
 
@@ -74,6 +81,38 @@ final class HostChecks {
         restoredFoundings.put(founding.id(), founding);
     }
 
+    /** Follows each command of group 0, on each host. */
+    void onApplied(Placement placement) {
+        if (placement.revision() > latest().revision()) {
+            unreadLogs.computeIfAbsent(placement.revision(), revision -> placement.groups().values().stream()
+                    .filter(record -> record.log() != null
+                            && !groups.containsKey(foundingOf(record).id()))
+                    .toList());
+        }
+    }
+
+    private static Founding foundingOf(GroupRecord record) {
+        return Objects.requireNonNull(record.log()).founding();
+    }
+
+    /** A restore can replace a log before the first agent reads it. A lagging host may still start that log. */
+    private void foundSkippedLogs(Placement placement) {
+        NavigableMap<Long, List<GroupRecord>> passed = unreadLogs.headMap(placement.revision(), true);
+        for (GroupRecord skipped :
+                passed.values().stream().flatMap(List::stream).toList()) {
+            Founding founding = foundingOf(skipped);
+            GroupRecord current = placement.groups().get(skipped.number());
+            boolean isReplaced = current == null
+                    || current.log() == null
+                    || !foundingOf(current).equals(founding);
+            if (isReplaced && !groups.containsKey(founding.id())) {
+                found(skipped.number(), founding);
+            }
+        }
+        passed.clear();
+    }
+
+    /** Follows each read of the placement by an agent. */
     void onPlacement(Placement placement) {
         if (placement.revision() <= latest().revision()) {
             return;
@@ -81,6 +120,7 @@ final class HostChecks {
         Placement previous = latest();
         placements.add(placement);
         placementListener.accept(previous, placement);
+        foundSkippedLogs(placement);
         for (GroupRecord record : placement.groups().values()) {
             GroupRecord.Log log = record.log();
             if (log != null && !groups.containsKey(log.founding().id())) {

@@ -7,6 +7,7 @@ import io.paxos.host.AgentSettings;
 import io.paxos.host.HostSettings;
 import io.paxos.host.PlacementMachine;
 import io.paxos.host.PlacementMembers;
+import io.paxos.model.Entry;
 import io.paxos.model.Founding;
 import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
@@ -64,9 +65,16 @@ final class HostCluster {
                 HostCluster cluster, GroupName name, Founding founding, SimulatedGroup.@Nullable RestoredData restored);
     }
 
-    private static final class GroupZero extends PlacementMachine implements StateMachine {
+    private final class GroupZero extends PlacementMachine implements StateMachine {
         GroupZero() {
             super(() -> {});
+        }
+
+        @Override
+        public byte[] apply(Entry entry) {
+            byte[] result = super.apply(entry);
+            checks().onApplied(placement());
+            return result;
         }
 
         @Override
