@@ -269,10 +269,19 @@ final class HostOperator {
                     .ifPresent(this::add);
         } else if (latest().isServing(victim.id())) {
             plan(planner -> planner.drainHost(victim.id(), forces));
+        } else if (!latest().isAbandoned(victim.id()) && blocksRestore(victim.id())) {
+            plan(planner -> planner.drainHost(victim.id(), true));
         } else if (restoresAfterLoss && latest().isAbandoned(victim.id())) {
             restoresAfterLoss = false;
             plan(planner -> planner.stopGroup(1));
         }
+    }
+
+    /** A restore waits for each host of the group, until that is drained by force. */
+    private boolean blocksRestore(NodeId dead) {
+        return latest().groups().values().stream()
+                .filter(group -> group.phase() == Phase.STOPPED || group.phase() == Phase.RESTORING)
+                .anyMatch(group -> group.replicas().containsKey(dead));
     }
 
     /** Moves damaged directories away, and lets the new ones vote. */
