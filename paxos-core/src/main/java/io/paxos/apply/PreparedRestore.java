@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Builds the state of an incoming snapshot while its pieces arrive, apart from the current state.
  * <pre>
  *   NEW ── run ──▶ READING ── last checksum ──▶ READY ── install ──▶ ENDED
- *    └───────────────┴── cancel, failure, or no support ──┴──────────▶ ENDED; the node restores from the file
+ *   any ── cancel, failure, or no support ──▶ ENDED, without a new state
  * </pre>
  *
- * <p>Only {@link #install} changes the node, and it follows the force of the file. So a crash or a failed transfer
+ * <p>Only {@link #install} changes the node, and it runs after the file is durable. So a crash or a failed transfer
  * never leaves half of a state. Thread-safe.
  */
 public final class PreparedRestore implements Runnable {
@@ -37,7 +37,7 @@ public final class PreparedRestore implements Runnable {
     /** Completes when the application no longer reads the snapshot. */
     private final CompletableFuture<Boolean> readingEnded = new CompletableFuture<>();
 
-    /** Completes when, in addition, the new state is installed or dropped. */
+    /** Completes when the reading has ended, and the new state is installed or dropped. */
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
     // Guarded by this object.

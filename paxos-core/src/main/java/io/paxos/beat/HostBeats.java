@@ -41,7 +41,7 @@ public final class HostBeats {
     private final Map<NodeId, BeatLink> links = new TreeMap<>();
     private final Map<Integer, Local> replicas = new TreeMap<>();
 
-    /** The directory of each running replica, also if it has no vote. */
+    /** The incarnation of each running replica, even if it has no vote. */
     private final Map<Integer, Incarnation> running = new TreeMap<>();
 
     private long nowMillis;

@@ -26,7 +26,7 @@ final class HostLimits {
     /** After a burst, they may write one line per this many ticks. */
     static final int TICKS_PER_ROUTINE_LINE = 10;
 
-    /** The restores that may run during their transfers. The other replicas restore after their transfers. */
+    /** Maximum number of restores that run during their transfers. Further replicas restore afterwards. */
     static final int PREPARATIONS_MAX = 2;
 
     private final long backlogBytesMax;

@@ -51,7 +51,7 @@ public interface SharedLimits {
         return true;
     }
 
-    /** Follows each successful {@link #tryBeginPreparation}, on any thread. */
+    /** Returns the permit of a successful {@link #tryBeginPreparation}. Any thread may call this. */
     default void endPreparation() {}
 
     /** Returns the logs with which the node shares its volume. The node asks once. */

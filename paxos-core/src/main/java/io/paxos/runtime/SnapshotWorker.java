@@ -234,7 +234,7 @@ final class SnapshotWorker implements SnapshotTasks.Host {
         }
     }
 
-    /** Waits for the application to leave its cancelled preparations. The shutdown limits its wait for this call. */
+    /** Waits until all calls of {@code prepareRestore} have returned. The shutdown has its own timeout. */
     void awaitRestoreThreads() {
         while (!restoreThreads.isEmpty()) {
             try {

@@ -81,7 +81,7 @@ final class HostChecks {
         restoredFoundings.put(founding.id(), founding);
     }
 
-    /** Follows each command of group 0, on each host. */
+    /** Records the new logs of a revision. Each host calls this after each command of group 0. */
     void onApplied(Placement placement) {
         if (placement.revision() > latest().revision()) {
             unreadLogs.computeIfAbsent(placement.revision(), revision -> placement.groups().values().stream()
@@ -112,7 +112,7 @@ final class HostChecks {
         passed.clear();
     }
 
-    /** Follows each read of the placement by an agent. */
+    /** Creates and retires groups as the placement shows. Each agent calls this when it reads the placement. */
     void onPlacement(Placement placement) {
         if (placement.revision() <= latest().revision()) {
             return;

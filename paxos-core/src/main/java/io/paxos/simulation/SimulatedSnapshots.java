@@ -164,7 +164,7 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
         firstReceive = false;
     }
 
-    /** A quarter of the snapshots find no thread. */
+    /** Refuses a quarter of the snapshots, so that runs also cover the ordinary restore. */
     @Override
     public boolean tryStart(PreparedRestore restore) {
         if (process.isDead() || (restore.id().checksum() & 3) == 3 || !limits.tryBeginPreparation()) {
@@ -175,7 +175,7 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
         return true;
     }
 
-    /** Like {@link #onWriteFailed}, fails the run unless the disk is the cause. */
+    /** Fails the run unless the disk is the cause, because a real node would hide the bug. */
     @Override
     public void onPreparationFailed(SnapshotId id, Throwable thrown) {
         if (!(thrown instanceof SnapshotException)

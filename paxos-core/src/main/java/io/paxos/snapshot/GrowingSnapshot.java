@@ -34,7 +34,7 @@ public final class GrowingSnapshot implements Closeable {
         notifyAll();
     }
 
-    /** Returns whether no read can wait any more. */
+    /** Returns whether all bytes are stored and verified. */
     public synchronized boolean isComplete() {
         return verifiedBytes == id.bytes();
     }
