@@ -94,13 +94,25 @@ final class Strace implements AutoCloseable {
         Path threads = Path.of("/proc", "" + server.pid(), "task");
         try (Stream<Path> all = Files.list(threads)) {
             for (Path thread : all.toList()) {
-                String short15 = Files.readString(thread.resolve("comm")).strip();
+                String short15 = nameOf(thread);
                 if (short15.equals(whole) || short15.equals(ends)) {
                     return thread.getFileName().toString();
                 }
             }
         }
         throw new AssertionError("process " + server.pid() + " has no thread " + name);
+    }
+
+    /** Returns the name of a thread, or an empty text if the thread ended after the listing. */
+    private static String nameOf(Path thread) throws IOException {
+        try {
+            return Files.readString(thread.resolve("comm")).strip();
+        } catch (IOException e) {
+            if (Files.exists(thread)) {
+                throw e;
+            }
+            return "";
+        }
     }
 
     /** Returns the traced calls, one per line, without the lines about signals and exits. */
