@@ -228,6 +228,25 @@ class SnapshotsTest {
         }
     }
 
+    /** The cluster is idle, so the other nodes take a snapshot only because n3 needs one. */
+    @Test
+    void nodeThatLostItsSnapshotsRecoversAlthoughNoOtherNodeHasOne() throws Exception {
+        try (var cluster = snapshotsEvery(0).start()) {
+            for (int snapshots = 0; snapshots < 2; snapshots++) {
+                submit(cluster.node(3), 5);
+                cluster.node(3).snapshot().get(30, TimeUnit.SECONDS);
+            }
+            eventually("n3 trims its log", () -> cluster.node(3).status().floor() > 0);
+            cluster.stop(cluster.node(3));
+            for (String each : snapshotFiles(cluster.directory(3))) {
+                Files.delete(cluster.directory(3).resolve(each));
+            }
+            PaxosNode node = cluster.start(3);
+            node.awaitReady(TIMEOUT);
+            assertEquals(submitted, cluster.machine(node).state());
+        }
+    }
+
     /** The founding needs all three nodes, but only one runs. */
     @Test
     void snapshotIsRefusedBeforeTheFirstAppliedSlot() throws Exception {

@@ -36,9 +36,8 @@ public sealed interface ApplyTask {
      * @param floor the last slot that is trimmed from the journal
      * @param copy whether to copy the store afterwards, and for whom
      * @param orderedSlot for {@link Copy#ORDERED}, an intact snapshot of this slot or a later one replaces a new copy
-     * @param isThrottled whether copying pauses as writing a snapshot does
      */
-    record Flush(Founding founding, long floor, Copy copy, long orderedSlot, boolean isThrottled) implements ApplyTask {
+    record Flush(Founding founding, long floor, Copy copy, long orderedSlot) implements ApplyTask {
         /** The reason for a copy. */
         public enum Copy {
             NONE,

@@ -7,7 +7,7 @@ import io.paxos.model.Founding;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 
-/** The policy for a state in memory. The node takes snapshots regularly, so it always has one for other members. */
+/** The policy for a state in memory. The node takes snapshots regularly, and serves them to other members. */
 final class MemoryPolicy implements StatePolicy {
     static final DivergenceRules DIVERGENCE = new DivergenceRules(
             false,
@@ -18,6 +18,9 @@ final class MemoryPolicy implements StatePolicy {
     private final SnapshotPorts ports;
     private final SnapshotSchedule schedule;
     private long coveredSlot;
+
+    /** The highest slot for which another member has caused a snapshot. Each slot gets one attempt. */
+    private long demandedSlot;
 
     MemoryPolicy(SnapshotPorts ports, SnapshotSchedule schedule) {
         this.ports = ports;
@@ -50,7 +53,7 @@ final class MemoryPolicy implements StatePolicy {
     }
 
     @Override
-    public void save(Founding founding, long floor, boolean isLeader, long nowMillis) {
+    public void save(Founding founding, long floor, long nowMillis) {
         ports.take(founding, floor);
     }
 
@@ -89,6 +92,14 @@ final class MemoryPolicy implements StatePolicy {
     @Override
     public boolean prefersLog() {
         return false;
+    }
+
+    @Override
+    public void onSnapshotWanted(long slot) {
+        if (slot > Math.max(schedule.newest(), demandedSlot) && !schedule.isTaking()) {
+            demandedSlot = slot;
+            schedule.hasten(true);
+        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogIndex;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.SnapshotReadRequest;
+import io.paxos.message.FrameCodec;
 import io.paxos.message.Message.CatchUpPage;
 import io.paxos.message.Message.SnapshotOrder;
 import io.paxos.message.Message.SnapshotPending;
@@ -102,6 +103,8 @@ public final class SnapshotCoordinator {
         if (options.retention().isLogTheState()) {
             fetch.preferOldest();
         }
+        // Older releases can stop if a request names a slot.
+        fetch.demandFrom(node -> parts.ports.frameVersion(node) >= FrameCodec.HOST_VERSION);
         this.pieceBytes = options.snapshots().pieceBytes();
         this.policy = StatePolicy.of(ports, schedule, fetch, outbox, options, this::retainServed);
         policy.onRestored(restored);
@@ -250,7 +253,7 @@ public final class SnapshotCoordinator {
 
     private void save() {
         Founding adopted = Objects.requireNonNull(founding, "slots were applied before there was a founding");
-        policy.save(adopted, log.floor(), leader.equals(self.node()), nowMillis);
+        policy.save(adopted, log.floor(), nowMillis);
     }
 
     /** Counts results that the store keeps until its next flush. */
@@ -302,6 +305,9 @@ public final class SnapshotCoordinator {
 
     /** Starts a read for the request. Returns false if the request is dropped, so that its sender must retry. */
     boolean onRequest(NodeId from, SnapshotRequest request) {
+        if (request.wanted().isNone() && founding != null && request.offset() <= feed.applied()) {
+            policy.onSnapshotWanted(request.offset());
+        }
         SnapshotReadRequest read = server.beginRead(from, request);
         if (read != null) {
             ports.readPiece(read);

@@ -60,6 +60,9 @@ final class SnapshotFetch {
     /** Tests whether a member gets an order for a snapshot, in place of a request. */
     private Predicate<NodeId> takesOrders = node -> false;
 
+    /** Tests whether a member takes a snapshot if a request names a slot that its own snapshots do not cover. */
+    private Predicate<NodeId> takesDemands = node -> false;
+
     /** Whether the sources keep the log after a snapshot that they serve, however far other members have trimmed. */
     private boolean fetchesCopies;
     /** The order that the source has not finished, or null. */
@@ -158,6 +161,11 @@ final class SnapshotFetch {
     void orderFrom(Predicate<NodeId> members) {
         takesOrders = members;
         fetchesCopies = true;
+    }
+
+    /** Lets the members that pass the test take a snapshot, if no member has one that reaches this node's log. */
+    void demandFrom(Predicate<NodeId> members) {
+        takesDemands = members;
     }
 
     /** Sets the members that can serve snapshots. */
@@ -268,7 +276,9 @@ final class SnapshotFetch {
         order = id.isNone() && takesOrders.test(target) ? new SnapshotOrder(nonce, floor) : null;
         orderDeadlineMillis = nowMillis + timeoutMillis;
         sources.scheduleProbes(source, orderDeadlineMillis);
-        long offset = id.isNone() && wantsOldest ? floor : stored;
+        // If this node has lost its state, the others may have no snapshot that reaches its log.
+        boolean namesFloor = wantsOldest || (ownFloor > 0 && refusedRounds > 0 && takesDemands.test(target));
+        long offset = id.isNone() && namesFloor ? floor : stored;
         send.accept(target, order != null ? order : new SnapshotRequest(nonce, id, offset, options.pieceBytes()));
     }
 

@@ -48,7 +48,7 @@ interface StatePolicy {
     boolean request();
 
     /** Passes the save that has begun to the workers. */
-    void save(Founding founding, long floor, boolean isLeader, long nowMillis);
+    void save(Founding founding, long floor, long nowMillis);
 
     /** Records the report of {@link SnapshotCoordinator#onSaved}. Returns whether to trim the log. */
     boolean onSaved(SnapshotId snapshot, long durableSlot, long nowMillis);
@@ -82,6 +82,9 @@ interface StatePolicy {
 
     /** Whether this node asks all members for the log before it fetches a snapshot. */
     boolean prefersLog();
+
+    /** Records that another member needs a snapshot that covers the slot, which this node has applied. */
+    default void onSnapshotWanted(long slot) {}
 
     /**
      * Answers an order, or returns false to let the caller offer the newest snapshot.

@@ -72,10 +72,9 @@ final class StorePolicy implements StatePolicy {
     }
 
     @Override
-    public void save(Founding founding, long floor, boolean isLeader, long nowMillis) {
+    public void save(Founding founding, long floor, long nowMillis) {
         Copy copy = copies.wanted();
-        boolean isThrottled = copy == Copy.REQUESTED || isLeader;
-        ports.flush(new ApplyTask.Flush(founding, floor, copy, copies.orderedSlot(), isThrottled));
+        ports.flush(new ApplyTask.Flush(founding, floor, copy, copies.orderedSlot()));
         copies.onFlushBegun(copy, nowMillis);
     }
 

@@ -245,15 +245,15 @@ final class StoreKeeper implements StateKeeper {
             }
         }
         WriteThrottle pauses = host.beforeWrite();
-        WriteThrottle throttle = activity.whileBusy(request.isThrottled() ? pauses : WriteThrottle.NONE)
-                .observedBy(host::onWriteStep);
         if (request.copy() == Copy.ORDERED) {
-            SnapshotId offered = state.offer(flush, slotMin, throttle);
+            // An offer only reads, and a member waits for it. The transfer reads the same files without pauses.
+            SnapshotId offered = state.offer(flush, slotMin, WriteThrottle.NONE.observedBy(host::onWriteStep));
             host.afterOffer(offered);
             return offered;
         }
         state.deleteCopies(slot);
-        SnapshotId packed = state.pack(flush, files.directory(), throttle);
+        SnapshotId packed =
+                state.pack(flush, files.directory(), activity.whileBusy(pauses).observedBy(host::onWriteStep));
         host.afterWrite(packed);
         return packed;
     }

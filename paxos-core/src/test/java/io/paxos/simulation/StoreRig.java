@@ -168,7 +168,7 @@ final class StoreRig {
     }
 
     StoreFlush capture() {
-        return state.capture(new ApplyTask.Flush(FOUNDING, 0, ApplyTask.Flush.Copy.NONE, 0, false));
+        return state.capture(new ApplyTask.Flush(FOUNDING, 0, ApplyTask.Flush.Copy.NONE, 0));
     }
 
     StoreFlush flush() {
