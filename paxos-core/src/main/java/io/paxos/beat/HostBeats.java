@@ -7,9 +7,11 @@ import io.paxos.message.Message;
 import io.paxos.model.Ballot;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
+import io.paxos.protocol.Backlog;
 import io.paxos.protocol.HostView;
 import io.paxos.protocol.Timing;
 import io.paxos.transport.Transport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -150,6 +152,7 @@ public final class HostBeats {
     public synchronized List<Addressed> poll(long millis, HostView.Load ofThreads) {
         nowMillis = millis;
         Set<NodeId> backlogged = transport.backloggedPeers();
+        Map<NodeId, Duration> congested = transport.congestedPeers();
         HostView.Load own = backlogged.isEmpty() ? ofThreads : new HostView.Load(ofThreads.isCrowded(), true);
         updateLoad(own);
         List<Addressed> due = new ArrayList<>();
@@ -159,7 +162,8 @@ public final class HostBeats {
             if (backlogged.contains(peer)) {
                 link.onBacklog(millis);
             }
-            if (link.updateState(isOld, timeoutMillis(isReachable), millis)) {
+            long delayMillis = Backlog.boundedMillis(congested.getOrDefault(peer, Duration.ZERO));
+            if (link.updateState(isOld, Math.max(timeoutMillis(isReachable), delayMillis), millis)) {
                 replicas.values().stream()
                         .filter(replica -> replica.peers.contains(peer))
                         .forEach(replica -> replica.onChange.run());

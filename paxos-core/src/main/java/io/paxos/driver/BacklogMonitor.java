@@ -4,7 +4,9 @@ package io.paxos.driver;
 import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Backlog;
+import io.paxos.protocol.Event;
 import io.paxos.protocol.Timing;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +16,8 @@ import java.util.function.Consumer;
 
 /**
  * Finds the links that have a {@link Backlog}. Only the receiving end sees that data is still moving, so it notifies
- * the sender with {@link Message.Receiving}. Both ends then report the backlog to their timers.
+ * the sender with {@link Message.Receiving}. Both ends then report the backlog to their timers. Each end
+ * measures congestion for itself.
  *
  * <p>Used only by the driver's thread.
  */
@@ -27,17 +30,24 @@ final class BacklogMonitor {
     private final PauseAwareClock clock;
     private final Timing timing;
     private final Consumer<NodeId> listener;
+    private final Consumer<Event.LinkCongested> congestionListener;
     private final Map<NodeId, Period> periods = new TreeMap<>();
     private long pollAtMillis;
 
-    /** @param listener receives the peer of each report */
+    /** @param listener receives the peer of each report of a backlog */
     BacklogMonitor(
-            DriverPorts ports, FrameSender outbox, PauseAwareClock clock, Timing timing, Consumer<NodeId> listener) {
+            DriverPorts ports,
+            FrameSender outbox,
+            PauseAwareClock clock,
+            Timing timing,
+            Consumer<NodeId> listener,
+            Consumer<Event.LinkCongested> congestionListener) {
         this.ports = ports;
         this.outbox = outbox;
         this.clock = clock;
         this.timing = timing;
         this.listener = listener;
+        this.congestionListener = congestionListener;
     }
 
     /** Asks the transport twice per heartbeat interval, or twice per election timeout on a crowded host. */
@@ -61,6 +71,16 @@ final class BacklogMonitor {
                 outbox.send(sender, new Message.Receiving());
                 report(sender);
             }
+        }
+        reportCongestion();
+    }
+
+    private void reportCongestion() {
+        Map<NodeId, Duration> delays = ports.congestedPeers();
+        if (!delays.isEmpty()) {
+            new TreeMap<>(delays)
+                    .forEach((peer, delay) ->
+                            congestionListener.accept(new Event.LinkCongested(peer, Backlog.boundedMillis(delay))));
         }
     }
 

@@ -59,6 +59,12 @@ final class CommandFeeder {
         }
     }
 
+    void onCongestion(Event.LinkCongested link) {
+        if (link.peer().equals(leader)) {
+            backlog.reportCongestion(link.delayMillisMax(), clock.iterationMillis());
+        }
+    }
+
     /** Records that this node's data is still arriving at the peer. */
     void onOutboundBacklog(NodeId peer) {
         throttle.onOutboundBacklog(peer, clock.iterationMillis());

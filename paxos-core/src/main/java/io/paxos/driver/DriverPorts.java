@@ -8,7 +8,9 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.protocol.Notice;
 import io.paxos.transport.Peer;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -33,6 +35,11 @@ public interface DriverPorts {
     /** See {@link io.paxos.transport.Transport#backloggedPeers}. */
     default Set<NodeId> backloggedPeers() {
         return Set.of();
+    }
+
+    /** See {@link io.paxos.transport.Transport#congestedPeers}. */
+    default Map<NodeId, Duration> congestedPeers() {
+        return Map.of();
     }
 
     /** Passes the peers to {@link io.paxos.transport.Transport#members}, once they are known and at each change. */

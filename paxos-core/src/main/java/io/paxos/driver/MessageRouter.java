@@ -13,7 +13,7 @@ import io.paxos.model.NodeId;
 import io.paxos.protocol.Event;
 import io.paxos.protocol.Timing;
 
-/** Passes each frame that the {@link FrameFilter} admits to its handler. Also reports links that have a backlog. */
+/** Passes each frame that the {@link FrameFilter} admits to its handler. Also reports slow and congested links. */
 final class MessageRouter {
     private final DriverParts parts;
     private final SnapshotCoordinator snapshots;
@@ -31,7 +31,8 @@ final class MessageRouter {
         this.snapshots = snapshots;
         this.divergenceDetector = divergenceDetector;
         this.duties = duties;
-        this.backlogs = new BacklogMonitor(parts.ports, parts.outbox, parts.clock, timing, this::onBacklog);
+        this.backlogs =
+                new BacklogMonitor(parts.ports, parts.outbox, parts.clock, timing, this::onBacklog, this::onCongestion);
     }
 
     BacklogMonitor backlogs() {
@@ -93,5 +94,10 @@ final class MessageRouter {
         parts.core.stepAndDrain(new Event.LinkBacklogged(peer));
         parts.commandFeeder.onBacklog(peer);
         snapshots.onBacklog(peer);
+    }
+
+    private void onCongestion(Event.LinkCongested link) {
+        parts.core.stepAndDrain(link);
+        parts.commandFeeder.onCongestion(link);
     }
 }

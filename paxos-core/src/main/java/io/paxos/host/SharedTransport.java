@@ -3,6 +3,8 @@ package io.paxos.host;
 
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
+import java.time.Duration;
+import java.util.Map;
 
 /** One group's view of the host's transport. */
 abstract sealed class SharedTransport implements Transport permits PlacementTransport, ReplicaTransport {
@@ -22,6 +24,11 @@ abstract sealed class SharedTransport implements Transport permits PlacementTran
     @Override
     public final boolean isReachable(NodeId node) {
         return shared.isReachable(node);
+    }
+
+    @Override
+    public final Map<NodeId, Duration> congestedPeers() {
+        return shared.congestedPeers();
     }
 
     @Override

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.protocol;
 
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
 /**
  * Tracks whether the link to one peer has a <em>backlog</em>: data is moving on it, and more is waiting. Any message in
  * either direction can then be late, so a missing answer proves neither a loss nor a failure.
@@ -18,11 +21,15 @@ package io.paxos.protocol;
  *
  * <p>Longer timeouts would slow every failover. Only the receiver can distinguish a slow link from a dead one.
  *
+ * <p>A link is <em>congested</em> if other connections fill a queue that it shares. Then no byte may arrive for a while,
+ * so the receiver sees no backlog. Congestion excuses the same delays, but only for a time that the transport derives
+ * from recent round trips.
+ *
  * <p>Not thread-safe.
  */
 public final class Backlog {
     /** Longest silence that a backlog excuses. Other traffic can keep a link busy although a message was lost. */
-    public static final long DELAY_MILLIS_MAX = 60_000;
+    public static final int DELAY_MILLIS_MAX = 60_000;
 
     /** Data up to this size is resent despite a backlog, because a copy costs less than a long wait after a loss. */
     public static final int SMALL_BYTES_MAX = 512;
@@ -31,10 +38,17 @@ public final class Backlog {
 
     private final long validMillis;
     private long reportedMillis = NEVER;
+    private long congestedMillis = NEVER;
+    private int congestionDelayMillis;
 
     /** @param validMillis how long one report of a backlog holds */
     public Backlog(long validMillis) {
         this.validMillis = validMillis;
+    }
+
+    /** Limits a delay that a transport has reported to the range from 0 to {@link #DELAY_MILLIS_MAX}. */
+    public static int boundedMillis(Duration delay) {
+        return (int) Math.max(0, Math.min(DELAY_MILLIS_MAX, TimeUnit.MILLISECONDS.convert(delay)));
     }
 
     /** Records that the link has a backlog now. */
@@ -42,13 +56,22 @@ public final class Backlog {
         reportedMillis = nowMillis;
     }
 
+    /** Records that the link is congested now. */
+    public void reportCongestion(int delayMillisMax, long nowMillis) {
+        congestedMillis = nowMillis;
+        congestionDelayMillis = delayMillisMax;
+    }
+
     /** Forgets the reports, because they concern another peer. */
     public void clear() {
         reportedMillis = NEVER;
+        congestedMillis = NEVER;
     }
 
-    /** Whether a backlog can explain that an expected message has not arrived since {@code sinceMillis}. */
+    /** Whether the reports can explain that an expected message has not arrived since {@code sinceMillis}. */
     public boolean excuses(long sinceMillis, long nowMillis) {
-        return nowMillis - reportedMillis < validMillis && nowMillis - sinceMillis < DELAY_MILLIS_MAX;
+        boolean byBacklog = nowMillis - reportedMillis < validMillis && nowMillis - sinceMillis < DELAY_MILLIS_MAX;
+        return byBacklog
+                || (nowMillis - congestedMillis < validMillis && nowMillis - sinceMillis < congestionDelayMillis);
     }
 }

@@ -14,8 +14,16 @@ final class Backlogs {
     }
 
     void report(NodeId peer, long nowMillis) {
+        linkTo(peer, nowMillis).report(nowMillis);
+    }
+
+    void reportCongestion(Event.LinkCongested link, long nowMillis) {
+        linkTo(link.peer(), nowMillis).reportCongestion(link.delayMillisMax(), nowMillis);
+    }
+
+    private Backlog linkTo(NodeId peer, long nowMillis) {
         byPeer.values().removeIf(backlog -> !backlog.excuses(nowMillis, nowMillis));
-        byPeer.computeIfAbsent(peer, absent -> new Backlog(validMillis)).report(nowMillis);
+        return byPeer.computeIfAbsent(peer, absent -> new Backlog(validMillis));
     }
 
     /** See {@link Backlog#excuses}. */

@@ -295,9 +295,21 @@ final class Election {
 
     /** Resets the election timer while a slow link delays the leader's heartbeats, or a page for a candidate. */
     void onBacklog(NodeId peer, long nowMillis) {
+        waitForDelayed(peer, Backlog.DELAY_MILLIS_MAX, nowMillis);
+    }
+
+    /** Also gives a canvass the time for its answers. A new canvass would discard them. */
+    void onCongestion(Event.LinkCongested link, long nowMillis) {
+        if (isCanvassing() && !wasRefused) {
+            dueMillis = Math.max(dueMillis, postponedMillis + link.delayMillisMax());
+        }
+        waitForDelayed(link.peer(), link.delayMillisMax(), nowMillis);
+    }
+
+    private void waitForDelayed(NodeId peer, int delayMillisMax, long nowMillis) {
         boolean delaysPage = candidateIsPreparing
                 && peer.equals(lastPrepareBallot.owner().node())
-                && nowMillis - lastPrepareMillis < Backlog.DELAY_MILLIS_MAX;
+                && nowMillis - lastPrepareMillis < delayMillisMax;
         if (delaysPage) { // the candidate waits one timeout for the backlog to end, and may then ask again
             pagingUntilMillis = nowMillis + 2 * timing.electionTimeoutMinMillis();
         }

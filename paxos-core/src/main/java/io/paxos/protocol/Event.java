@@ -138,6 +138,13 @@ public sealed interface Event {
     record LinkBacklogged(NodeId peer) implements Event {}
 
     /**
+     * The link to this peer is congested; see {@link Backlog}. The driver repeats the event while that lasts.
+     *
+     * @param delayMillisMax the longest time that a round trip may take now
+     */
+    record LinkCongested(NodeId peer, int delayMillisMax) implements Event {}
+
+    /**
      * The disk's health has changed. All flags are initially true, and the driver reports only changes.
      *
      * @param fitToLead if false, the replica transfers leadership and starts no election

@@ -81,6 +81,12 @@ final class FollowedLeader {
         }
     }
 
+    void onCongestion(Event.LinkCongested link, long nowMillis) {
+        if (link.peer().equals(nextHop)) {
+            backlog.reportCongestion(link.delayMillisMax(), nowMillis);
+        }
+    }
+
     /** A member that canvasses does not lead, so a backlog on its link excuses no missing heartbeat. */
     void onCanvass(MemberId from) {
         hasLostQuorum |= from.equals(ballot.owner());

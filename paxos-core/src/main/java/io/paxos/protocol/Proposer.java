@@ -392,6 +392,15 @@ final class Proposer {
 
     void onBacklog(NodeId peer, EffectsBuilder out) {
         backlogs.report(peer, out.nowMillis());
+        announceEndIfIdle(out);
+    }
+
+    void onCongestion(Event.LinkCongested link, EffectsBuilder out) {
+        backlogs.reportCongestion(link, out.nowMillis());
+        announceEndIfIdle(out);
+    }
+
+    private void announceEndIfIdle(EffectsBuilder out) {
         if (state == State.IDLE) {
             heartbeats.announceEnd(highestSeen(), learner.knownChosen(), out);
         }

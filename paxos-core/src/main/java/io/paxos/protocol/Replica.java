@@ -160,6 +160,8 @@ public final class Replica {
                 shared.learner.raiseAgreedTime(applied.agreedMillis());
             } else if (event instanceof Event.LinkBacklogged backlogged) {
                 onBacklog(backlogged.peer(), out);
+            } else if (event instanceof Event.LinkCongested congested) {
+                onCongestion(congested, out);
             } else if (event instanceof Event.VotersUncertain voters) {
                 shared.health.setVotersUncertain(voters.isUncertain());
             } else if (event instanceof Event.SnapshotLost) {
@@ -257,6 +259,13 @@ public final class Replica {
             nonVoter.onBacklog(peer, nowMillis);
         } else if (voter != null) {
             voter.onBacklog(peer, out);
+        }
+    }
+
+    private void onCongestion(Event.LinkCongested link, EffectsBuilder out) {
+        shared.followed.onCongestion(link, nowMillis);
+        if (voter != null) {
+            voter.onCongestion(link, out);
         }
     }
 

@@ -179,6 +179,11 @@ final class VotingReplica {
         election.onBacklog(peer, out.nowMillis());
     }
 
+    void onCongestion(Event.LinkCongested link, EffectsBuilder out) {
+        proposer.onCongestion(link, out);
+        election.onCongestion(link, out.nowMillis());
+    }
+
     void onPause() {
         readRounds.onPause();
         proposer.onPause();

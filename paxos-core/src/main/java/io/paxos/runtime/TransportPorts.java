@@ -13,7 +13,9 @@ import io.paxos.model.Proposal;
 import io.paxos.protocol.Notice;
 import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Connects the driver to the transport, and passes its events to clients, listener and meters. Needs the core lock. */
@@ -87,6 +89,11 @@ final class TransportPorts implements DriverPorts {
     @Override
     public Set<NodeId> backloggedPeers() {
         return transport.backloggedPeers();
+    }
+
+    @Override
+    public Map<NodeId, Duration> congestedPeers() {
+        return transport.congestedPeers();
     }
 
     @Override

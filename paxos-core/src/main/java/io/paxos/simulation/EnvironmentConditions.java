@@ -22,6 +22,12 @@ final class EnvironmentConditions {
     long bytesPerMilli;
 
     long linkQueueBytesMax;
+    /** The time that a frame now spends in a queue that all links share. */
+    long sharedQueueMicros;
+
+    /** The delay that the transports report for congested links; 0 means no congestion. */
+    long congestionMillis;
+
     long delayMicrosMin = 100;
     long delayMicrosMax = 1_000;
 
@@ -39,7 +45,7 @@ final class EnvironmentConditions {
         if (stragglersPerMille > 0 && random.nextInt(1000) < stragglersPerMille) {
             delay += random.nextLong(stragglerMicros);
         }
-        return delay;
+        return delay + sharedQueueMicros;
     }
 
     /** Makes the network and the disks healthy. */
@@ -51,6 +57,8 @@ final class EnvironmentConditions {
         reorders = false;
         crashesInInstalls = false;
         bytesPerMilli = 0;
+        sharedQueueMicros = 0;
+        congestionMillis = 0;
         stragglersPerMille = 0;
         delayMicrosMin = Math.min(delayMicrosMin, 1_000);
         delayMicrosMax = Math.min(delayMicrosMax, 5_000);

@@ -95,8 +95,9 @@ public enum FaultClass {
      */
     IDLE_PERIODS,
     /**
-     * After the other faults, links become slow, and clients send a burst of commands near the size limit. The cluster
-     * must answer while the links stay slow. If the seed decides, one run in 16 has it.
+     * After the other faults, links become slow, and clients send a burst of commands near the size limit. Then other
+     * traffic fills a queue that all links share. The cluster must make progress during both. If the seed decides, one
+     * run in 16 has it.
      */
     SLOW_LINKS,
     /** Nodes restart at new addresses. If the seed decides, half of the runs with {@link #MEMBERSHIP} have it. */

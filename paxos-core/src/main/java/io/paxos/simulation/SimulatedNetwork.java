@@ -7,10 +7,13 @@ import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -165,6 +168,20 @@ final class SimulatedNetwork {
             }
         }
         return senders;
+    }
+
+    /** Returns the delay for each peer that the sender reaches, while the links are congested. */
+    Map<NodeId, Duration> congestedPeers(SimulatedTransport sender) {
+        if (conditions.congestionMillis == 0) {
+            return Map.of();
+        }
+        Map<NodeId, Duration> delays = new TreeMap<>();
+        for (SimulatedNode peer : nodes) {
+            if (!peer.id().equals(sender.self()) && reaches(sender, peer.id())) {
+                delays.put(peer.id(), Duration.ofMillis(conditions.congestionMillis));
+            }
+        }
+        return delays;
     }
 
     /** Lets the fast links from one node count as backlogged, as an endless transfer would. */

@@ -12,7 +12,9 @@ import io.paxos.protocol.Notice;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +74,11 @@ final class SimulatedPorts implements DriverPorts {
             return link.backloggedPeers();
         }
         return node.runsOldRelease() ? Set.of() : cluster.network().backloggedSenders(node);
+    }
+
+    @Override
+    public Map<NodeId, Duration> congestedPeers() {
+        return link != null ? link.congestedPeers() : cluster.network().congestedPeers(transport);
     }
 
     @Override

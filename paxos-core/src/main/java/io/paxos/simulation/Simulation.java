@@ -267,14 +267,20 @@ public final class Simulation<S, I, O> {
                 new IdlePeriods(cluster, clients, phase).run();
             }
             if (config.has(FaultClass.SLOW_LINKS)) {
-                // A cluster that does not recover here is reported by the liveness phase.
-                phase.run(RECOVERY_ELECTION_TIMEOUTS * config.electionTimeoutMaxMillis());
-                long waitMillis = (deadline() - scheduler.nowMicros()) / 1_000;
-                if (phase.await(waitMillis, () -> hasRecovered() && cluster.leaderExcept(null) != null)) {
-                    new SlowLinks(cluster, clients, phase).run();
-                }
+                SlowLinks slowLinks = new SlowLinks(cluster, clients, phase);
+                runOnceRecovered(phase, slowLinks::throttle);
+                runOnceRecovered(phase, slowLinks::congest);
             }
             clients.setPaused(false);
+        }
+
+        /** A cluster that does not recover here is reported by the liveness phase. */
+        private void runOnceRecovered(ExtraPhase phase, Runnable fault) {
+            phase.run(RECOVERY_ELECTION_TIMEOUTS * config.electionTimeoutMaxMillis());
+            long waitMillis = (deadline() - scheduler.nowMicros()) / 1_000;
+            if (phase.await(waitMillis, () -> hasRecovered() && cluster.leaderExcept(null) != null)) {
+                fault.run();
+            }
         }
 
         private void runLivenessPhase() {

@@ -5,11 +5,12 @@ import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.protocol.ProtocolLimits;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the phase of {@link FaultClass#SLOW_LINKS}. All links become so slow that a full batch can take several election
- * timeouts. Clients send one burst of large commands, and sometimes the leader restarts. The cluster must then answer
- * while the links stay slow. If no node restarts, it must also keep its leader.
+ * Runs the two phases of {@link FaultClass#SLOW_LINKS}. In each, the leader sometimes restarts. The cluster must make
+ * progress while the links stay slow. If no node restarts, it must also keep its leader.
  */
 final class SlowLinks {
     /** Leaves capacity for heartbeats, acknowledgements and polls. */
@@ -24,6 +25,12 @@ final class SlowLinks {
     private static final int CROSSINGS_MAX = 8;
 
     private static final int ELECTION_TIMEOUTS_MAX = 20;
+
+    /** An odd number, so that the shared queue ends full. */
+    private static final int QUEUE_CHANGES = 5;
+
+    /** The slots that a leader must apply behind the full queue. */
+    private static final int CONGESTED_SLOTS = 4;
 
     private final SimulatedCluster cluster;
     private final SimulatedClients<?, ?> clients;
@@ -41,8 +48,11 @@ final class SlowLinks {
         this.timeoutMillis = cluster.config().electionTimeoutMaxMillis();
     }
 
-    /** The cluster must have recovered from the earlier faults. */
-    void run() {
+    /**
+     * Makes all links so slow that a full batch can take several election timeouts. Clients send one burst of large
+     * commands. The cluster must have recovered from the earlier faults.
+     */
+    void throttle() {
         SimulatedNode leader = cluster.leaderExcept(null);
         if (leader == null) {
             return;
@@ -61,12 +71,61 @@ final class SlowLinks {
             leader.start();
         }
         long limitMillis = CROSSINGS_MAX * burstMillis + ELECTION_TIMEOUTS_MAX * timeoutMillis;
-        boolean answered = phase.await(limitMillis, () -> probe() || (!restarts && !leads(leader)));
-        String links = " on links of " + bytesPerMilli + " bytes per ms";
-        if (!answered) {
-            report("no answer for " + limitMillis + " ms after a burst" + links);
-        } else if (!isProbeApplied) {
-            report(leader.id() + " lost its leadership to a burst" + links);
+        requireProgress(
+                this::probe,
+                restarts ? null : leader,
+                limitMillis,
+                "a burst on links of " + bytesPerMilli + " bytes per ms");
+    }
+
+    /**
+     * Lets other traffic fill and drain a queue that all links share. No link has a backlog, but the transports report
+     * congestion. The cluster must have recovered from the earlier faults.
+     */
+    void congest() {
+        SimulatedNode leader = cluster.leaderExcept(null);
+        if (leader == null) {
+            return;
+        }
+        long queueMillis = draws.logUniform(Math.max(1, timeoutMillis / 4), 2 * timeoutMillis);
+        long delayMillis = 4 * queueMillis + timeoutMillis;
+        cluster.conditions().congestionMillis = delayMillis;
+        for (int change = 0; change < QUEUE_CHANGES; change++) {
+            phase.run(draws.logUniform(Math.max(1, timeoutMillis / 2), delayMillis));
+            cluster.conditions().sharedQueueMicros = change % 2 == 0 ? 1_000 * queueMillis : 0;
+        }
+        long goalSlot = appliedByLeader() + CONGESTED_SLOTS;
+        boolean restarts = draws.oneIn(2);
+        if (restarts) {
+            leader.crash(false);
+            leader.start();
+        }
+        // With the smallest limits, such a round trip lets every command time out. So only the log must advance.
+        BooleanSupplier hasAdvanced = () -> {
+            isProbeApplied = false;
+            probe();
+            return appliedByLeader() >= goalSlot;
+        };
+        String fault = "a shared queue of " + queueMillis + " ms";
+        requireProgress(hasAdvanced, restarts ? null : leader, ELECTION_TIMEOUTS_MAX * delayMillis, fault);
+    }
+
+    private long appliedByLeader() {
+        SimulatedNode leader = cluster.leaderExcept(null);
+        SimulatedProcess process = leader == null ? null : leader.process();
+        return process == null ? 0 : process.appliedSlot();
+    }
+
+    /**
+     * Waits for the goal, and then ends the fault.
+     *
+     * @param leader the node that must keep leading, if any
+     */
+    private void requireProgress(BooleanSupplier goal, @Nullable SimulatedNode leader, long limitMillis, String fault) {
+        if (!phase.await(limitMillis, () -> goal.getAsBoolean() || (leader != null && !leads(leader)))) {
+            report("no progress for " + limitMillis + " ms with " + fault);
+        } else if (leader != null && !leads(leader)) {
+            report(leader.id() + " lost its leadership to " + fault);
         }
         cluster.conditions().clear();
         cluster.network().bypassBacklogs();

@@ -5,6 +5,7 @@ import io.paxos.message.Frame;
 import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +71,18 @@ public interface Transport extends AutoCloseable {
      */
     default Set<NodeId> backloggedPeers() {
         return Set.of();
+    }
+
+    /**
+     * Returns the connected peers whose round trip has recently been much longer than usual, for example behind a full
+     * router. The value is the longest time that a round trip may take now. The node waits that long for the peer,
+     * before it starts an election or sends its data again. Safety never depends on the answer.
+     *
+     * <p>With the default, a round trip must stay below the election timeout. The node calls this method twice per
+     * heartbeat interval. It must not block.
+     */
+    default Map<NodeId, Duration> congestedPeers() {
+        return Map.of();
     }
 
     /**

@@ -13,7 +13,9 @@ import io.paxos.protocol.HostView;
 import io.paxos.protocol.Timing;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Host D leads a sleeping group. The replica on host A has missed the change that made D a voter. */
@@ -29,10 +31,16 @@ class HostBeatsTest {
 
     private final HostBeats a = new HostBeats(Timing.DEFAULT, new Connected(), 1);
     private final HostBeats d = new HostBeats(Timing.DEFAULT, new Connected(), 2);
+    private Map<NodeId, Duration> congested = Map.of();
     private long nowMillis;
 
     /** The test carries the beats itself. */
-    private static final class Connected implements Transport {
+    private final class Connected implements Transport {
+        @Override
+        public Map<NodeId, Duration> congestedPeers() {
+            return congested;
+        }
+
         @Override
         public void start(Introduction self, Receiver receiver) {}
 
@@ -107,6 +115,17 @@ class HostBeatsTest {
         assertEquals(NOTICE, settledClaimOfA());
         a.setRunning(GROUP, null);
         assertEquals(Claim.NONE, settledClaimOfA());
+    }
+
+    @Test
+    void claimsOutlastASilenceForTheDelayOfACongestedLink() {
+        startOnA(D);
+        settledClaimOfA();
+        congested = Map.of(A, Duration.ofSeconds(2));
+        d.poll(nowMillis + 1_800, HostView.Load.LIGHT);
+        assertEquals(Map.of(A, ACTIVE), d.view(GROUP, List.of(A), List.of()).claims());
+        d.poll(nowMillis + 2_000, HostView.Load.LIGHT);
+        assertEquals(Map.of(), d.view(GROUP, List.of(A), List.of()).claims());
     }
 
     @Test

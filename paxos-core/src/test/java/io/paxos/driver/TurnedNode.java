@@ -30,9 +30,11 @@ import io.paxos.transport.Peer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -74,6 +76,7 @@ final class TurnedNode implements DriverPorts {
     Predicate<NodeId> reachable = peer -> true;
     List<Peer> peers = List.of();
     Set<NodeId> backlogged = Set.of();
+    Map<NodeId, Duration> congested = Map.of();
 
     boolean diskStuck;
     boolean applyStuck;
@@ -269,6 +272,11 @@ final class TurnedNode implements DriverPorts {
     @Override
     public Set<NodeId> backloggedPeers() {
         return backlogged;
+    }
+
+    @Override
+    public Map<NodeId, Duration> congestedPeers() {
+        return congested;
     }
 
     @Override

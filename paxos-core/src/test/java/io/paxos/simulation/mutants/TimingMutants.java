@@ -30,6 +30,9 @@ final class TimingMutants {
                 Mutant.of("backlog-ignored", "V4", "all timeouts stay fixed on a slow link")
                         .in("driver/BacklogMonitor", "listener.accept(peer);", "")
                         .thatStalls(),
+                Mutant.of("congestion-ignored", "V4", "all timeouts stay fixed behind a shared queue")
+                        .in("driver/BacklogMonitor", "if (!delays.isEmpty()) {", "if (delays.size() < 0) {")
+                        .thatStalls(),
                 Mutant.of("prepare-repeated-into-backlog", "V4", "a candidate requests a page that is in flight")
                         .in("protocol/Proposer", "voter -> !isPageDelayed(voter, now)", "voter -> true")
                         .caughtBy(LINK_TEST + "aCandidateWaitsForAPageWithoutAskingAgain", ONLY_SLOWER),

@@ -9,7 +9,9 @@ import io.paxos.transport.Peer;
 import io.paxos.transport.RestartHazard;
 import io.paxos.transport.Transport;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +57,13 @@ final class FencedTransport implements Transport {
         return delegate.backloggedPeers().stream()
                 .filter(node -> !isFenced(node))
                 .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Map<NodeId, Duration> congestedPeers() {
+        Map<NodeId, Duration> peers = new HashMap<>(delegate.congestedPeers());
+        peers.keySet().removeIf(this::isFenced);
+        return peers;
     }
 
     @Override

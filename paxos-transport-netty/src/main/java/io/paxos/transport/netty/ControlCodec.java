@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * magic u32      f1 'P' 'X' 'C'
  * version u16    1
- * kind u16       1 hello, 2 welcome, 3 refusal, 4 receipt, 5 probe
+ * kind u16       1 hello, 2 welcome, 3 refusal, 4 receipt, 5 probe, 6 ping, 7 pong
  * length u32     of the whole frame, 16 to 4096
  * body
  *   hello, welcome   node u32 | incarnation u64 | boot u64 | run u64 | other node u32 | group u32
  *                    | wire version min u16 | max u16 | frame bytes max u32 | cluster length u8 | cluster
  *                    | optional: status u8 | address length u8 | address
  *   refusal          reason u16 | text length u16 | text
- *   receipt, probe   nothing
+ *   all others       nothing
  * checksum u32   CRC32C of everything before
  * </pre>
  *
@@ -53,6 +53,8 @@ final class ControlCodec {
     private static final int REFUSAL = 3;
     private static final int RECEIPT = 4;
     private static final int PROBE = 5;
+    private static final int PING = 6;
+    private static final int PONG = 7;
 
     private ControlCodec() {}
 
@@ -88,6 +90,12 @@ final class ControlCodec {
         }
         if (frame instanceof ControlFrame.Probe) {
             return PROBE;
+        }
+        if (frame instanceof ControlFrame.Ping) {
+            return PING;
+        }
+        if (frame instanceof ControlFrame.Pong) {
+            return PONG;
         }
         return frame instanceof ControlFrame.Refusal ? REFUSAL : RECEIPT;
     }
@@ -194,6 +202,12 @@ final class ControlCodec {
         }
         if (kind == PROBE) {
             return new ControlFrame.Probe();
+        }
+        if (kind == PING) {
+            return new ControlFrame.Ping();
+        }
+        if (kind == PONG) {
+            return new ControlFrame.Pong();
         }
         throw new MalformedFrameException("hello kind: " + kind + " is unknown to this version");
     }

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message about the connection itself. The connecting end sends a {@link Hello}, and receives a {@link Welcome} or a
- * {@link Refusal}. After a welcome, that end sends protocol frames and {@link Probe}s, and receives {@link Receipt}s.
+ * {@link Refusal}. After a welcome, that end sends protocol frames, {@link Probe}s and {@link Ping}s. It receives
+ * {@link Receipt}s and {@link Pong}s.
  */
 sealed interface ControlFrame {
 
@@ -38,6 +39,15 @@ sealed interface ControlFrame {
         /** The lowest frame version that a peer must support to understand probes. */
         static final int FRAME_VERSION_MIN = 2;
     }
+
+    /** Requests an immediate {@link Pong}, to measure the round trip. */
+    record Ping() implements ControlFrame {
+        /** The lowest frame version that a peer must support to understand pings. */
+        static final int FRAME_VERSION_MIN = 5;
+    }
+
+    /** The answer to a {@link Ping}. */
+    record Pong() implements ControlFrame {}
 
     /** Why a hello was refused. The codes are part of the format. */
     enum Reason {

@@ -51,6 +51,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private static final ControlFrame.Refusal NOT_AUTHENTICATED =
             new ControlFrame.Refusal(ControlFrame.Reason.NOT_AUTHENTICATED, "refused");
 
+    private static final byte[] RECEIPT = ControlCodec.encode(new ControlFrame.Receipt());
+    private static final byte[] PONG = ControlCodec.encode(new ControlFrame.Pong());
+
     /** Lets the transport connect back to a peer. Called on the connection's event loop. */
     interface PeerListener {
 
@@ -250,10 +253,12 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         close(ctx); // does not wait for the write, because the other end may never read
     }
 
-    /** Consumes a liveness probe. The answer is the receipt that {@link #channelRead} schedules for any input. */
-    private void decodeProbe(ChannelHandlerContext ctx, ByteBuf in) {
+    /** Consumes a ping or a probe. A probe's answer is the receipt that {@link #channelRead} schedules for any input. */
+    private void decodeControl(ChannelHandlerContext ctx, ByteBuf in) {
         ControlFrame control = ControlCodec.read(in);
-        if (control != null && !(control instanceof ControlFrame.Probe)) {
+        if (control instanceof ControlFrame.Ping) {
+            answer(ctx, PONG);
+        } else if (control != null && !(control instanceof ControlFrame.Probe)) {
             closeMisbehaving(ctx, "an unexpected " + control);
         }
     }
@@ -261,7 +266,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private void decodeFrame(ChannelHandlerContext ctx, ByteBuf in) {
         if (frameLength == 0) {
             if (in.readableBytes() >= MAGIC_BYTES && in.getInt(in.readerIndex()) == ControlCodec.MAGIC) {
-                decodeProbe(ctx, in);
+                decodeControl(ctx, in);
                 return;
             }
             if (in.readableBytes() < FrameCodec.HEADER_BYTES) {
@@ -350,9 +355,13 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
 
     private void sendReceipt(ChannelHandlerContext ctx) {
         receiptTimer = null;
-        // Receipts must not accumulate if the peer does not read them.
+        answer(ctx, RECEIPT);
+    }
+
+    private void answer(ChannelHandlerContext ctx, byte[] control) {
+        // Answers must not accumulate if the peer does not read them.
         if (state == State.IDENTIFIED && ctx.channel().isWritable()) {
-            ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(new ControlFrame.Receipt())));
+            ctx.writeAndFlush(Unpooled.wrappedBuffer(control));
         }
     }
 

@@ -23,6 +23,7 @@ import io.paxos.transport.netty.guard.UnidentifiedConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -286,6 +287,12 @@ public final class NettyTransport implements Transport {
     public Set<NodeId> backloggedPeers() {
         Running current = running;
         return current == null || closed ? Set.of() : current.local().registry().backloggedPeers();
+    }
+
+    @Override
+    public Map<NodeId, Duration> congestedPeers() {
+        Running current = running;
+        return current == null || closed ? Map.of() : current.links().congestedPeers();
     }
 
     private @Nullable OutboundLink linkTo(NodeId peer) {

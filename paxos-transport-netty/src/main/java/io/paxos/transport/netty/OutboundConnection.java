@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connecting end of a connection. It sends the hello, waits for the welcome, and then reads receipts.
+ * The connecting end of a connection. It sends the hello, waits for the welcome, and then reads receipts and pongs.
  * {@link ControlFrame} describes these messages. {@link OutboundLink} writes the frames.
  * <pre>
  * AUTHENTICATING --certificate names the peer, or plain TCP--> HELLO_SENT --welcome--> OPEN
@@ -38,6 +38,8 @@ final class OutboundConnection extends ByteToMessageDecoder {
         void onWelcome(Channel channel, HandshakeInfo answer, long roundTripNanos);
 
         void onReceipt();
+
+        void onPong();
 
         /**
          * Called once, when the connection is closed.
@@ -141,6 +143,8 @@ final class OutboundConnection extends ByteToMessageDecoder {
             onRefusal(ctx, refusal);
         } else if (frame instanceof ControlFrame.Receipt && state == State.OPEN) {
             owner.onReceipt();
+        } else if (frame instanceof ControlFrame.Pong && state == State.OPEN) {
+            owner.onPong();
         } else if (frame != null) {
             throw new MalformedFrameException("hello: " + frame + " was not expected here");
         }

@@ -17,6 +17,7 @@ import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.net.InetAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -49,8 +50,15 @@ final class OutboundLink implements PeerConnector.Listener {
 
     private static final int BULK_IN_SOCKET_BYTES_MAX = 128 << 10;
 
+    private static final byte[] PING = ControlCodec.encode(new ControlFrame.Ping());
+
     private record OpenConnection(
-            Channel channel, int frameBytesMax, int frameVersion, ConnectionSecurity security, PeerWatchdog watchdog) {
+            Channel channel,
+            int frameBytesMax,
+            int frameVersion,
+            ConnectionSecurity security,
+            PeerWatchdog watchdog,
+            CongestionDetector congestion) {
 
         boolean supports(Frame frame) {
             return frameVersion == FrameCodec.VERSION_MAX || FrameCodec.versionOf(frame.message()) <= frameVersion;
@@ -181,6 +189,13 @@ final class OutboundLink implements PeerConnector.Listener {
         return hello == null ? version : Math.min(version, hello.wireVersionMax());
     }
 
+    /** See {@link CongestionDetector#delayMax}. A closed connection excuses no delay. */
+    @Nullable
+    Duration congestionDelayMax() {
+        OpenConnection connection = open;
+        return connection == null ? null : connection.congestion().delayMax(System.nanoTime());
+    }
+
     ConnectionSecurity security() {
         OpenConnection connection = open;
         return connection == null ? ConnectionSecurity.NOT_CONNECTED : connection.security();
@@ -223,6 +238,10 @@ final class OutboundLink implements PeerConnector.Listener {
         }
         connection.watchdog().onWrite();
         Channel channel = connection.channel();
+        if (connection.frameVersion() >= ControlFrame.Ping.FRAME_VERSION_MIN
+                && connection.congestion().startPingIfDue(System.nanoTime())) {
+            channel.write(Unpooled.wrappedBuffer(PING));
+        }
         List<Outgoing> sendable = takeSendable(frames);
         int from = 0;
         while (from < sendable.size()) {
@@ -371,7 +390,11 @@ final class OutboundLink implements PeerConnector.Listener {
         frameVersion = version;
         boolean hasBundles = version >= FrameCodec.HOST_VERSION && answer.group() == HandshakeInfo.ALL_GROUPS;
         bundleBytesMax = hasBundles ? Math.min(FrameBundles.BYTES_MAX, frameBytesMax) : 0;
-        open = new OpenConnection(channel, frameBytesMax, version, ConnectionSecurity.of(channel), watchdog);
+        // The watchdog closes the connection after a longer silence.
+        var congestion = new CongestionDetector(
+                Duration.ofNanos(roundTripNanos), local.limits().deadPeerMillis(), System.nanoTime());
+        open = new OpenConnection(
+                channel, frameBytesMax, version, ConnectionSecurity.of(channel), watchdog, congestion);
     }
 
     private void resizeSendBuffer(Channel channel, int bytes) {
@@ -387,6 +410,14 @@ final class OutboundLink implements PeerConnector.Listener {
         OpenConnection connection = open;
         if (connection != null) {
             connection.watchdog().onReceipt();
+        }
+    }
+
+    @Override
+    public void onPong() {
+        OpenConnection connection = open;
+        if (connection != null) {
+            connection.congestion().onPong(System.nanoTime());
         }
     }
 

@@ -61,6 +61,8 @@ final class PeerConnector implements OutboundConnection.Owner {
 
         void onReceipt();
 
+        void onPong();
+
         void onDisconnected();
     }
 
@@ -328,6 +330,11 @@ final class PeerConnector implements OutboundConnection.Owner {
     @Override
     public void onReceipt() {
         listener.onReceipt();
+    }
+
+    @Override
+    public void onPong() {
+        listener.onPong();
     }
 
     private void onFailure(Throwable failure) {

@@ -6,6 +6,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.Peer;
 import io.paxos.transport.netty.connect.EventLoops;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,6 +55,17 @@ final class PeerLinks implements InboundConnection.PeerListener {
 
     void flush() {
         links.values().forEach(OutboundLink::flush);
+    }
+
+    Map<NodeId, Duration> congestedPeers() {
+        Map<NodeId, Duration> delays = new TreeMap<>();
+        links.forEach((peer, link) -> {
+            Duration delay = link.congestionDelayMax();
+            if (delay != null) {
+                delays.put(peer, delay);
+            }
+        });
+        return delays;
     }
 
     /** Applies a new list of members. Links without a connection try again at once, because addresses may be new. */

@@ -5,6 +5,7 @@ import static io.paxos.transport.netty.Fixtures.CLUSTER;
 import static io.paxos.transport.netty.Fixtures.N1;
 import static io.paxos.transport.netty.Fixtures.N2;
 import static io.paxos.transport.netty.Fixtures.accept;
+import static io.paxos.transport.netty.Fixtures.heartbeat;
 import static io.paxos.transport.netty.Fixtures.introduction;
 import static io.paxos.transport.netty.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +34,9 @@ class BacklogSocketTest {
     /** Fits into one TLS record, so that the receiver decrypts nothing before the last byte. */
     private static final int VALUE_BYTES = 12_000;
 
+    private final List<Frame> received = new CopyOnWriteArrayList<>();
     private volatile boolean isSlow;
+    private int sentFrames;
 
     @TempDir
     Path directory;
@@ -40,10 +44,42 @@ class BacklogSocketTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theReceiverReportsABacklogWhileAFrameIsArriving(boolean usesTls) throws IOException {
+        withLink(usesTls, (sender, receiver) -> {
+            isSlow = true;
+            Frame frame = accept(1, 1, VALUE_BYTES);
+            sender.send(N2, frame);
+            sender.flush();
+            until("n2 reports n1", () -> receiver.backloggedPeers().equals(Set.of(N1)));
+            assertEquals(List.of(), received);
+            assertEquals(Set.of(), sender.backloggedPeers());
+
+            isSlow = false;
+            until("the frame arrives", () -> received.equals(List.of(frame)));
+            until("the backlog ends", () -> receiver.backloggedPeers().isEmpty());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSenderReportsCongestionUntilThePeerStops(boolean usesTls) throws IOException {
+        withLink(usesTls, (sender, receiver) -> {
+            isSlow = true;
+            until("n1 reports n2", () -> {
+                if (received.size() == sentFrames) {
+                    sender.send(N2, heartbeat(1, 1, ++sentFrames));
+                    sender.flush();
+                }
+                return sender.congestedPeers().containsKey(N2);
+            });
+            receiver.close();
+            until("the congestion ends", () -> sender.congestedPeers().isEmpty());
+        });
+    }
+
+    private void withLink(boolean usesTls, BiConsumer<NettyTransport, NettyTransport> test) throws IOException {
         DevelopmentCa ca = usesTls ? DevelopmentCa.create() : null;
         int senderPort = Ports.free();
         int receiverPort = Ports.free();
-        List<Frame> received = new CopyOnWriteArrayList<>();
         try (ServerSocket link = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 NettyTransport sender = transport(N1, ca, senderPort, link.getLocalPort());
                 NettyTransport receiver = transport(N2, ca, senderPort, receiverPort)) {
@@ -54,18 +90,7 @@ class BacklogSocketTest {
                 startCopying(near, far);
                 startCopying(far, near);
                 until("n1 reaches n2", () -> sender.isReachable(N2));
-
-                isSlow = true;
-                Frame frame = accept(1, 1, VALUE_BYTES);
-                sender.send(N2, frame);
-                sender.flush();
-                until("n2 reports n1", () -> receiver.backloggedPeers().equals(Set.of(N1)));
-                assertEquals(List.of(), received);
-                assertEquals(Set.of(), sender.backloggedPeers());
-
-                isSlow = false;
-                until("the frame arrives", () -> received.equals(List.of(frame)));
-                until("the backlog ends", () -> receiver.backloggedPeers().isEmpty());
+                test.accept(sender, receiver);
             }
         }
     }
@@ -89,7 +114,7 @@ class BacklogSocketTest {
     }
 
     private void copy(Socket from, Socket to) {
-        try {
+        try (to) {
             for (int next = from.getInputStream().read();
                     next >= 0;
                     next = from.getInputStream().read()) {

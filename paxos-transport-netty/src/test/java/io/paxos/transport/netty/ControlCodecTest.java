@@ -52,6 +52,16 @@ class ControlCodecTest {
     }
 
     @Test
+    void pingAndPongAreFrozen() {
+        assertEquals(
+                "f1505843" + "0001" + "0006" + "00000010" + "648ba0db",
+                HexFormat.of().formatHex(ControlCodec.encode(new ControlFrame.Ping())));
+        assertEquals(
+                "f1505843" + "0001" + "0007" + "00000010" + "5c9acf77",
+                HexFormat.of().formatHex(ControlCodec.encode(new ControlFrame.Pong())));
+    }
+
+    @Test
     void controlFramesSurviveARoundTrip() {
         List<ControlFrame> frames = List.of(
                 new ControlFrame.Hello(GREETING),

@@ -129,6 +129,16 @@ class InboundConnectionTest {
     }
 
     @Test
+    void pingIsAnsweredAtOnce() {
+        Wire wire = new Wire();
+        wire.feed(hello(greeting(2, 3)));
+        wire.answers();
+        wire.feedByteByByte(ControlCodec.encode(new ControlFrame.Ping()));
+        assertEquals(List.of(new ControlFrame.Pong()), wire.answers());
+        wire.finish();
+    }
+
+    @Test
     void probeIsConfirmedAndASecondHelloCloses() {
         Wire wire = new Wire();
         wire.feed(hello(greeting(2, 3)));

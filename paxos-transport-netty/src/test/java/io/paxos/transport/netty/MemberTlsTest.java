@@ -232,6 +232,9 @@ class MemberTlsTest {
             public void onReceipt() {}
 
             @Override
+            public void onPong() {}
+
+            @Override
             public void onClosed(String reason, boolean tlsRejected) {
                 rejections.add(tlsRejected);
             }

@@ -143,6 +143,9 @@ class PeerConnectionTest {
             public void onReceipt() {}
 
             @Override
+            public void onPong() {}
+
+            @Override
             public void onDisconnected() {}
         };
         var loops = EventLoops.newGroup(1, "connector", Sockets.NIO.ioHandlers());
