@@ -51,17 +51,20 @@ final class BacklogMonitor {
     }
 
     /** Asks the transport twice per heartbeat interval, or twice per election timeout on a crowded host. */
-    void pollIfDue(boolean expectsNoMessage, boolean isCrowded) {
-        if (expectsNoMessage) {
+    void pollIfDue(TickPort ticks) {
+        if (ticks.expectsNoMessage()) {
             periods.clear();
+            if (ticks.isCanvassing()) { // a host may skip all ticks until the canvass ends
+                reportCongestion();
+            }
             return;
         }
         long nowMillis = clock.iterationMillis();
         if (nowMillis < pollAtMillis) {
             return;
         }
-        pollAtMillis =
-                nowMillis + Math.max(1, (isCrowded ? timing.electionTimeoutMinMillis() : timing.heartbeatMillis()) / 2);
+        pollAtMillis = nowMillis
+                + Math.max(1, (ticks.isCrowded() ? timing.electionTimeoutMinMillis() : timing.heartbeatMillis()) / 2);
         if (!periods.isEmpty()) {
             periods.values().removeIf(period -> nowMillis - period.lastMillis >= timing.electionTimeoutMinMillis());
         }

@@ -203,7 +203,7 @@ public final class Driver {
     private void runDuties() {
         if (!core.isStopped()) {
             tickPort.endIteration();
-            messages.backlogs().pollIfDue(tickPort.expectsNoMessage(), tickPort.isCrowded());
+            messages.backlogs().pollIfDue(tickPort);
             duties.pollRivals();
         }
         if (clock.wasPaused()) {

@@ -3,6 +3,7 @@ package io.paxos.driver;
 
 import io.paxos.apply.RestorePoint;
 import io.paxos.message.Message.SnapshotOrder;
+import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.Founding;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
@@ -15,12 +16,14 @@ final class MemoryPolicy implements StatePolicy {
             "To replace this node's state, write and call snapshot() on the healthy nodes until their logs begin"
                     + " after this node's last slot. Then start this node");
 
+    private static final long DEMAND_PAUSE_MILLIS = 10_000;
+
     private final SnapshotPorts ports;
     private final SnapshotSchedule schedule;
     private long coveredSlot;
 
-    /** The highest slot for which another member has caused a snapshot. Each slot gets one attempt. */
-    private long demandedSlot;
+    /** After a failed snapshot, other members cause no further one until this time. */
+    private long demandsResumeMillis = Long.MIN_VALUE;
 
     MemoryPolicy(SnapshotPorts ports, SnapshotSchedule schedule) {
         this.ports = ports;
@@ -95,9 +98,13 @@ final class MemoryPolicy implements StatePolicy {
     }
 
     @Override
-    public void onSnapshotWanted(long slot) {
-        if (slot > Math.max(schedule.newest(), demandedSlot) && !schedule.isTaking()) {
-            demandedSlot = slot;
+    public void onNotSaved(long nowMillis) {
+        demandsResumeMillis = nowMillis + DEMAND_PAUSE_MILLIS;
+    }
+
+    @Override
+    public void onSnapshotWanted(SnapshotRequest request, long nowMillis) {
+        if (request.offset() > schedule.newest() && nowMillis >= demandsResumeMillis) {
             schedule.hasten(true);
         }
     }

@@ -306,7 +306,7 @@ public final class SnapshotCoordinator {
     /** Starts a read for the request. Returns false if the request is dropped, so that its sender must retry. */
     boolean onRequest(NodeId from, SnapshotRequest request) {
         if (request.wanted().isNone() && founding != null && request.offset() <= feed.applied()) {
-            policy.onSnapshotWanted(request.offset());
+            policy.onSnapshotWanted(request, nowMillis);
         }
         SnapshotReadRequest read = server.beginRead(from, request);
         if (read != null) {

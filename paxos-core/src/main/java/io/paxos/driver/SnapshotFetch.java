@@ -402,6 +402,7 @@ final class SnapshotFetch {
     /** Ends the fetch after the snapshot was installed or skipped as too old. */
     void onInstallFinished(SnapshotId snapshot) {
         if (snapshot.equals(id)) {
+            ownFloor = id.slot() >= ownFloor ? 0 : ownFloor;
             reset();
         }
     }

@@ -3,6 +3,7 @@ package io.paxos.driver;
 
 import io.paxos.apply.RestorePoint;
 import io.paxos.message.Message.SnapshotOrder;
+import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.Founding;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
@@ -83,8 +84,8 @@ interface StatePolicy {
     /** Whether this node asks all members for the log before it fetches a snapshot. */
     boolean prefersLog();
 
-    /** Records that another member needs a snapshot that covers the slot, which this node has applied. */
-    default void onSnapshotWanted(long slot) {}
+    /** Records that another member needs a snapshot that covers the request's slot, which is applied here. */
+    default void onSnapshotWanted(SnapshotRequest request, long nowMillis) {}
 
     /**
      * Answers an order, or returns false to let the caller offer the newest snapshot.

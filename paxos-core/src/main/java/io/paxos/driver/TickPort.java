@@ -85,6 +85,10 @@ public final class TickPort {
         return parts.replica.millisUntilDue() > 0 && !parts.session.awaitsLeader();
     }
 
+    boolean isCanvassing() {
+        return parts.replica.isCanvassing();
+    }
+
     /** Returns the other voters that are known to run. */
     Set<NodeId> runningVoters() {
         return view.claims().keySet();

@@ -2,7 +2,6 @@
 package io.paxos.protocol;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks whether the link to one peer has a <em>backlog</em>: data is moving on it, and more is waiting. Any message in
@@ -22,8 +21,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Longer timeouts would slow every failover. Only the receiver can distinguish a slow link from a dead one.
  *
  * <p>A link is <em>congested</em> if other connections fill a queue that it shares. Then no byte may arrive for a while,
- * so the receiver sees no backlog. Congestion excuses the same delays, but only for a time that the transport derives
- * from recent round trips.
+ * so the receiver sees no backlog. Congestion excuses the delays of the first four rows, for a time that the transport
+ * derives from recent round trips.
  *
  * <p>Not thread-safe.
  */
@@ -48,7 +47,10 @@ public final class Backlog {
 
     /** Limits a delay that a transport has reported to the range from 0 to {@link #DELAY_MILLIS_MAX}. */
     public static int boundedMillis(Duration delay) {
-        return (int) Math.max(0, Math.min(DELAY_MILLIS_MAX, TimeUnit.MILLISECONDS.convert(delay)));
+        if (delay.isNegative()) {
+            return 0;
+        }
+        return delay.compareTo(Duration.ofMillis(DELAY_MILLIS_MAX)) > 0 ? DELAY_MILLIS_MAX : (int) delay.toMillis();
     }
 
     /** Records that the link has a backlog now. */
@@ -70,8 +72,12 @@ public final class Backlog {
 
     /** Whether the reports can explain that an expected message has not arrived since {@code sinceMillis}. */
     public boolean excuses(long sinceMillis, long nowMillis) {
-        boolean byBacklog = nowMillis - reportedMillis < validMillis && nowMillis - sinceMillis < DELAY_MILLIS_MAX;
-        return byBacklog
+        return isMoving(sinceMillis, nowMillis)
                 || (nowMillis - congestedMillis < validMillis && nowMillis - sinceMillis < congestionDelayMillis);
+    }
+
+    /** Like {@link #excuses}, but ignores congestion, which does not show that the peer still runs. */
+    boolean isMoving(long sinceMillis, long nowMillis) {
+        return nowMillis - reportedMillis < validMillis && nowMillis - sinceMillis < DELAY_MILLIS_MAX;
     }
 }

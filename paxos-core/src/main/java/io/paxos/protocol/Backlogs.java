@@ -26,6 +26,12 @@ final class Backlogs {
         return byPeer.computeIfAbsent(peer, absent -> new Backlog(validMillis));
     }
 
+    /** See {@link Backlog#isMoving}. */
+    boolean isMoving(NodeId peer, long sinceMillis, long nowMillis) {
+        Backlog backlog = byPeer.get(peer);
+        return backlog != null && backlog.isMoving(sinceMillis, nowMillis);
+    }
+
     /** See {@link Backlog#excuses}. */
     boolean excuses(NodeId peer, long sinceMillis, long nowMillis) {
         Backlog backlog = byPeer.get(peer);

@@ -300,7 +300,7 @@ final class Election {
 
     /** Also gives a canvass the time for its answers. A new canvass would discard them. */
     void onCongestion(Event.LinkCongested link, long nowMillis) {
-        if (isCanvassing() && !wasRefused) {
+        if (isCanvassing()) {
             dueMillis = Math.max(dueMillis, postponedMillis + link.delayMillisMax());
         }
         waitForDelayed(link.peer(), link.delayMillisMax(), nowMillis);

@@ -152,7 +152,8 @@ final class Heartbeats {
     boolean hasQuorum(long slot, long withinMillis, long nowMillis) {
         VoterSet set = memberships.addIfVoter(slot, VoterSet.EMPTY, memberships.self());
         for (MemberId voter : memberships.forSlot(slot).voters()) {
-            if (isRecentOrDelayed(voter, withinMillis, nowMillis)) {
+            if (isRecentOrDelayed(voter, withinMillis, nowMillis)
+                    || backlogs.excuses(voter.node(), confirmedMillis(voter), nowMillis)) {
                 set = memberships.addIfVoter(slot, set, voter);
             }
         }
@@ -165,14 +166,16 @@ final class Heartbeats {
      */
     private boolean isRecentOrDelayed(MemberId voter, long withinMillis, long nowMillis) {
         Confirmed latest = latestAcks.get(voter);
-        if (peers.excusesVoter(voter, ballot, latest == null ? startedMillis : latest.sentMillis, nowMillis)) {
-            return true;
-        }
-        if (latest == null) {
-            return backlogs.excuses(voter.node(), startedMillis, nowMillis);
-        }
-        return isRecent(latest, withinMillis, nowMillis)
-                || backlogs.excuses(voter.node(), latest.sentMillis, nowMillis);
+        long sinceMillis = confirmedMillis(voter);
+        return peers.excusesVoter(voter, ballot, sinceMillis, nowMillis)
+                || (latest != null && isRecent(latest, withinMillis, nowMillis))
+                || backlogs.isMoving(voter.node(), sinceMillis, nowMillis);
+    }
+
+    /** Returns when the voter's latest acknowledged heartbeat was sent, or else when this ballot began. */
+    private long confirmedMillis(MemberId voter) {
+        Confirmed latest = latestAcks.get(voter);
+        return latest == null ? startedMillis : latest.sentMillis;
     }
 
     /**

@@ -422,6 +422,10 @@ public final class Replica {
         return voter == null ? 0 : voter.sleep().millisUntilDue(voter.election(), nowMillis);
     }
 
+    public boolean isCanvassing() {
+        return voter != null && voter.election().isCanvassing();
+    }
+
     /** Returns what the replica needs from its host, given whether a caller waits for a leader. */
     public ElectionNeed electionNeed(boolean isRequested) {
         return voter == null ? ElectionNeed.NONE : voter.election().need(isRequested, nowMillis);

@@ -78,7 +78,10 @@ final class SimulatedPorts implements DriverPorts {
 
     @Override
     public Map<NodeId, Duration> congestedPeers() {
-        return link != null ? link.congestedPeers() : cluster.network().congestedPeers(transport);
+        if (link != null) {
+            return link.congestedPeers();
+        }
+        return node.runsOldRelease() ? Map.of() : cluster.network().congestedPeers(transport);
     }
 
     @Override

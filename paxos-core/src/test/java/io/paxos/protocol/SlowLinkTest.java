@@ -158,6 +158,18 @@ class SlowLinkTest {
     }
 
     @Test
+    void aSilentMemberOnACongestedLinkIsNoSuccessor() {
+        Ballot mine = lead();
+        a.hear(B, new Message.HeartbeatAck(mine, 1, mine, mine, 1, true));
+        for (int step = 0; step < 40; step++) {
+            a.step(new Event.LinkCongested(B.node(), 5_000));
+            a.later(25);
+        }
+        a.step(new Event.TransferRequested(null));
+        assertEquals(Role.LEADING, role());
+    }
+
+    @Test
     void aLeaderWaitsForTheFirstAcknowledgementOfAVoterOutsideItsPhase1Quorum() {
         Prepare prepare = prepareIn(a.stand(C));
         a.force();

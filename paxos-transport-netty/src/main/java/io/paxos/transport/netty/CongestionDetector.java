@@ -48,6 +48,11 @@ final class CongestionDetector {
         this.pingSentNanos = nowNanos;
     }
 
+    /** Continues on a new connection to the same process. Its handshake may have waited in the queue. */
+    void onReconnected() {
+        awaitsPong = false;
+    }
+
     /** Returns whether a ping is due. The caller must then send it. */
     boolean startPingIfDue(long nowNanos) {
         if (awaitsPong || nowNanos - pingSentNanos < PING_INTERVAL_NANOS) {
@@ -58,9 +63,10 @@ final class CongestionDetector {
         return true;
     }
 
-    void onPong(long nowNanos) {
+    /** Returns whether a period of congestion begins with this pong. */
+    boolean onPong(long nowNanos) {
         if (!awaitsPong) {
-            return;
+            return false;
         }
         awaitsPong = false;
         long latestNanos = nowNanos - pingSentNanos;
@@ -73,7 +79,9 @@ final class CongestionDetector {
                 || nowNanos - known.measuredNanos >= MEMORY_NANOS / 2;
         if (replacesPeak && sustainedNanos - shortestNanos >= QUEUE_NANOS_MIN) {
             peak = new Peak(sustainedNanos, nowNanos);
+            return known == null || nowNanos - known.measuredNanos >= MEMORY_NANOS;
         }
+        return false;
     }
 
     /** Returns the longest time that a round trip may take now, or null if the path has had no queue recently. */

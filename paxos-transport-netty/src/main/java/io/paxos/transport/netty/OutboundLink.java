@@ -93,6 +93,10 @@ final class OutboundLink implements PeerConnector.Listener {
     /** The sizer of the open connection. Belongs to the event loop. */
     private @Nullable SendBufferSizer sizer;
 
+    // The detector of the latest connection, and the peer's process there. Both belong to the event loop.
+    private @Nullable CongestionDetector lastDetector;
+    private long lastRun;
+
     /** 0 unless the open connection joins two hosts that read bundles. Belongs to the event loop. */
     private int bundleBytesMax;
 
@@ -390,11 +394,21 @@ final class OutboundLink implements PeerConnector.Listener {
         frameVersion = version;
         boolean hasBundles = version >= FrameCodec.HOST_VERSION && answer.group() == HandshakeInfo.ALL_GROUPS;
         bundleBytesMax = hasBundles ? Math.min(FrameBundles.BYTES_MAX, frameBytesMax) : 0;
-        // The watchdog closes the connection after a longer silence.
-        var congestion = new CongestionDetector(
-                Duration.ofNanos(roundTripNanos), local.limits().deadPeerMillis(), System.nanoTime());
+        CongestionDetector congestion = detectorFor(answer, Duration.ofNanos(roundTripNanos));
         open = new OpenConnection(
                 channel, frameBytesMax, version, ConnectionSecurity.of(channel), watchdog, congestion);
+    }
+
+    /** Keeps the measurements across a reconnection, unless the peer has restarted and may have moved. */
+    private CongestionDetector detectorFor(HandshakeInfo answer, Duration roundTrip) {
+        if (lastDetector != null && answer.run() == lastRun) {
+            lastDetector.onReconnected();
+            return lastDetector;
+        }
+        lastRun = answer.run();
+        // The watchdog closes the connection after a longer silence.
+        lastDetector = new CongestionDetector(roundTrip, local.limits().deadPeerMillis(), System.nanoTime());
+        return lastDetector;
     }
 
     private void resizeSendBuffer(Channel channel, int bytes) {
@@ -416,8 +430,8 @@ final class OutboundLink implements PeerConnector.Listener {
     @Override
     public void onPong() {
         OpenConnection connection = open;
-        if (connection != null) {
-            connection.congestion().onPong(System.nanoTime());
+        if (connection != null && connection.congestion().onPong(System.nanoTime())) {
+            LOG.info("{}: the link to {} is congested; a failover may take longer", local.nodeName(), peer);
         }
     }
 

@@ -67,6 +67,15 @@ class CongestionDetectorTest {
     }
 
     @Test
+    void aReconnectionKeepsTheShortestRoundTripAndForgetsTheLostPing() {
+        roundTrips(1);
+        assertTrue(detector.startPingIfDue(pass(100)));
+        detector.onReconnected();
+        roundTrips(100, 100);
+        assertEquals(Duration.ofMillis(1_100), detector.delayMax(nowNanos));
+    }
+
+    @Test
     void pongsWithoutAPingAreIgnored() {
         detector.onPong(pass(1_000));
         detector.onPong(pass(1_000));

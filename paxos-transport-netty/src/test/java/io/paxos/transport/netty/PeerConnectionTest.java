@@ -164,6 +164,24 @@ class PeerConnectionTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"4, false", "5, true"})
+    void onlyAPeerThatReadsPingsReceivesThem(int peerVersionMax, boolean receivesPing) throws IOException {
+        try (FakePeer peer = peer(() -> peerVersionMax);
+                NettyTransport node = builder(peer).build()) {
+            connect(node);
+            // The first probe leaves later than the first ping is due.
+            assertArrayEquals(probe(), peer.connection().readNBytes(probe().length));
+            node.send(N2, Fixtures.heartbeat(1, 1, 1));
+            node.flush();
+            byte[] next;
+            do {
+                next = peer.connection().readNBytes(probe().length);
+            } while (Arrays.equals(next, probe()));
+            assertEquals(receivesPing, Arrays.equals(next, ControlCodec.encode(new ControlFrame.Ping())));
+        }
+    }
+
     private static byte[] probe() {
         return ControlCodec.encode(new ControlFrame.Probe());
     }
@@ -172,7 +190,7 @@ class PeerConnectionTest {
         byte[] start;
         do {
             start = in.readNBytes(probe().length);
-        } while (Arrays.equals(start, probe()));
+        } while (Arrays.equals(start, probe()) || Arrays.equals(start, ControlCodec.encode(new ControlFrame.Ping())));
         return concat(start, in.readNBytes(length - start.length));
     }
 
