@@ -20,9 +20,9 @@ import java.time.Duration;
  *
  * <p>Longer timeouts would slow every failover. Only the receiver can distinguish a slow link from a dead one.
  *
- * <p>A link is <em>congested</em> if other connections fill a queue that it shares. Then no byte may arrive for a while,
- * so the receiver sees no backlog. Congestion excuses the delays of the first four rows, for a time that the transport
- * derives from recent round trips.
+ * <p>A link is <em>congested</em> if other connections fill a queue that it shares. Its bytes can then stop for a
+ * while, so the receiver sees no backlog. Congestion excuses the delays of the first four rows, for a time that the
+ * transport derives from recent round trips.
  *
  * <p>Not thread-safe.
  */

@@ -253,7 +253,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         close(ctx); // does not wait for the write, because the other end may never read
     }
 
-    /** Consumes a ping or a probe. A probe's answer is the receipt that {@link #channelRead} schedules for any input. */
+    /** Answers a ping. A probe gets the receipt that {@link #channelRead} schedules for any input. */
     private void decodeControl(ChannelHandlerContext ctx, ByteBuf in) {
         ControlFrame control = ControlCodec.read(in);
         if (control instanceof ControlFrame.Ping) {
