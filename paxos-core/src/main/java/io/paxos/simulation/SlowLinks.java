@@ -107,7 +107,9 @@ final class SlowLinks {
             return appliedByLeader() >= goalSlot;
         };
         String fault = "a shared queue of " + queueMillis + " ms";
-        requireProgress(hasAdvanced, restarts ? null : leader, ELECTION_TIMEOUTS_MAX * delayMillis, fault);
+        // A transfer to a preferred leader may still be due after the earlier faults.
+        boolean mayChangeLeader = restarts || cluster.config().has(FaultClass.PREFERRED_LEADERS);
+        requireProgress(hasAdvanced, mayChangeLeader ? null : leader, ELECTION_TIMEOUTS_MAX * delayMillis, fault);
     }
 
     private long appliedByLeader() {
