@@ -91,9 +91,11 @@ class GroupCommandsTest {
         assertHas(
                 "4 +running +12288-16383 +n\\d +n1,n2,n3",
                 operator.run("group list --server @1").assertSucceeded());
-        assertHas(
-                "paxos_slots_applied\\{cluster=\"[^\"]+\",group=\"4\",node=\"n1\"}",
-                get(0, "/metrics").body());
+        // The series appears once n1 has finished the start of its replica, which the other hosts do not wait for.
+        Pattern series = Pattern.compile("paxos_slots_applied\\{cluster=\"[^\"]+\",group=\"4\",node=\"n1\"}");
+        KvCluster.await(
+                "the metrics of group 4",
+                () -> series.matcher(get(0, "/metrics").body()).find());
         assertTrue(get(0, "/").is(200, "★"));
         assertTrue(get(0, "/admitted").is(200, ""));
 
