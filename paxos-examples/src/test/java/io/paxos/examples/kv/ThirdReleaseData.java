@@ -67,6 +67,26 @@ record ThirdReleaseData(int group, int groups, State cluster, State backup, List
                     new Load("{a}", 568, 576)));
 
     private static final long LIFETIME_UNIT_SECONDS = 1_000_000;
+    private static final int ATTEMPTS_MAX = 3;
+
+    /**
+     * A connection that reads many keys of its host's groups counts as a cluster client. It gets {@code MOVED} if the
+     * group's owner changes, as it may after a restart. The host still serves a new connection.
+     */
+    private static final class RedirectedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        RedirectedException(String reply) {
+            super(reply);
+        }
+    }
+
+    private static String unlessRedirected(String reply) {
+        if (reply.startsWith("-MOVED ")) {
+            throw new RedirectedException(reply);
+        }
+        return reply;
+    }
 
     private static ThirdReleaseData ofGroup(int group, State cluster, State backup, Load load) {
         return new ThirdReleaseData(group, 4, cluster, backup, List.of(load));
@@ -81,14 +101,25 @@ record ThirdReleaseData(int group, int groups, State cluster, State backup, List
 
     /** Checks the state at the kill. Changes nothing. */
     void assertStateOfCluster(int port) throws IOException {
-        try (RespSocket redis = connect(port)) {
-            assertEquals(cluster, readState(redis), "group " + group);
-            for (Load load : loads) {
-                String value = get(redis, load.tag + "load");
-                int last = (int) value.chars().filter(each -> each == ',').count();
-                assertTrue(load.acknowledged <= last && last <= load.sent, load + " ends at " + last);
-                assertEquals(numbersUpTo(last), value);
+        for (int attempt = 1; ; attempt++) {
+            try (RespSocket redis = connect(port)) {
+                assertStateOfCluster(redis);
+                return;
+            } catch (RedirectedException redirected) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw redirected;
+                }
             }
+        }
+    }
+
+    private void assertStateOfCluster(RespSocket redis) {
+        assertEquals(cluster, readState(redis), "group " + group);
+        for (Load load : loads) {
+            String value = get(redis, load.tag + "load");
+            int last = (int) value.chars().filter(each -> each == ',').count();
+            assertTrue(load.acknowledged <= last && last <= load.sent, load + " ends at " + last);
+            assertEquals(numbersUpTo(last), value);
         }
     }
 
@@ -158,6 +189,7 @@ record ThirdReleaseData(int group, int groups, State cluster, State backup, List
     }
 
     private static String text(RespValue reply) {
+        unlessRedirected(reply.line());
         assertEquals('$', reply.type(), reply::toString);
         return reply.text();
     }
@@ -174,7 +206,8 @@ record ThirdReleaseData(int group, int groups, State cluster, State backup, List
                     .toList());
             for (String key : batch) {
                 RespValue value = redis.value();
-                long seconds = Math.max(0, Long.parseLong(redis.reply().substring(1)));
+                long seconds = Math.max(
+                        0, Long.parseLong(unlessRedirected(redis.reply()).substring(1)));
                 if (!value.line().equals("$-1")) {
                     found++;
                     long lifetime = (seconds + LIFETIME_UNIT_SECONDS - 1) / LIFETIME_UNIT_SECONDS;
