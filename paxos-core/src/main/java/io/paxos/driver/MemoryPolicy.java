@@ -22,7 +22,7 @@ final class MemoryPolicy implements StatePolicy {
     private final SnapshotSchedule schedule;
     private long coveredSlot;
 
-    /** After a failed snapshot, other members cause no further one until this time. */
+    /** After a failed snapshot, this node ignores the demands of other members until this time. */
     private long demandsResumeMillis = Long.MIN_VALUE;
 
     MemoryPolicy(SnapshotPorts ports, SnapshotSchedule schedule) {

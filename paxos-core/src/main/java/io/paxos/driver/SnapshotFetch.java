@@ -60,7 +60,7 @@ final class SnapshotFetch {
     /** Tests whether a member gets an order for a snapshot, in place of a request. */
     private Predicate<NodeId> takesOrders = node -> false;
 
-    /** Tests whether a member takes a snapshot if a request names a slot that its own snapshots do not cover. */
+    /** Tests whether a member takes a snapshot on demand, when a request names a slot. */
     private Predicate<NodeId> takesDemands = node -> false;
 
     /** Whether the sources keep the log after a snapshot that they serve, however far other members have trimmed. */
@@ -163,7 +163,7 @@ final class SnapshotFetch {
         fetchesCopies = true;
     }
 
-    /** Lets the members that pass the test take a snapshot, if no member has one that reaches this node's log. */
+    /** Sets which members can take a snapshot on demand. The fetch demands one if none reaches this node's log. */
     void demandFrom(Predicate<NodeId> members) {
         takesDemands = members;
     }

@@ -84,7 +84,7 @@ interface StatePolicy {
     /** Whether this node asks all members for the log before it fetches a snapshot. */
     boolean prefersLog();
 
-    /** Records that another member needs a snapshot that covers the request's slot, which is applied here. */
+    /** Records that another member needs a snapshot up to the request's slot. This node has applied that slot. */
     default void onSnapshotWanted(SnapshotRequest request, long nowMillis) {}
 
     /**

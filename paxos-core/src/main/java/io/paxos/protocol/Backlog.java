@@ -21,8 +21,8 @@ import java.time.Duration;
  * <p>Longer timeouts would slow every failover. Only the receiver can distinguish a slow link from a dead one.
  *
  * <p>A link is <em>congested</em> if other connections fill a queue that it shares. Its bytes can then stop for a
- * while, so the receiver sees no backlog. Congestion excuses the delays of the first four rows, for a time that the
- * transport derives from recent round trips.
+ * while, so the receiver sees no backlog. All nodes in the table except the lagging one then wait too. The transport
+ * derives the limit of that wait from recent round trips.
  *
  * <p>Not thread-safe.
  */

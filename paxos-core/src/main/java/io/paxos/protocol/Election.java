@@ -298,7 +298,7 @@ final class Election {
         waitForDelayed(peer, Backlog.DELAY_MILLIS_MAX, nowMillis);
     }
 
-    /** Also gives a canvass the time for its answers. A new canvass would discard them. */
+    /** Like {@link #onBacklog}. Also prolongs a canvass, because a new one would discard its late answers. */
     void onCongestion(Event.LinkCongested link, long nowMillis) {
         if (isCanvassing()) {
             dueMillis = Math.max(dueMillis, postponedMillis + link.delayMillisMax());

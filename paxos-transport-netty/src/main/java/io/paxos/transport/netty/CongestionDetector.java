@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Measures the round trip of an outbound connection with pings, and detects a queue on its path. A ping travels with
  * other frames, so an idle connection sends none.
  *
- * <p>Two consecutive pings must be late. Only one is in flight, so a single pause of either process counts for nothing.
+ * <p>Two consecutive pings must be late. Only one is in flight, so a single pause of a process is no congestion.
  *
  * <p>The connection's event loop reports the pings. Any thread may ask for the result.
  */
@@ -48,7 +48,7 @@ final class CongestionDetector {
         this.pingSentNanos = nowNanos;
     }
 
-    /** Continues on a new connection to the same process. Its handshake may have waited in the queue. */
+    /** Keeps the measurements for a new connection, whose own handshake may have waited in the queue. */
     void onReconnected() {
         awaitsPong = false;
     }

@@ -93,7 +93,7 @@ final class OutboundLink implements PeerConnector.Listener {
     /** The sizer of the open connection. Belongs to the event loop. */
     private @Nullable SendBufferSizer sizer;
 
-    // The detector of the latest connection, and the peer's process there. Both belong to the event loop.
+    // The latest connection's detector, and the run in its peer's welcome. Both belong to the event loop.
     private @Nullable CongestionDetector lastDetector;
     private long lastRun;
 
