@@ -9,14 +9,20 @@ import io.paxos.snapshot.SnapshotSource;
 import io.paxos.storage.FileStorage;
 import io.paxos.storage.PathCheck;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The file that a backup creates or replaces. An intact backup stays if it is newer, or of another cluster. */
 final class BackupTarget {
+    /** Distinguishes the temporary files of this process from those of other hosts in a shared directory. */
+    private static final UUID PROCESS = UUID.randomUUID();
+
     private final Path name;
     private final Path directory;
     private final Path file;
@@ -44,6 +50,23 @@ final class BackupTarget {
     /** Returns the directory of the file, with symbolic links resolved. */
     Path directory() {
         return directory;
+    }
+
+    /**
+     * Creates an empty file that only its owner can read, and that is deleted if a signal ends the process. The JVM
+     * keeps each such name until its exit. So a thread reuses its name, or a server's backups would fill the heap.
+     */
+    Path createTemporary() throws IOException {
+        Path temporary = directory.resolve(
+                "backup-" + PROCESS + "-" + Thread.currentThread().getId() + ".new");
+        Files.deleteIfExists(temporary);
+        if (directory.getFileSystem().equals(FileSystems.getDefault())) {
+            temporary.toFile().deleteOnExit();
+        }
+        return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? Files.createFile(
+                        temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
+                : Files.createFile(temporary);
     }
 
     /**

@@ -13,7 +13,6 @@ import io.paxos.storage.StorageOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -70,6 +69,11 @@ public final class BackupWriter {
         this.allowsStale = allowsStale;
     }
 
+    /** Throws if {@link #writeToFile} would refuse the path, whatever it holds. */
+    public static void checkTarget(Path directory, Path path) throws IOException {
+        var unused = new BackupTarget(path, directory);
+    }
+
     /**
      * Replaces the target atomically.
      *
@@ -79,10 +83,7 @@ public final class BackupWriter {
         BackupTarget target = new BackupTarget(path, directory);
         return copyNewest(target.directory(), (content, header) -> {
             target.requireReplaceable(header, warning -> {}); // fails before a long copy
-            Path temporary = Files.createTempFile(target.directory(), "backup-", ".new"); // has mode 0600
-            if (temporary.getFileSystem().equals(FileSystems.getDefault())) {
-                temporary.toFile().deleteOnExit(); // in case a signal ends the process
-            }
+            Path temporary = target.createTemporary();
             try (OutputStream out =
                     new StorageOutputStream(new ChannelFile(FileChannel.open(temporary, StandardOpenOption.WRITE)))) {
                 SnapshotId id = content.writeTo(
