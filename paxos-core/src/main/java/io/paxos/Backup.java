@@ -42,7 +42,7 @@ public final class Backup {
     private static final BackupListener LOGGING = new BackupListener() {};
     private static final BackupOption[] NO_OPTIONS = {};
 
-    private record ListenerObserver(BackupListener listener) implements BackupObserver {
+    record ListenerObserver(BackupListener listener) implements BackupObserver {
         @Override
         public void warning(String text) {
             listener.warning(text);
@@ -61,8 +61,7 @@ public final class Backup {
      * return, the file is durable. Only its owner can read it. It replaces an existing file atomically.
      *
      * <p>The files of a node that is cut off do not show what it has missed. To include every acknowledged command,
-     * first wait for a {@linkplain ReadLevel#LINEARIZABLE linearizable} read on that node, and then for {@link
-     * PaxosNode#snapshot()}. Votes with an unknown result are left out, with a warning.
+     * use {@link PaxosNode#backup}. Votes with an unknown result are left out, with a warning.
      *
      * @throws IOException if the directory holds no data or lacks a slot, or the target cannot be written, holds a
      *     newer backup, or holds a backup of another cluster. The target then stays as it was. A backup from
@@ -115,16 +114,34 @@ public final class Backup {
 
     /** Like {@link #verify(Path, BackupListener)}, and also returns the backup's cluster and date. */
     public static BackupDetails inspect(Path backup, BackupListener listener) throws IOException {
-        try (SnapshotSource source = BackupFile.open(backup)) {
-            source.verify(bytes -> listener.progress(bytes, source.bytes()));
-            SnapshotMeta header = source.meta();
-            return new BackupDetails(
-                    new BackupInfo(header.slot(), source.bytes()),
-                    header.cluster(),
-                    header.backupEpochMillis() == 0 ? null : Instant.ofEpochMilli(header.backupEpochMillis()));
-        } catch (SnapshotException unusable) {
-            throw BackupFile.explain(backup, unusable);
-        }
+        BackupFile.Intact intact = BackupFile.verify(backup, new ListenerObserver(listener));
+        SnapshotMeta header = intact.header();
+        return new BackupDetails(
+                new BackupInfo(header.slot(), intact.bytes()),
+                header.cluster(),
+                header.backupEpochMillis() == 0 ? null : Instant.ofEpochMilli(header.backupEpochMillis()));
+    }
+
+    /**
+     * Calls {@link #copy(Path, Path, BackupListener, BackupOption...)} for each replica of a stopped or cut-off host.
+     * The files have the names of {@link PaxosHost#backup}, which is the method for a running host.
+     *
+     * @param target a directory, whose parent must exist
+     * @throws IOException after the other groups are written, if a group has failed
+     */
+    public static BackupReport copyGroups(Path hostDirectory, Path target, BackupOption... options)
+            throws IOException, InterruptedException {
+        return new GroupBackups().copy(hostDirectory, target, options);
+    }
+
+    /**
+     * Verifies the backups of all hosts, in a directory and its direct subdirectories. The report has the newest file
+     * of each group. Check that {@link BackupReport#lackingGroups} is empty.
+     *
+     * @throws IOException if the directory holds no backups, an unusable one, or those of several clusters
+     */
+    public static BackupReport verifyGroups(Path directory) throws IOException {
+        return new GroupBackups().verify(directory);
     }
 
     /**
@@ -227,7 +244,7 @@ public final class Backup {
         if (!Files.isDirectory(PathCheck.resolve(nodeDirectory))) {
             throw new IOException(nodeDirectory + " is not a directory");
         }
-        requireOneLog(nodeDirectory, "Copy each replica, whose directory is group.node().configuration().directory()");
+        requireOneLog(nodeDirectory, "Use PaxosHost.backup or Backup.copyGroups");
         return new BackupWriter(
                 new FileStorage(nodeDirectory),
                 new ListenerObserver(listener),

@@ -14,6 +14,9 @@ public interface BackupListener {
      */
     default void progress(long bytesRead, long bytesTotal) {}
 
+    /** Reports that {@link PaxosHost#restoreStoppedGroups} begins with a group. Later calls concern that group. */
+    default void groupBegins(int group) {}
+
     /** Reports a finding that does not stop the operation, such as skipped damage. The default logs it. */
     default void warning(String text) {
         LoggerFactory.getLogger(Backup.class).warn("backup or restore: {}", text);

@@ -6,12 +6,14 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
@@ -48,8 +50,10 @@ public final class HostBuilder<M extends StateMachine> {
     int replicas = 3;
     boolean formatIfEmpty;
     boolean join;
+    boolean rejoin;
     boolean restoring;
     ObjIntConsumer<NodeBuilder> eachReplica = (replica, group) -> {};
+    final List<BiFunction<PaxosHost<M>, Integer, @Nullable LeaderTask>> leaderTasks = new ArrayList<>();
     long stateBytesMax = Long.MAX_VALUE;
 
     @Nullable
@@ -141,6 +145,15 @@ public final class HostBuilder<M extends StateMachine> {
         return this;
     }
 
+    /**
+     * Lets a host that has lost its directory return, as {@code --rejoin} does. It starts as with {@link #join}.
+     * {@link PaxosHost#replaceHost(NodeId, Duration)} then gives its votes back. No effect on a directory with data.
+     */
+    public HostBuilder<M> rejoin(boolean rejoin) {
+        this.rejoin = rejoin;
+        return this;
+    }
+
     /** Founds the cluster with stopped groups, which wait for {@link PaxosHost#restoreGroup}. Founding. */
     public HostBuilder<M> restoring(boolean restoring) {
         this.restoring = restoring;
@@ -173,6 +186,35 @@ public final class HostBuilder<M extends StateMachine> {
             earlier.accept(replica, group);
             settings.accept(replica, group);
         };
+        return this;
+    }
+
+    /** Like {@link #whileLeading(BiFunction)}, for tasks that do not use the host. */
+    public HostBuilder<M> whileLeading(IntFunction<@Nullable LeaderTask> tasks) {
+        Objects.requireNonNull(tasks, "whileLeading");
+        return whileLeading((host, group) -> tasks.apply(group));
+    }
+
+    /**
+     * Runs a task for each group while this host leads it, as {@link PaxosNode#whileLeading} does. The task follows the
+     * leader through moves and restarts, and continues while the group sleeps. Set it on all hosts. Each call of this
+     * method adds a task.
+     * <pre>{@code
+     * builder.whileLeading((host, group) -> leadership -> {
+     *     var job = scheduler.scheduleAtFixedRate(() -> expireOrders(host, group), 0, 1, MINUTES);
+     *     return () -> job.cancel(false);
+     * });
+     * }</pre>
+     *
+     * <p>A task has a thread only while its replica leads. {@link PaxosHost#close} first stops all tasks, and waits at
+     * most five seconds for them. The replicas accept commands during that time.
+     *
+     * @param tasks gets the host and a group's number, and returns the task, or null if the group needs none. It runs
+     *     on the task's thread when a started replica first leads, possibly before {@link #start} returns. Several
+     *     threads call it at once. An exception counts as a failed {@link LeaderTask#start}, and stops no replica
+     */
+    public HostBuilder<M> whileLeading(BiFunction<PaxosHost<M>, Integer, @Nullable LeaderTask> tasks) {
+        leaderTasks.add(Objects.requireNonNull(tasks, "whileLeading"));
         return this;
     }
 
@@ -252,6 +294,8 @@ public final class HostBuilder<M extends StateMachine> {
      * @throws NodeStartException if the directory or the transport cannot be opened
      */
     public PaxosHost<M> start() {
-        return new PaxosHost<>(HostRuntime.start(new HostConfiguration<>(this)));
+        PaxosHost<M> host = new PaxosHost<>(HostRuntime.start(new HostConfiguration<>(this)));
+        host.runtime().leaderTasks.begin(host);
+        return host;
     }
 }

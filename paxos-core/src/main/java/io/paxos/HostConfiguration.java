@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
 import java.util.function.ToLongFunction;
@@ -63,6 +64,7 @@ final class HostConfiguration<M extends StateMachine> {
     final long stateBytesMax;
     final @Nullable ToLongFunction<? super M> stateBytes;
     final AgentSettings agentSettings;
+    final List<BiFunction<PaxosHost<M>, Integer, @Nullable LeaderTask>> leaderTasks;
 
     private final HostLogOptions hostLog;
     private final List<PlannedHost> hosts;
@@ -79,7 +81,8 @@ final class HostConfiguration<M extends StateMachine> {
         directory = NodeConfiguration.requirePresent("directory", builder.directory);
         transport = NodeConfiguration.requirePresent("transport", builder.transport);
         formatIfEmpty = builder.formatIfEmpty;
-        join = builder.join;
+        join = builder.join || builder.rejoin;
+        leaderTasks = List.copyOf(builder.leaderTasks);
         hosts = plannedHosts(NodeConfiguration.requirePresent("hosts", builder.hosts), builder.zones);
         eachReplica = builder.eachReplica;
         template = adjustedBuilder(builder.eachReplica, 0);

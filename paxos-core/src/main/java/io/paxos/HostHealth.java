@@ -168,7 +168,8 @@ final class HostHealth {
         };
     }
 
-    private static String name(List<Integer> groups) {
+    /** Returns {@code group 1} or {@code groups 1, 2, 3}. */
+    static String name(List<Integer> groups) {
         String named = groups.stream().limit(NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "));
         String more = groups.size() > NAMED_MAX ? " and " + (groups.size() - NAMED_MAX) + " more" : "";
         return (groups.size() == 1 ? "group " : "groups ") + named + more;

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * have the tag {@code group}. Durations, the network and the figures of the last minute are measured per host.
  * Groups beyond {@link HostBuilder#meteredGroupsMax} share one summary, whose tag is {@code other}. Thread-safe.
  */
-public final class HostMetrics {
+public final class HostMetrics implements ServerMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
     private static final int METERED_GROUPS_OF_LARGE_CLUSTER = 256;
     private static final long FIGURES_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -115,6 +115,7 @@ public final class HostMetrics {
     }
 
     /** Returns all gauges and counters. The list changes with the replicas, their members and their holds. */
+    @Override
     public List<Metric> all() {
         List<Metric> all = new ArrayList<>(ofHost);
         Listing ofPlacement = placement.listing();
@@ -167,11 +168,13 @@ public final class HostMetrics {
     }
 
     /** Returns {@link NodeMetrics#figures} for the commands that were submitted through any replica of this host. */
+    @Override
     public List<Metric> figures() {
         return placement.source.figures();
     }
 
     /** Returns the sums over all replicas, including those that have ended. Group 0 does not count. */
+    @Override
     public NodeCounts counts() {
         return counts.total();
     }
@@ -182,6 +185,7 @@ public final class HostMetrics {
      *
      * @return an action that removes the observer
      */
+    @Override
     public Runnable observe(NodeTimings timings) {
         observers.add(Objects.requireNonNull(timings, "timings"));
         return () -> observers.remove(timings);

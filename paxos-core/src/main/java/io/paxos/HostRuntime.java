@@ -56,6 +56,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     final PlacementStateMachine machine;
     final PaxosNode placementNode;
     final HostReadiness readiness;
+    final HostLeaderTasks<M> leaderTasks;
 
     private final SharedThreads threads;
     private final HostLogWriter logWriter;
@@ -77,6 +78,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         this.configuration = configuration;
         this.directory = directory;
         this.readiness = new HostReadiness(this);
+        this.leaderTasks = new HostLeaderTasks<>(configuration.leaderTasks);
         String name = configuration.node.toString();
         this.thread = new AgentThread(name, 2 * configuration.heartbeatMillis());
         this.machine = new PlacementStateMachine(thread::wake);
@@ -282,6 +284,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
             }
         });
         startListener.accept(replica.group());
+        leaderTasks.addTo(replica.group());
         replica.runtime().runAtEnd(() -> {
             core.onEnded(replica.group().number(), replica);
             thread.wake();
@@ -350,6 +353,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     @Override
     public void shutDown() {
         try {
+            leaderTasks.stopAndAwait(this::groups); // before the transfers, so that two leaders' tasks do not overlap
             transferLeaderships();
             thread.runAll(leadersFirst(core.takeReplicas())
                     .<Runnable>map(replica -> replica::close)
@@ -370,13 +374,12 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
 
     /**
      * Transfers the first groups at once. The others transfer when they close, so that no transfer times out behind
-     * thousands of others. A group with leader tasks also transfers when it closes, after the tasks have stopped.
+     * thousands of others.
      */
     private void transferLeaderships() {
         CompletableFuture<?> transfers = CompletableFuture.allOf(core.replicas().stream()
                 .map(NodeHandle::runtime)
-                .filter(node ->
-                        node.status().fencingToken() != 0 && node.leaderTasks().isEmpty() && reachesOtherVoter(node))
+                .filter(node -> node.status().fencingToken() != 0 && reachesOtherVoter(node))
                 .limit(CLOSING_TRANSFERS_MAX)
                 .map(NodeRuntime::transferBeforeClose)
                 .toArray(CompletableFuture<?>[]::new));

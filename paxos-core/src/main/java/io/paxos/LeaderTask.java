@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-/** Work that only the leader does. See {@link PaxosNode#whileLeading}. */
+/** Work that only the leader does. See {@link PaxosNode#whileLeading} and {@link HostBuilder#whileLeading}. */
 @FunctionalInterface
 public interface LeaderTask {
 
@@ -12,7 +12,7 @@ public interface LeaderTask {
      *
      * @return the action that stops the work. The same thread runs it when the leadership ends, for whatever reason
      * @throws Exception if the work cannot start. The node logs it, and tries again after a pause that grows from one
-     *     second to one minute. It treats an {@link Error} in the same way
+     *     second to one minute. Its health reports the pause. It treats an {@link Error} in the same way
      */
     AutoCloseable start(Leadership leadership) throws Exception;
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * show. Use them to connect another monitoring system. All values stay readable if the node hangs or stops.
  * Thread-safe.
  */
-public final class NodeMetrics {
+public final class NodeMetrics implements ServerMetrics {
     private final PaxosNode node;
     private final RecentFigures recent;
     private final Supplier<NodeCounts> countsOfRecent;
@@ -56,6 +56,7 @@ public final class NodeMetrics {
     }
 
     /** Returns all gauges and counters. The list changes with the members and with the holds. */
+    @Override
     public List<Metric> all() {
         Subjects subjects = new Subjects(
                 membership().members().stream().map(MemberStatus::node).toList(),
@@ -67,6 +68,16 @@ public final class NodeMetrics {
             listing = current;
         }
         return current.metrics;
+    }
+
+    @Override
+    public NodeCounts counts() {
+        return node.counts();
+    }
+
+    @Override
+    public Runnable observe(NodeTimings timings) {
+        return node.observe(timings);
     }
 
     private List<Metric> build(Subjects subjects) {
@@ -92,6 +103,7 @@ public final class NodeMetrics {
      * Returns latency, rejection rate, throughput and availability, computed in the same way as in this project's
      * simulator. They cover the commands that were submitted through this node in the last minute.
      */
+    @Override
     public List<Metric> figures() {
         String latency = "The consensus latency in milliseconds, kept for compatibility";
         return List.of(
@@ -290,10 +302,6 @@ public final class NodeMetrics {
 
     private NodeStatus status() {
         return node.status();
-    }
-
-    private NodeCounts counts() {
-        return node.counts();
     }
 
     private MembershipStatus membership() {

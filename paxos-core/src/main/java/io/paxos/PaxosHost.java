@@ -9,7 +9,8 @@ import io.paxos.model.NodeId;
 import io.paxos.placement.HostRecord;
 import io.paxos.placement.HostUsage;
 import io.paxos.placement.Placement;
-import io.paxos.transport.Transport;
+import io.paxos.runtime.HostFiles;
+import io.paxos.transport.RestartHazard;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -24,8 +25,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <M> the type of the state machines
  */
-public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
+public final class PaxosHost<M extends StateMachine> implements PaxosServer, AutoCloseable {
     private static final int READY_ELECTIONS_MAX = 10;
 
     private record CachedLayout(@Nullable MembershipHistory members, ClusterLayout layout) {}
@@ -51,8 +50,7 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
     private final HostRuntime<M> runtime;
     private final PlanSubmitter plans;
     private final HostHealth health;
-    private final AtomicBoolean isRestoring = new AtomicBoolean();
-    private final AtomicLong restores = new AtomicLong();
+    private final HostRestores restores;
     private volatile @Nullable CachedLayout cachedLayout;
     private final Object metricsLock = new Object();
     private @Nullable HostMetrics metrics;
@@ -67,6 +65,7 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
         this.runtime = runtime;
         this.plans = new PlanSubmitter(runtime.placementNode, runtime.machine, runtime::isReachable);
         this.health = new HostHealth(runtime, this::layout);
+        this.restores = new HostRestores(runtime, plans, this::layout);
     }
 
     /**
@@ -79,10 +78,12 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
         return new HostBuilder<>(stateMachines);
     }
 
+    @Override
     public ClusterId cluster() {
         return runtime.configuration.cluster;
     }
 
+    @Override
     public NodeId node() {
         return runtime.configuration.node;
     }
@@ -197,44 +198,8 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
      * @param zone its failure domain, or the empty string
      */
     public CompletableFuture<Void> addHost(NodeId host, String address, String zone, Duration timeout) {
-        return plans.submit(planner -> planner.addHost(host, zone, checked(host, address)), timeout);
-    }
-
-    private String checked(NodeId host, String address) {
-        Transport transport = runtime.configuration.transport;
-        if (!address.isEmpty()) {
-            transport.checkAddress(address);
-            requireUnused(host, address);
-        } else if (!placement().hosts().containsKey(host)
-                && transport
-                        .addressedNodes()
-                        .filter(known -> !known.contains(host))
-                        .isPresent()) {
-            throw new IllegalArgumentException("the new host " + host + " needs an address");
-        }
-        return address;
-    }
-
-    private void requireUnused(NodeId host, String address) {
-        for (MemberStatus other : runtime.placementNode.status().membership().members()) {
-            if (other.address().isEmpty() || !isReachable(other.node())) {
-                continue;
-            }
-            String running = other.address().get();
-            if (!other.node().equals(host) && running.equals(address)) {
-                throw new IllegalArgumentException(
-                        other.node() + " runs at " + address + "; check the address of " + host);
-            }
-            if (other.node().equals(host) && !running.equals(address) && !isPlannedAt(host, address)) {
-                throw new IllegalArgumentException(host + " already runs at " + running + ", not at " + address
-                        + "; name that address, or give the new host another id");
-            }
-        }
-    }
-
-    private boolean isPlannedAt(NodeId host, String address) {
-        HostRecord known = placement().hosts().get(host);
-        return known == null || known.plan().address().equals(address);
+        return plans.submit(
+                planner -> planner.addHost(host, zone, new HostAddressCheck(runtime).checked(host, address)), timeout);
     }
 
     /**
@@ -261,7 +226,9 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
     public CompletableFuture<Void> replaceHost(
             NodeId host, NodeId successor, String address, String zone, Duration timeout) {
         return plans.submit(
-                planner -> planner.replaceHost(host, successor, zone, checked(successor, address)), timeout);
+                planner -> planner.replaceHost(
+                        host, successor, zone, new HostAddressCheck(runtime).checked(successor, address)),
+                timeout);
     }
 
     /** Moves a group to these hosts, and pins it there. The first one leads it. */
@@ -301,7 +268,10 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
      * Replaces a group's data, for example after the loss of its majority. All hosts first stop their replicas, and
      * keep them as {@code groups/*.kept}. The group restarts on this host, and then gets its other voters. Blocks.
      *
-     * @param source a {@link Backup} of the group, or the directory of a replica. That may be this host's running one
+     * <p>Like {@code group restore --force}, this also discards the later commands of a group that still serves.
+     *
+     * @param source a backup of the group, a directory of {@link #backup}s, or the directory of a replica or a host.
+     *     That may be this running host's. The newest data of the group is used
      * @param timeout bounds each wait for the other hosts
      * @throws IllegalArgumentException if the source holds another group, or holds a store while this host keeps its
      *     state in memory. Nothing has changed then
@@ -309,14 +279,22 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
      */
     public RestoreReport restoreGroup(int group, Path source, BackupListener listener, Duration timeout)
             throws IOException, InterruptedException {
-        if (!isRestoring.compareAndSet(false, true)) {
-            throw new IOException(node() + " is already restoring a group; wait for it, or use another host");
-        }
-        try {
-            return new GroupRestore(runtime, plans, group, restores.incrementAndGet(), timeout, listener).run(source);
-        } finally {
-            isRestoring.set(false);
-        }
+        return restores.restoreOne(group, source, listener, timeout);
+    }
+
+    /**
+     * Calls {@link #restoreGroup} for each stopped group, as {@code group restore all} does. Running groups stay as
+     * they are, so a second call continues the first. See {@link HostBuilder#restoring}.
+     *
+     * @param source a directory of {@link #backup}s, or the directory of a host
+     * @return the reports by group
+     * @throws IllegalArgumentException if no group is stopped, or the source does not fit. Nothing has changed then
+     * @throws IOException if a group stays stopped, or the source has a group that the cluster lacks. The message names
+     *     the restored groups
+     */
+    public SortedMap<Integer, RestoreReport> restoreStoppedGroups(
+            Path source, BackupListener listener, Duration timeout) throws IOException, InterruptedException {
+        return restores.restoreStopped(source, listener, timeout);
     }
 
     /** Waits until the layout has no {@linkplain ClusterLayout#pendingWork pending work}. Returns false on timeout. */
@@ -330,6 +308,56 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
                 condition, NodeConfiguration.requireTimeout("timeout", timeout).toMillis());
     }
 
+    // ---- backups and files ----
+
+    /**
+     * Backs up each group that votes here into one file, as {@link PaxosNode#backup} does. Blocks. The files show
+     * different moments. Call this on every host, and check the collected files with {@link Backup#verifyGroups}.
+     *
+     * @param directory a place outside the host's directory, whose parent exists. All hosts may share it
+     * @return the covered groups, and the lacking ones. Those vote on other hosts, or wait for their start or restore
+     * @throws IOException if the host is starting or has stopped. Also if a group that votes here has failed, after the
+     *     others are written. The message names the failed groups
+     */
+    @Override
+    public BackupReport backup(Path directory) throws IOException, InterruptedException {
+        return new GroupBackups().write(this, directory);
+    }
+
+    /**
+     * Calls {@link PaxosNode#snapshot} on each running replica.
+     *
+     * @return the future of each snapshot's slot, by group
+     */
+    public Map<Integer, CompletableFuture<Long>> snapshot() {
+        SortedMap<Integer, CompletableFuture<Long>> slots = new TreeMap<>();
+        groups().forEach(group -> slots.put(group.number(), group.node().snapshot()));
+        return Collections.unmodifiableSortedMap(slots);
+    }
+
+    /**
+     * Moves a crashed host's last records from its host log into its replicas, as {@code journal settle} does. Each
+     * start does that too. Call this method before a rollback, or before you copy the directory of one replica.
+     *
+     * @throws IOException if the directory holds no host, the host runs, or a replica cannot take its records
+     */
+    public static void settle(Path directory) throws IOException {
+        HostFiles.require(directory).settle();
+    }
+
+    /**
+     * Returns the directories of a host's logs by group, for {@link io.paxos.journal.JournalInspection}. Group 0 is the
+     * placement.
+     *
+     * @throws IOException if the directory holds no host
+     */
+    public static SortedMap<Integer, Path> logDirectories(Path directory) throws IOException {
+        HostFiles files = HostFiles.require(directory);
+        SortedMap<Integer, Path> logs = new TreeMap<>(files.replicas());
+        logs.put(0, files.placement());
+        return Collections.unmodifiableSortedMap(logs);
+    }
+
     // ---- monitoring and the end ----
 
     /**
@@ -338,6 +366,7 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
      *
      * @throws NoLeaderException after the timeout or an interrupt. The message states what is missing
      */
+    @Override
     public void awaitReady(Duration timeout) {
         try {
             if (await(() -> runtime.end() == null && runtime.readiness.servesSomeCommands(), timeout)) {
@@ -363,16 +392,19 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
      * Returns the health. A host is ready once its replicas have replayed their logs, while one of them can serve
      * commands. A host without a replica is ready while the placement has a leader. A failed group adds a reason.
      */
+    @Override
     public NodeHealth health() {
         return health.judge();
     }
 
     /** Returns the readiness of {@link #health}, without the cost of finding the reasons of all groups. */
+    @Override
     public boolean isReady() {
         return health.isReady();
     }
 
     /** Returns the gauges and counters. The first call starts their measurement. */
+    @Override
     public HostMetrics metrics() {
         synchronized (metricsLock) {
             if (metrics == null) {
@@ -380,6 +412,11 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
             }
             return metrics;
         }
+    }
+
+    @Override
+    public Set<RestartHazard> restartHazards() {
+        return runtime.placementNode.restartHazards();
     }
 
     /** Returns why each failed replica of this host does not run, by group. */
@@ -393,22 +430,27 @@ public final class PaxosHost<M extends StateMachine> implements AutoCloseable {
     }
 
     /** Waits until the host was closed or has failed, and returns the reason. */
+    @Override
     public NodeEnd awaitEnd() throws InterruptedException {
         runtime.thread.awaitEnd();
         return Objects.requireNonNull(runtime.end());
     }
 
     /** Returns whether the host has failed in a way that a restart would repeat, or make worse. */
+    @Override
     public boolean needsOperator() {
         return runtime.needsOperator();
     }
 
     /**
-     * Transfers the leadership of all groups, and ends the host. Idempotent. Waits for the end, unless the caller is
-     * interrupted or is one of the host's own threads.
+     * Stops the leader tasks, transfers the leadership of all groups, and ends the host. Idempotent. Waits for the end,
+     * unless the caller is interrupted, or is a leader task or another of the host's own threads.
      */
     @Override
     public void close() {
+        if (!runtime.thread.isThreadOfHost()) {
+            runtime.leaderTasks.stopAndAwait(runtime::groups); // Their stop actions can still use the whole host.
+        }
         runtime.thread.requestStop();
         try {
             if (!runtime.thread.isThreadOfHost()) {

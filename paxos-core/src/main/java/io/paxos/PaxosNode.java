@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Callbacks of its futures may block. See {@link NodeBuilder#completionExecutor}.
  */
-public final class PaxosNode implements ReplicatedLog, AutoCloseable {
+public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseable {
 
     private final NodeConfiguration configuration;
     private final NodeRuntime runtime;
@@ -408,6 +408,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
      * @throws InterruptedException if the caller is interrupted. The node continues
      * @throws IllegalStateException if the caller is a thread of this node
      */
+    @Override
     public NodeEnd awaitEnd() throws InterruptedException {
         PaxosException stopReason = OutcomeMapper.stopExceptionOf(runtime.awaitEnd());
         return new NodeEnd(
@@ -424,6 +425,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
      * the cluster's, and an exception in {@code apply}. It is false after a disk error or a lack of memory. An
      * exception from a {@link DiskStateMachine} counts as a disk error.
      */
+    @Override
     public boolean needsOperator() {
         return runtime.needsOperator(configuration.stateMachine() instanceof DiskStateMachine);
     }
@@ -439,6 +441,19 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
      */
     public CompletableFuture<Long> snapshot() {
         return runtime.snapshot();
+    }
+
+    /**
+     * Writes a backup that includes every command that was acknowledged before the call. Blocks. The node confirms with
+     * a quorum that it is up to date, within {@link NodeBuilder#submitTimeout}. It then takes a {@link #snapshot}, and
+     * calls {@link Backup#copy(Path, Path)}.
+     *
+     * @param file a place outside the node's directory. It replaces an older backup of this cluster atomically
+     * @throws IOException if the node has stopped or is cut off, or the copy fails
+     */
+    @Override
+    public BackupReport backup(Path file) throws IOException, InterruptedException {
+        return NodeBackup.write(this, file);
     }
 
     /** Transfers leadership to the most suitable voter. See {@link #transferLeadership(NodeId)}. */
@@ -490,8 +505,19 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
     }
 
     /** Returns the cluster's name. */
+    @Override
     public ClusterId cluster() {
         return configuration.cluster();
+    }
+
+    @Override
+    public NodeId node() {
+        return configuration.node();
+    }
+
+    @Override
+    public boolean isReady() {
+        return health().isReady();
     }
 
     /** Returns the totals since this node started. Never blocks. */
@@ -517,6 +543,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
     }
 
     /** Returns the node's metrics. The first call starts the measurements for {@link NodeMetrics#figures}. */
+    @Override
     public NodeMetrics metrics() {
         synchronized (metricsLock) {
             if (metrics == null) {
@@ -552,6 +579,7 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
      * Returns the node's health. Never blocks and contacts no other node. The node is live but not ready if its state
      * machine has not returned for 10 seconds, or its protocol logic has not run for 2 seconds.
      */
+    @Override
     public NodeHealth health() {
         return health("member");
     }
@@ -568,8 +596,9 @@ public final class PaxosNode implements ReplicatedLog, AutoCloseable {
 
     /**
      * Returns the problems of the transport and the endpoints that would take effect at a restart. {@link #health} has
-     * their details. For a host, ask its {@link PaxosHost#placementNode}. Never blocks.
+     * their details. Never blocks.
      */
+    @Override
     public Set<RestartHazard> restartHazards() {
         Set<RestartHazard> hazards = EnumSet.noneOf(RestartHazard.class);
         hazards.addAll(configuration.transport().restartHazards());

@@ -144,8 +144,8 @@ class GroupRestoreTest {
             assertTrue(refusal.startsWith(backup + " holds a newer backup"), refusal);
 
             assertEquals(
-                    hosts.directory(1) + " is the directory of a host with groups. Copy each replica, whose directory"
-                            + " is group.node().configuration().directory()",
+                    hosts.directory(1) + " is the directory of a host with groups. Use PaxosHost.backup or"
+                            + " Backup.copyGroups",
                     assertThrows(IOException.class, () -> Backup.copy(hosts.directory(1), backup))
                             .getMessage());
         }

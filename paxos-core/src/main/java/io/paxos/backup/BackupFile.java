@@ -2,6 +2,7 @@
 package io.paxos.backup;
 
 import io.paxos.snapshot.SnapshotException;
+import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.storage.FileStorage;
 import io.paxos.storage.PathCheck;
@@ -41,7 +42,20 @@ public final class BackupFile {
             new Signature(0, "5545465954314e54", "it is encoded in Base64; decode it first"),
             new Signature(0, "5245444953", "it is a dump of Redis, which has another format"));
 
+    /** The header and the length of a backup whose checksums are right. */
+    public record Intact(SnapshotMeta header, long bytes) {}
+
     private BackupFile() {}
+
+    /** Verifies every checksum. The message of a failure is meant for an operator. */
+    public static Intact verify(Path backup, BackupObserver observer) throws IOException {
+        try (SnapshotSource source = open(backup)) {
+            source.verify(bytes -> observer.progress(bytes, source.bytes()));
+            return new Intact(source.meta(), source.bytes());
+        } catch (SnapshotException unusable) {
+            throw explain(backup, unusable);
+        }
+    }
 
     /**
      * Opens a backup or a snapshot file, and verifies its header.

@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.Timer;
 import io.paxos.Metric;
 import io.paxos.NodeCounts;
 import io.paxos.NodeTimings;
+import io.paxos.PaxosServer;
 import io.paxos.TimerMetric;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ final class RegistryBinding implements NodeTimings {
     /** Holds the source as well, because Micrometer refers to the source of a counter only weakly. */
     private record BoundMetric(Source source, Meter meter) {}
 
-    private final MetricSource node;
+    private final PaxosServer server;
     private final MeterRegistry registry;
     private final Tags nodeTags;
     private final Map<String, BoundMetric> metersByKey = new HashMap<>();
@@ -56,27 +57,27 @@ final class RegistryBinding implements NodeTimings {
     private long refreshedNanos;
     private boolean closed;
 
-    private RegistryBinding(MetricSource node, MeterRegistry registry) {
-        this.node = node;
+    private RegistryBinding(PaxosServer server, MeterRegistry registry) {
+        this.server = server;
         this.registry = registry;
-        this.nodeTags =
-                Tags.of("cluster", node.cluster().name(), "node", node.node().toString());
+        this.nodeTags = Tags.of(
+                "cluster", server.cluster().name(), "node", server.node().toString());
     }
 
-    static RegistryBinding open(MetricSource node, MeterRegistry registry) {
-        RegistryBinding binding = new RegistryBinding(node, registry);
+    static RegistryBinding open(PaxosServer server, MeterRegistry registry) {
+        RegistryBinding binding = new RegistryBinding(server, registry);
         binding.removeMetersOfPredecessor();
         binding.registerTimers();
         binding.refresh();
-        binding.unsubscribeActions.add(node.observe().apply(TimerMetric.observer(binding::record)));
-        binding.unsubscribeActions.add(node.observe().apply(binding));
+        binding.unsubscribeActions.add(server.metrics().observe(TimerMetric.observer(binding::record)));
+        binding.unsubscribeActions.add(server.metrics().observe(binding));
         return binding;
     }
 
     /** Removes the meters of a stopped node with the same id. Otherwise the registry would keep reading that node. */
     private void removeMetersOfPredecessor() {
         Set<String> names = new HashSet<>();
-        node.metrics().get().forEach(metric -> names.add(metric.name()));
+        server.metrics().all().forEach(metric -> names.add(metric.name()));
         Stream.of(TimerMetric.values()).forEach(timer -> names.add(timer.metricName()));
         for (Meter meter : registry.getMeters()) {
             String name = meter.getId().getName();
@@ -116,7 +117,7 @@ final class RegistryBinding implements NodeTimings {
 
     /** Adds and removes meters as members and replicas come and go. Without such a change, it builds no metrics. */
     private synchronized void refresh() {
-        List<Metric> metrics = node.metrics().get();
+        List<Metric> metrics = server.metrics().all();
         if (closed || metrics.equals(boundMetrics)) {
             return;
         }

@@ -10,6 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the application's tasks while this node leads. Each task has its own thread, so it may block without delaying
- * the node or another task. Thread-safe.
+ * the node or another task. A waiting task has no thread, because a host has thousands of them. Thread-safe.
  *
  * <pre>
  *   WAITING ── a period begins ──▶ STARTING ── start returns ──▶ RUNNING ── the period ends ──▶ STOPPING ──▶ WAITING
@@ -33,8 +34,13 @@ public final class LeaderTasks implements StatusObserver {
     private static final long RETRY_MILLIS_MIN = 1_000;
     private static final long RETRY_MILLIS_MAX = 60_000;
     private static final long STOP_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    /** Lets a task count as stuck by the time that the wait for it ends. */
+    private static final long STOP_NANOS_MARGIN = TimeUnit.MILLISECONDS.toNanos(10);
+
     private static final String STUCK =
             "a leader task has not stopped within 5 s, and cannot start again until it does";
+    private static final String PAUSED = "a leader task has failed to start, and is tried again; see the log";
 
     /** Starts work, and returns the action that stops it. */
     @FunctionalInterface
@@ -50,6 +56,7 @@ public final class LeaderTasks implements StatusObserver {
         private volatile boolean isActive = true;
         private long endedNanos;
         private boolean isReportedAsStuck;
+        private volatile boolean isPaused;
 
         Period(long token) {
             this.token = token;
@@ -60,15 +67,19 @@ public final class LeaderTasks implements StatusObserver {
     private final StopSignal stop;
     private final Executor callbacks;
     private final LongSupplier clockNanos;
+    private final Consumer<Thread> threadStarter;
     private final List<Runner> runners = new CopyOnWriteArrayList<>();
 
     // Guarded by this object's monitor, like the mutable fields of periods and runners.
     private long reportedToken;
     private boolean coreStalled;
     private boolean ended;
+    private long stopDeadlineNanos;
 
-    /** @param clockNanos decides only when a task counts as stuck */
-    LeaderTasks(String node, StopSignal stop, Executor callbacks, LongSupplier clockNanos) {
+    /** @param clockNanos decides only when a task counts as stuck, and when a missing thread is requested again */
+    LeaderTasks(
+            String node, StopSignal stop, Executor callbacks, LongSupplier clockNanos, Consumer<Thread> threadStarter) {
+        this.threadStarter = threadStarter;
         this.node = node;
         this.stop = stop;
         this.callbacks = callbacks;
@@ -78,14 +89,8 @@ public final class LeaderTasks implements StatusObserver {
     /** Adds a task. Returns an action that stops and removes it, without waiting. */
     public Runnable add(Task task) {
         Runner runner = new Runner(task);
-        runners.add(runner);
-        runner.thread.start();
+        update(() -> runners.add(runner));
         return () -> update(() -> runner.removed = true);
-    }
-
-    /** Returns whether the application has added no task. */
-    public boolean isEmpty() {
-        return runners.isEmpty();
     }
 
     @Override
@@ -111,10 +116,15 @@ public final class LeaderTasks implements StatusObserver {
 
     @Override
     public void onStop() {
-        update(() -> ended = true);
+        update(() -> {
+            if (!ended) {
+                ended = true;
+                stopDeadlineNanos = System.nanoTime() + STOP_NANOS_MAX + STOP_NANOS_MARGIN;
+            }
+        });
     }
 
-    /** Makes a change, and ends the periods that it affects. The application's callbacks run without the monitor. */
+    /** Makes a change, and ends or begins periods accordingly. The application's callbacks run without the monitor. */
     private void update(Runnable change) {
         List<Period> endedPeriods = new ArrayList<>();
         synchronized (this) {
@@ -126,30 +136,45 @@ public final class LeaderTasks implements StatusObserver {
                     period.endedNanos = clockNanos.getAsLong();
                     endedPeriods.add(period);
                 }
+                runner.startIfDue();
             }
             notifyAll();
         }
         endedPeriods.forEach(period -> callbacks.execute(() -> period.ended.complete(null)));
     }
 
-    /** Returns whether a later {@link #check} may end a stall, or find a task that does not stop. */
+    /** Returns whether a later {@link #check} may end a stall, start a thread, or find a task that does not stop. */
     synchronized boolean needsChecks() {
-        return coreStalled || runners.stream().anyMatch(runner -> runner.period != null && !runner.period.isActive);
+        return coreStalled
+                || runners.stream()
+                        .anyMatch(runner -> runner.lacksThread || (runner.period != null && !runner.period.isActive));
     }
 
-    /** Returns a health reason if a task still runs long after its period. */
+    /** Returns a health reason if a task fails to start, and one if a task still runs long after its period. */
     public List<String> problems() {
-        return runners.stream().anyMatch(Runner::isStuck) ? List.of(STUCK) : List.of();
+        List<String> problems = new ArrayList<>();
+        if (runners.stream().anyMatch(Runner::isStuck)) {
+            problems.add(STUCK);
+        }
+        if (runners.stream().anyMatch(Runner::isPaused)) {
+            problems.add(PAUSED);
+        }
+        return problems;
     }
 
-    /** Stops all tasks permanently, and waits a limited time for them. */
-    void stopAndAwait() {
+    /** Stops all tasks permanently. Waits for them until five seconds after the first stop. */
+    public void stopAndAwait() {
         onStop();
-        long deadlineNanos = System.nanoTime() + STOP_NANOS_MAX;
         try {
             for (Runner runner : runners) {
-                if (!runner.thread.equals(Thread.currentThread())) {
-                    TimeUnit.NANOSECONDS.timedJoin(runner.thread, deadlineNanos - System.nanoTime());
+                Thread thread;
+                long deadlineNanos;
+                synchronized (this) {
+                    thread = runner.thread;
+                    deadlineNanos = stopDeadlineNanos;
+                }
+                if (thread != null && !thread.equals(Thread.currentThread())) {
+                    TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNanos - System.nanoTime());
                     runner.warnIfStuck();
                 }
             }
@@ -161,7 +186,13 @@ public final class LeaderTasks implements StatusObserver {
     private final class Runner {
 
         private final Task task;
-        private final Thread thread = new Thread(this::run, "paxos-" + node + "-leader-task");
+
+        /** That of the caller that has added the task. Any thread may start the task's thread. */
+        private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
+        private @Nullable Thread thread;
+        private boolean lacksThread;
+        private long nextThreadNanos;
         private boolean removed;
 
         /** Null while the runner waits for a period. */
@@ -169,7 +200,42 @@ public final class LeaderTasks implements StatusObserver {
 
         Runner(Task task) {
             this.task = task;
-            thread.setDaemon(true);
+        }
+
+        /** Requires the monitor. */
+        void startIfDue() {
+            if (thread != null) {
+                return;
+            }
+            if (ended || removed) {
+                runners.remove(this);
+            } else if (currentToken() == 0) {
+                lacksThread = false;
+            } else if (!lacksThread || clockNanos.getAsLong() - nextThreadNanos >= 0) {
+                startThread();
+            }
+        }
+
+        private void startThread() {
+            Thread next = new LibraryThread(this::run, "paxos-" + node + "-leader-task");
+            next.setContextClassLoader(loader);
+            try {
+                threadStarter.accept(next);
+                thread = next;
+                lacksThread = false;
+            } catch (OutOfMemoryError noThread) { // The caller may be the core, which must continue.
+                if (!lacksThread) {
+                    LOG.warn("{}: a leader task waits for a thread: {}", node, noThread.toString());
+                }
+                lacksThread = true;
+                nextThreadNanos = clockNanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS_MIN);
+            }
+        }
+
+        boolean isPaused() {
+            synchronized (LeaderTasks.this) {
+                return lacksThread || (period != null && period.isPaused);
+            }
         }
 
         /** Returns 0 if the task must not run. Requires the monitor. */
@@ -197,11 +263,13 @@ public final class LeaderTasks implements StatusObserver {
 
         private void run() {
             try {
-                for (Period next = awaitPeriod(); next != null; next = awaitPeriod()) {
+                for (Period next = beginPeriod(); next != null; next = beginPeriod()) {
+                    NodeThreads.clearInterrupt();
                     runDuring(next);
                 }
-            } finally {
+            } catch (Error logFailure) {
                 runners.remove(this);
+                throw logFailure;
             }
         }
 
@@ -223,7 +291,9 @@ public final class LeaderTasks implements StatusObserver {
                     } else {
                         LOG.info("{}: a leader task has ended with {}", node, thrown.toString());
                     }
+                    current.isPaused = true;
                     await(() -> !current.isActive, TimeUnit.MILLISECONDS.toNanos(pauseMillis));
+                    current.isPaused = false;
                     pauseMillis = Math.min(2 * pauseMillis, RETRY_MILLIS_MAX);
                     continue;
                 }
@@ -235,12 +305,14 @@ public final class LeaderTasks implements StatusObserver {
             }
         }
 
-        /** Returns null if the node stops, or the task was removed. */
-        private @Nullable Period awaitPeriod() {
+        /** Returns null if the task must not run now. The calling thread then ends. */
+        private @Nullable Period beginPeriod() {
             synchronized (LeaderTasks.this) {
-                period = null;
-                await(() -> ended || removed || currentToken() != 0, Long.MAX_VALUE);
                 period = currentToken() == 0 ? null : new Period(currentToken());
+                if (period == null) {
+                    thread = null;
+                    startIfDue();
+                }
                 return period;
             }
         }

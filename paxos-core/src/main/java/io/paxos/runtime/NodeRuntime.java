@@ -123,7 +123,7 @@ public final class NodeRuntime {
                 environment.limits().volumeUsage());
         CoreLoop loop = newCoreLoop(workers, volume, tickMillis);
         this.publisher = loop.publisher();
-        this.leaderTasks = new LeaderTasks(node, stop, callbacks::run, instruments::uptimeNanos);
+        this.leaderTasks = new LeaderTasks(node, stop, callbacks::run, instruments::uptimeNanos, Thread::start);
         publisher.observe(leaderTasks);
         this.coreLock = loop.lock();
         this.threads = new NodeThreads(node, stop, components.threads());

@@ -154,12 +154,13 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
     // ---- starting and stopping --------------------------------------------------------------------------------------
 
     /**
-     * Starts all hosts that do not run, unless {@link #remove} has stopped them. Waits until the hosts are ready.
+     * Starts all hosts that do not run, unless they were drained. Waits until the hosts are ready.
      *
      * @throws AssertionError if a replica or a host has failed
      */
     public TestHostCluster<M> startAll() {
         List<PaxosHost<M>> all = new ArrayList<>(hosts());
+        all.removeIf(host -> !members.contains(host.node()));
         List.copyOf(members).stream().filter(id -> !runs(id)).forEach(id -> all.add(start(id.number())));
         await("the hosts are ready", () -> {
             all.forEach(this::requireNoFailure);
@@ -260,22 +261,32 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
         kill(host);
         directories.delete(id);
         PaxosHost<M> replacement =
-                start(id.number(), builder -> builder.hosts(contacts()).join(true));
+                start(id.number(), builder -> builder.hosts(contacts()).rejoin(true));
         changeLayout("replace " + id, through -> through.replaceHost(id, timeout));
         return awaitReady(replacement);
     }
 
-    /** Starts a host with a new id and no zone, and returns it once it has its share of the replicas. */
+    /** Calls {@link #add(String)} for a host without a zone. */
     public PaxosHost<M> add() {
+        return add("");
+    }
+
+    /** Starts a host with a new id in this zone, and returns it once it has its share of the replicas. */
+    public PaxosHost<M> add(String zone) {
         PaxosHost<M> host = start(links.unusedNumber());
-        changeLayout("add " + host.node(), through -> through.addHost(host.node(), "", "", timeout));
+        changeLayout("add " + host.node(), through -> through.addHost(host.node(), "", zone, timeout));
         return awaitReady(host);
     }
 
-    /** Moves all replicas off a host, removes it, and then stops it. */
-    public void remove(PaxosHost<?> host) {
+    /** Moves all replicas off a host, and removes it from the layout. A running host continues to run. */
+    public void drain(PaxosHost<?> host) {
         changeLayout("remove " + host.node(), through -> through.drainHost(host.node(), timeout));
         members.remove(host.node());
+    }
+
+    /** Drains a host, and then stops it. */
+    public void remove(PaxosHost<?> host) {
+        drain(host);
         stop(host);
     }
 

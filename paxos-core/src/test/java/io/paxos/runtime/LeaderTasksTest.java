@@ -3,10 +3,12 @@ package io.paxos.runtime;
 
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +18,15 @@ import org.junit.jupiter.api.Test;
 class LeaderTasksTest {
 
     private final AtomicLong nowNanos = new AtomicLong();
-    private final LeaderTasks tasks = new LeaderTasks("n1", new StopSignal(), Runnable::run, nowNanos::get);
+    private final List<Thread> threads = new CopyOnWriteArrayList<>();
+    private volatile boolean lacksThreads;
+    private final LeaderTasks tasks = new LeaderTasks("n1", new StopSignal(), Runnable::run, nowNanos::get, thread -> {
+        if (lacksThreads) {
+            throw new OutOfMemoryError("unable to create native thread");
+        }
+        threads.add(thread);
+        thread.start();
+    });
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     @AfterEach
@@ -41,6 +51,44 @@ class LeaderTasksTest {
         tasks.onToken(9);
 
         assertNext("starts 9");
+    }
+
+    private void addRecordingTask() {
+        tasks.add((token, isActive, ended) -> {
+            events.add("starts " + token);
+            return () -> events.add("stops");
+        });
+    }
+
+    @Test
+    void aTaskHasAThreadOnlyWhileTheNodeLeads() throws InterruptedException {
+        addRecordingTask();
+        assertEquals(List.of(), threads);
+
+        tasks.onToken(5);
+        assertNext("starts 5");
+        tasks.onToken(0);
+        assertNext("stops");
+        eventually("the thread ends", () -> !threads.get(0).isAlive());
+
+        tasks.onToken(9);
+        assertNext("starts 9");
+        assertEquals(2, threads.size());
+    }
+
+    @Test
+    void aTaskWithoutAThreadIsAHealthReasonAndStartsLater() throws InterruptedException {
+        addRecordingTask();
+        lacksThreads = true;
+        tasks.onToken(5);
+        assertEquals(1, tasks.problems().size());
+        assertTrue(tasks.needsChecks());
+
+        lacksThreads = false;
+        nowNanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+        tasks.check(false);
+        assertNext("starts 5");
+        assertEquals(List.of(), tasks.problems());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.HostLayout;
 import io.paxos.PaxosHost;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Sums;
@@ -88,6 +89,22 @@ class TestHostClusterTest {
             assertEquals(List.of(cluster.host(2)), cluster.hosts());
             assertEquals(
                     3L, Sums.CODECS.on(cluster.replica(1).node()).submit(2L).join());
+        }
+    }
+
+    @Test
+    void aDrainedHostKeepsRunningAndAnAddedOneHasItsZone() {
+        try (var cluster = TestHostCluster.of(1, 1, group -> Sums.machine())) {
+            PaxosHost<?> added = cluster.add("b");
+            cluster.drain(cluster.host(1));
+
+            cluster.startAll();
+
+            assertEquals(2, cluster.hosts().size());
+            assertEquals(
+                    List.of("b"),
+                    added.layout().hosts().stream().map(HostLayout::zone).toList());
+            assertEquals(added, cluster.hostOf(cluster.leader(1)));
         }
     }
 

@@ -9,9 +9,9 @@ import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.UsageErrors;
-import io.paxos.examples.journal.HostFiles;
 import io.paxos.examples.login.LoginOptions;
 import io.paxos.examples.login.ServerLogin;
+import io.paxos.runtime.HostFiles;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -118,7 +118,8 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private void writeGroups(HostFiles host, Path directory, BackupConsole console) throws IOException {
+    private void writeGroups(HostFiles host, Path directory, BackupConsole console)
+            throws IOException, InterruptedException {
         if (directory.toString().equals("-")) {
             throw new ParameterException(spec.commandLine(), "--to: a host with groups needs a directory");
         }

@@ -3,18 +3,17 @@ package io.paxos.examples.backup;
 
 import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
+import io.paxos.backup.BackupObserver;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
-import java.util.List;
-import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Prints results to standard output, and progress, warnings and errors to standard error. */
-final class BackupConsole implements BackupListener {
+final class BackupConsole implements BackupListener, BackupObserver {
     private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final CommandSpec spec;
@@ -36,19 +35,6 @@ final class BackupConsole implements BackupListener {
     /** Returns a console whose notes name this subject. */
     BackupConsole about(String subject) {
         return new BackupConsole(spec, nanoClock, prefix + ": " + subject);
-    }
-
-    /** Returns {@code group 1} or {@code groups 1-3, 7}, for ascending numbers. */
-    static String describe(List<Integer> groups) {
-        StringJoiner ranges = new StringJoiner(", ", groups.size() == 1 ? "group " : "groups ", "");
-        int first = 0;
-        for (int i = 0; i < groups.size(); i++) {
-            if (i + 1 == groups.size() || groups.get(i + 1) != groups.get(i) + 1) {
-                ranges.add(groups.get(first) + (i == first ? "" : "-" + groups.get(i)));
-                first = i + 1;
-            }
-        }
-        return ranges.toString();
     }
 
     static String describe(BackupInfo info) {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
-import io.paxos.transport.netty.admin.member.BackupCollection;
-import io.paxos.transport.netty.admin.member.BackupCollection.GroupBackup;
+import io.paxos.BackupInfo;
+import io.paxos.backup.BackupCollection;
+import io.paxos.backup.BackupCollection.GroupBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,9 +11,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.StringJoiner;
-import java.util.stream.IntStream;
 
 /** Verifies a directory with the backups of groups, and checks that it covers all keys of its cluster. */
 record CollectionCheck(Path directory, BackupConsole console) {
@@ -31,7 +30,8 @@ record CollectionCheck(Path directory, BackupConsole console) {
             try {
                 GroupBackup newest = collection.newestOf(group, ofGroup);
                 console.printResult("Group " + group + ": " + newest.file() + " holds "
-                        + BackupConsole.describe(newest.details().info()) + ". Written: " + writtenAt(newest) + ".");
+                        + BackupConsole.describe(new BackupInfo(newest.slot(), newest.bytes())) + ". Written: "
+                        + writtenAt(newest) + ".");
                 intact.add(newest);
             } catch (IOException failed) {
                 var unused = ofGroup.fail(failed);
@@ -53,16 +53,13 @@ record CollectionCheck(Path directory, BackupConsole console) {
     private void requireComplete(BackupCollection collection, List<GroupBackup> intact, List<Integer> unusable)
             throws IOException {
         int count = intact.isEmpty() ? 0 : intact.get(0).name().hashSlotGroups();
-        List<Integer> missing = IntStream.rangeClosed(1, count)
-                .boxed()
-                .filter(group -> !collection.files().containsKey(group))
-                .toList();
+        List<Integer> missing = intact.isEmpty() ? List.of() : collection.missingGroups(intact.get(0));
         StringJoiner problems = new StringJoiner(", and ", directory + " ", "");
         if (!missing.isEmpty()) {
-            problems.add("lacks " + BackupConsole.describe(missing) + " of " + count);
+            problems.add("lacks " + BackupCollection.describe(missing) + " of " + count);
         }
         if (!unusable.isEmpty()) {
-            problems.add("has unusable files of " + BackupConsole.describe(unusable) + "; delete or replace those");
+            problems.add("has unusable files of " + BackupCollection.describe(unusable) + "; delete or replace those");
         }
         if (!missing.isEmpty() || !unusable.isEmpty()) {
             throw new IOException(problems.toString());
@@ -71,7 +68,6 @@ record CollectionCheck(Path directory, BackupConsole console) {
 
     /** Every backup of a group records its time. */
     private static Instant writtenAt(GroupBackup backup) {
-        return Objects.requireNonNullElse(backup.details().writtenAt(), Instant.EPOCH)
-                .truncatedTo(ChronoUnit.SECONDS);
+        return Instant.ofEpochMilli(backup.epochMillis()).truncatedTo(ChronoUnit.SECONDS);
     }
 }

@@ -3,16 +3,16 @@ package io.paxos.examples.backup;
 
 import io.paxos.Backup;
 import io.paxos.RestoreReport;
+import io.paxos.backup.BackupCollection;
 import io.paxos.backup.BackupFile;
 import io.paxos.examples.cli.HelpOption;
-import io.paxos.examples.journal.HostFiles;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
 import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
+import io.paxos.runtime.HostFiles;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.storage.FileStorage;
-import io.paxos.transport.netty.admin.member.BackupCollection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

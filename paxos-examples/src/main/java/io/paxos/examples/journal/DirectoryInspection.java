@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.journal;
 
+import io.paxos.backup.BackupCollection;
 import io.paxos.journal.JournalInspection;
+import io.paxos.runtime.HostFiles;
 import io.paxos.snapshot.SnapshotInspection;
-import io.paxos.transport.netty.admin.member.BackupCollection;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;

@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.journal;
 
+import io.paxos.PaxosHost;
 import io.paxos.examples.cli.HelpOption;
-import io.paxos.host.HostLogSettlement;
-import io.paxos.runtime.FileHostStorage;
-import io.paxos.storage.FileStorage;
 import io.paxos.storage.IoFailures;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,28 +34,13 @@ final class SettleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<String> problems = settle();
-        problems.forEach(problem -> spec.commandLine().getErr().println(spec.qualifiedName() + ": " + problem));
-        if (problems.isEmpty()) {
-            spec.commandLine().getOut().println(directory + " is settled: each replica now holds its whole log.");
-        }
-        return problems.isEmpty() ? 0 : 1;
-    }
-
-    private List<String> settle() {
         try {
-            if (HostFiles.of(directory).isEmpty()) {
-                return List.of(directory + " is not the directory of a host with groups");
-            }
-            Closeable lock = new FileStorage(directory).lock("lock");
-            try (lock) {
-                var replicas = new FileHostStorage(directory);
-                List<String> problems = HostLogSettlement.settle(replicas);
-                replicas.deleteUnusedLocks();
-                return problems;
-            }
+            PaxosHost.settle(directory);
         } catch (IOException failed) {
-            return List.of(directory + ": " + IoFailures.describe(failed));
+            spec.commandLine().getErr().println(spec.qualifiedName() + ": " + IoFailures.describe(failed));
+            return 1;
         }
+        spec.commandLine().getOut().println(directory + " is settled: each replica now holds its whole log.");
+        return 0;
     }
 }

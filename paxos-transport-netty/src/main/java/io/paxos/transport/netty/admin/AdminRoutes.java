@@ -3,6 +3,7 @@ package io.paxos.transport.netty.admin;
 
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.PaxosServer;
 import io.paxos.transport.netty.admin.report.InfoFields;
 import io.paxos.transport.netty.admin.report.InfoWriter;
 import io.paxos.transport.netty.admin.report.LayoutReport;
@@ -43,12 +44,12 @@ final class AdminRoutes implements HttpConnection.Routes {
         pages.everySecond(() -> Optional.ofNullable(attached.get()).ifPresent(AdminSubject::sample));
     }
 
-    void attach(PaxosNode node) {
-        detach(attached.getAndSet(AttachedNode.of(node, settings.metrics() == null)));
-    }
-
-    void attach(PaxosHost<?> host) {
-        detach(attached.getAndSet(AttachedHost.of(host, settings.metrics() == null)));
+    void attach(PaxosServer server) {
+        boolean needsTimers = settings.metrics() == null;
+        detach(attached.getAndSet(
+                server instanceof PaxosHost<?> host
+                        ? AttachedHost.of(host, needsTimers)
+                        : AttachedNode.of((PaxosNode) server, needsTimers)));
     }
 
     private static void detach(@Nullable AdminSubject previous) {
@@ -77,7 +78,7 @@ final class AdminRoutes implements HttpConnection.Routes {
                         .now();
             case "/ready" -> probes.build(() -> probe("ready", settings.health(current), ServerHealth::ready));
             case "/admitted" -> probes.build(() -> checkAdmitted(current));
-            case "/restartable" -> probes.build(() -> checkRestartable(current));
+            case "/restartable" -> probes.build(() -> checkRestartable(restartObstacles(current)));
             case "/metrics" -> render("text/plain; version=0.0.4", () -> PrometheusText.of(current, settings));
             case "/status" -> render("application/json", () -> info(current).json() + "\n");
             case "/info" -> render("text/plain", () -> info(current).text());
@@ -110,14 +111,22 @@ final class AdminRoutes implements HttpConnection.Routes {
         return probe("admitted", settings.health(current).with(obstacles, List.of()), ServerHealth::ready);
     }
 
-    /** Answers whether the cluster has its full fault tolerance, as far as this node can see. */
-    private HttpReply checkRestartable(@Nullable AdminSubject current) {
+    List<String> restartObstacles() {
+        return restartObstacles(attached.get());
+    }
+
+    /** Returns why the cluster lacks its full fault tolerance, as far as this node can see. */
+    private List<String> restartObstacles(@Nullable AdminSubject current) {
         InfoFields fields = InfoFields.parse(ownFields(current).text());
         List<String> obstacles = new ArrayList<>();
         if (!fields.isYes("ready")) {
             obstacles.add("not ready: " + fields.reasons());
         }
         obstacles.addAll(new Voters(fields).restartObstacles(voter -> true));
+        return List.copyOf(obstacles);
+    }
+
+    private static HttpReply checkRestartable(List<String> obstacles) {
         return obstacles.isEmpty()
                 ? HttpReply.text("200 OK", "restartable")
                 : HttpReply.unavailable(String.join("\n", obstacles));

@@ -3,9 +3,11 @@ package io.paxos.transport.netty.admin;
 
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.PaxosServer;
 import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -14,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The HTTP port through which operators and their tools reach a node or a host. Thread-safe.
  * <pre>{@code
- * AdminServer admin = AdminServer.on("127.0.0.1", 8001).node(node).start();
+ * AdminServer admin = AdminServer.on("127.0.0.1", 8001).server(node).start();
  * }</pre>
  *
  * <p>Any client may read the probes {@code /live} and {@code /ready}, {@code /metrics} and the status page {@code /}.
@@ -60,14 +62,27 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    /** Serves this node from now on. It replaces any earlier one, for example after a restart within the process. */
-    public void attach(PaxosNode node) {
-        routes.attach(Objects.requireNonNull(node, "node"));
+    /** Serves this node or host from now on. It replaces any earlier one, as after a restart within the process. */
+    public void attach(PaxosServer server) {
+        routes.attach(Objects.requireNonNull(server, "server"));
     }
 
-    /** Like {@link #attach(PaxosNode)}, for a host with groups. */
+    /** Calls {@link #attach(PaxosServer)}. */
+    public void attach(PaxosNode node) {
+        attach((PaxosServer) node);
+    }
+
+    /** Calls {@link #attach(PaxosServer)}. */
     public void attach(PaxosHost<?> host) {
-        routes.attach(Objects.requireNonNull(host, "host"));
+        attach((PaxosServer) host);
+    }
+
+    /**
+     * Returns why {@code /restartable} fails. A rolling restart may continue if the list is empty on all servers. Runs
+     * the checks of {@link AdminServerBuilder#readiness} on the calling thread.
+     */
+    public List<String> restartObstacles() {
+        return routes.restartObstacles();
     }
 
     /** Returns the address on which the server listens. */

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.admin;
 
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.PaxosServer;
 import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,18 +38,24 @@ public final class AdminServerBuilder {
         this.address = address;
     }
 
-    /** Sets the node. Without one, the server reports a node that is starting, until {@link AdminServer#attach}. */
-    public AdminServerBuilder node(PaxosNode started) {
-        Objects.requireNonNull(started, "node");
+    /**
+     * Sets the node or the host. Without one, the port reports a node that is starting, until
+     * {@link AdminServer#attach}. For a host, the status page shows where each group lives.
+     */
+    public AdminServerBuilder server(PaxosServer started) {
+        Objects.requireNonNull(started, "server");
         attach = routes -> routes.attach(started);
         return this;
     }
 
-    /** Sets a host with groups, instead of a node. The status page then shows where each group lives. */
+    /** Calls {@link #server}. */
+    public AdminServerBuilder node(PaxosNode started) {
+        return server(Objects.requireNonNull(started, "node"));
+    }
+
+    /** Calls {@link #server}. */
     public AdminServerBuilder host(PaxosHost<?> started) {
-        Objects.requireNonNull(started, "host");
-        attach = routes -> routes.attach(started);
-        return this;
+        return server(Objects.requireNonNull(started, "host"));
     }
 
     /**

@@ -170,6 +170,7 @@ class AdminServerTest {
         Socket page = send("GET / HTTP/1.1\r\n\r\n");
         page.shutdownOutput();
         await("/restartable", 503, "not ready");
+        assertEquals(HttpAnswer.get(port, "/restartable").body().lines().toList(), server.restartObstacles());
         Socket slow = send("GET /live?verbose HTTP/1.1\r\n\r");
 
         assertEquals(200, HttpAnswer.get(port, "/live").code());

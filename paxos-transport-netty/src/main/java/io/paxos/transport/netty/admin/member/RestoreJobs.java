@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -80,9 +79,7 @@ final class RestoreJobs {
             try {
                 result = restore();
             } catch (IllegalArgumentException invalid) {
-                result = restored.isEmpty()
-                        ? MemberReply.invalid(String.valueOf(invalid.getMessage()))
-                        : failure(invalid);
+                result = MemberReply.invalid(String.valueOf(invalid.getMessage()));
             } catch (IOException | InterruptedException | PaxosException | IllegalStateException failed) {
                 result = failure(failed);
             } finally {
@@ -94,75 +91,33 @@ final class RestoreJobs {
         private MemberReply failure(Exception failed) {
             // The message of a file system exception may be only a path.
             String reason = failed instanceof FileSystemException ? failed.toString() : failed.getMessage();
-            return MemberReply.failed((restored.isEmpty() ? "" : "restored " + LayoutProgress.name(restored) + ", but ")
-                    + (group == 0 ? "" : "group " + group + ": ")
-                    + reason);
+            return MemberReply.failed((goal.group().isEmpty() || group == 0 ? "" : "group " + group + ": ") + reason);
         }
 
         private MemberReply restore() throws IOException, InterruptedException {
             if (Files.notExists(goal.source())) {
                 return MemberReply.invalid(goal.source() + " does not exist on " + host.node() + ", which reads it");
             }
-            RestoreSource source = new RestoreSource(goal.source());
             if (goal.group().isEmpty()) {
-                return restoreAll(source);
+                restored.addAll(host.restoreStoppedGroups(goal.source(), this, HOSTS_TIMEOUT)
+                        .keySet());
+                return done("restored " + (restored.isEmpty() ? "no group" : LayoutProgress.name(restored)));
             }
             if (!goal.isForced()
                     && LayoutProgress.of(host).isServing(goal.group().getAsInt())) {
                 return MemberReply.invalid("group " + goal.group().getAsInt() + " still has a majority. A restore"
                         + " discards its writes since the backup; add --force to do that");
             }
-            RestoreReport report = restoreOne(goal.group().getAsInt(), source);
+            groupBegins(goal.group().getAsInt());
+            RestoreReport report = host.restoreGroup(group, goal.source(), this, HOSTS_TIMEOUT);
+            restored.add(group);
             return done("group " + group + " is restored. Commands after slot " + report.lastSlot() + " are lost");
         }
 
-        /** Leaves running groups alone, so that a second attempt continues the first. */
-        private MemberReply restoreAll(RestoreSource source) throws IOException, InterruptedException {
-            if (stoppedGroups().isEmpty()) {
-                return MemberReply.invalid(
-                        "no group is stopped; name one group, or start a new cluster with --restoring");
-            }
-            if (source.groups().isEmpty()) {
-                return MemberReply.invalid(goal.source() + " is no directory with backups of groups");
-            }
-            List<Integer> unknown = new ArrayList<>();
-            for (int number : source.groups()) {
-                GroupLayout known = host.layout().group(number).orElse(null);
-                if (known == null) {
-                    unknown.add(number);
-                } else if (known.state() == GroupLayout.State.STOPPED) {
-                    var unused = restoreOne(number, source);
-                }
-            }
-            String summary = "restored " + (restored.isEmpty() ? "no group" : LayoutProgress.name(restored));
-            List<Integer> lacking = stoppedGroups();
-            if (!lacking.isEmpty()) {
-                return MemberReply.failed(
-                        summary + ", but " + goal.source() + " lacks " + LayoutProgress.name(lacking));
-            }
-            return unknown.isEmpty()
-                    ? done(summary)
-                    : MemberReply.failed(summary + ", but this cluster lacks " + LayoutProgress.name(unknown)
-                            + "; call createGroup and restore each");
-        }
-
-        private List<Integer> stoppedGroups() {
-            return host.layout().groups().stream()
-                    .filter(known -> known.state() == GroupLayout.State.STOPPED)
-                    .map(GroupLayout::number)
-                    .toList();
-        }
-
-        private RestoreReport restoreOne(int number, RestoreSource source) throws IOException, InterruptedException {
+        @Override
+        public void groupBegins(int number) {
             group = number;
             reading = "";
-            RestoreReport report = host.restoreGroup(number, source.pathOf(number, this), this, HOSTS_TIMEOUT);
-            restored.add(number);
-            if (report.uncertainSlots() > 0) {
-                warning("the slots after " + report.certainSlot() + " come from votes. They may hold commands that were"
-                        + " never acknowledged, and lack acknowledged ones");
-            }
-            return report;
         }
 
         private MemberReply done(String summary) {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.journal;
+package io.paxos.runtime;
 
 import io.paxos.host.HostIdentity;
+import io.paxos.host.HostLogSettlement;
 import io.paxos.host.ReplicaDirectory;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
-import io.paxos.runtime.FileHostStorage;
 import io.paxos.storage.FileStorage;
+import io.paxos.storage.IoFailures;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +45,30 @@ public record HostFiles(Path directory, ClusterId cluster, NodeId host, SortedMa
                                 replica.group(),
                                 directory.resolve(FileHostStorage.NAME).resolve(replica.name())));
         return Optional.of(new HostFiles(directory, identity.cluster(), identity.node(), replicas));
+    }
+
+    /** Like {@link #of}, but throws for any other directory. */
+    public static HostFiles require(Path directory) throws IOException {
+        return of(directory)
+                .orElseThrow(() -> new IOException(directory + " is not the directory of a host with groups"));
+    }
+
+    /** Moves the records of the host log into the replicas. Throws if the host runs, or a replica cannot take them. */
+    public void settle() throws IOException {
+        List<String> problems;
+        try {
+            Closeable lock = new FileStorage(directory).lock("lock");
+            try (lock) {
+                var storage = new FileHostStorage(directory);
+                problems = HostLogSettlement.settle(storage);
+                storage.deleteUnusedLocks();
+            }
+        } catch (IOException failed) {
+            throw new IOException(directory + ": " + IoFailures.describe(failed), failed);
+        }
+        if (!problems.isEmpty()) {
+            throw new IOException(String.join("; ", problems));
+        }
     }
 
     /** Returns the directory of group 0. */

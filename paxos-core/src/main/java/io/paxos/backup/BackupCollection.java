@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.admin.member;
+package io.paxos.backup;
 
-import io.paxos.Backup;
-import io.paxos.BackupDetails;
-import io.paxos.BackupListener;
 import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
+import io.paxos.snapshot.SnapshotMeta;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -28,9 +28,9 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
     private static final Pattern FILE_NAME = Pattern.compile("group-([1-9]\\d{0,6})-n\\d+\\.backup");
 
     /** A verified file. */
-    public record GroupBackup(Path file, GroupName name, BackupDetails details) {}
+    public record GroupBackup(Path file, GroupName name, long slot, long bytes, long epochMillis) {}
 
-    public static String fileName(int group, NodeId host) {
+    static String fileName(int group, NodeId host) {
         return "group-" + group + "-" + host + ".backup";
     }
 
@@ -69,15 +69,14 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
      *
      * @throws IOException if the group has no file, or any of them is unusable. The others could be much older
      */
-    public GroupBackup newestOf(int group, BackupListener listener) throws IOException {
+    public GroupBackup newestOf(int group, BackupObserver observer) throws IOException {
         GroupBackup newest = null;
         for (Path file : files.getOrDefault(group, List.of())) {
-            GroupBackup backup = verify(file, group, listener);
+            GroupBackup backup = verify(file, group, observer);
             if (newest != null) {
                 requireSameCluster(newest, backup);
             }
-            if (newest == null
-                    || backup.details.info().slot() > newest.details.info().slot()) {
+            if (newest == null || backup.slot > newest.slot) {
                 newest = backup;
             }
         }
@@ -96,12 +95,34 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
         }
     }
 
-    private static GroupBackup verify(Path file, int group, BackupListener listener) throws IOException {
-        BackupDetails details = Backup.inspect(file, listener);
-        GroupName name = Optional.ofNullable(details.cluster())
+    /** Returns the groups that share the keys of a backup's cluster, and have no file here. */
+    public List<Integer> missingGroups(GroupBackup any) {
+        return IntStream.rangeClosed(1, any.name.hashSlotGroups())
+                .boxed()
+                .filter(group -> !files.containsKey(group))
+                .toList();
+    }
+
+    /** Returns {@code group 1} or {@code groups 1-3, 7}, for ascending numbers. */
+    public static String describe(List<Integer> groups) {
+        StringJoiner ranges = new StringJoiner(", ", groups.size() == 1 ? "group " : "groups ", "");
+        int first = 0;
+        for (int i = 0; i < groups.size(); i++) {
+            if (i + 1 == groups.size() || groups.get(i + 1) != groups.get(i) + 1) {
+                ranges.add(groups.get(first) + (i == first ? "" : "-" + groups.get(i)));
+                first = i + 1;
+            }
+        }
+        return ranges.toString();
+    }
+
+    private static GroupBackup verify(Path file, int group, BackupObserver observer) throws IOException {
+        BackupFile.Intact intact = BackupFile.verify(file, observer);
+        SnapshotMeta header = intact.header();
+        GroupName name = Optional.ofNullable(header.cluster())
                 .flatMap(GroupName::parse)
                 .filter(found -> found.group() == group)
-                .orElseThrow(() -> new IOException(file + " holds " + details.cluster() + ", and not group " + group));
-        return new GroupBackup(file, name, details);
+                .orElseThrow(() -> new IOException(file + " holds " + header.cluster() + ", and not group " + group));
+        return new GroupBackup(file, name, header.slot(), intact.bytes(), header.backupEpochMillis());
     }
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.admin.member;
+package io.paxos.backup;
 
-import io.paxos.BackupListener;
-import io.paxos.PaxosHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds the data of a group in a backup, a collection of backups, a replica's directory or a host's directory. */
-final class RestoreSource {
+public final class RestoreSource {
     private static final Pattern REPLICA = Pattern.compile("([1-9]\\d{0,6})-(\\d{1,18})(\\.kept)?");
 
     private final Path path;
@@ -26,7 +24,7 @@ final class RestoreSource {
     /** Empty if the path holds one log. */
     private final SortedMap<Integer, List<Path>> candidates = new TreeMap<>();
 
-    RestoreSource(Path path) throws IOException {
+    public RestoreSource(Path path) throws IOException {
         this.path = path;
         this.isCollection = Files.isDirectory(path) && !Files.exists(path.resolve("identity"));
         if (isCollection) {
@@ -44,14 +42,14 @@ final class RestoreSource {
     }
 
     /** Returns the groups of a collection or a host's directory. */
-    Set<Integer> groups() {
+    public Set<Integer> groups() {
         return candidates.keySet();
     }
 
-    /** Returns the argument for {@link PaxosHost#restoreGroup}. */
-    Path pathOf(int group, BackupListener listener) throws IOException {
+    /** Returns the group's newest backup file, or the directory of its newest replica. */
+    public Path pathOf(int group, BackupObserver observer) throws IOException {
         if (isCollection) {
-            return new BackupCollection(candidates).newestOf(group, listener).file();
+            return new BackupCollection(candidates).newestOf(group, observer).file();
         }
         if (candidates.isEmpty()) {
             return path;

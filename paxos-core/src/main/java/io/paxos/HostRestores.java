@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.backup.RestoreSource;
+import io.paxos.storage.IoFailures;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one restore at a time on a host, and finds each group's data in the source. */
+final class HostRestores {
+    private final HostRuntime<?> host;
+    private final PlanSubmitter plans;
+    private final Supplier<ClusterLayout> layouts;
+    private final AtomicBoolean isRestoring = new AtomicBoolean();
+    private final AtomicLong attempts = new AtomicLong();
+
+    HostRestores(HostRuntime<?> host, PlanSubmitter plans, Supplier<ClusterLayout> layouts) {
+        this.host = host;
+        this.plans = plans;
+        this.layouts = layouts;
+    }
+
+    /** Implements {@link PaxosHost#restoreGroup}. */
+    RestoreReport restoreOne(int group, Path source, BackupListener listener, Duration timeout)
+            throws IOException, InterruptedException {
+        begin();
+        try {
+            return restore(group, new RestoreSource(source), listener, timeout);
+        } finally {
+            isRestoring.set(false);
+        }
+    }
+
+    /** Implements {@link PaxosHost#restoreStoppedGroups}. */
+    SortedMap<Integer, RestoreReport> restoreStopped(Path path, BackupListener listener, Duration timeout)
+            throws IOException, InterruptedException {
+        begin();
+        try {
+            if (stoppedGroups().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "no group is stopped; name one group, or start a new cluster with --restoring");
+            }
+            RestoreSource source = new RestoreSource(path);
+            if (source.groups().isEmpty()) {
+                throw new IllegalArgumentException(path + " is no directory with backups of groups");
+            }
+            SortedMap<Integer, RestoreReport> reports = restoreEach(source, listener, timeout);
+            requireComplete(path, source, reports);
+            return Collections.unmodifiableSortedMap(reports);
+        } finally {
+            isRestoring.set(false);
+        }
+    }
+
+    private void begin() throws IOException {
+        if (!isRestoring.compareAndSet(false, true)) {
+            throw new IOException(
+                    host.configuration.node + " is already restoring a group; wait for it, or use another host");
+        }
+    }
+
+    private SortedMap<Integer, RestoreReport> restoreEach(
+            RestoreSource source, BackupListener listener, Duration timeout) throws IOException, InterruptedException {
+        SortedMap<Integer, RestoreReport> reports = new TreeMap<>();
+        for (int group : source.groups()) {
+            if (layouts.get().group(group).filter(HostRestores::isStopped).isEmpty()) {
+                continue;
+            }
+            try {
+                listener.groupBegins(group);
+                reports.put(group, restore(group, source, listener, timeout));
+            } catch (IOException | PaxosException | IllegalArgumentException | IllegalStateException failed) {
+                if (reports.isEmpty() && failed instanceof IllegalArgumentException invalid) {
+                    throw invalid;
+                }
+                throw failure(reports, "group " + group + ": " + IoFailures.describe(failed), failed);
+            }
+        }
+        return reports;
+    }
+
+    private void requireComplete(Path path, RestoreSource source, SortedMap<Integer, RestoreReport> reports)
+            throws IOException {
+        List<Integer> lacking = stoppedGroups();
+        if (!lacking.isEmpty()) {
+            throw failure(reports, path + " lacks " + HostHealth.name(lacking), null);
+        }
+        ClusterLayout layout = layouts.get();
+        List<Integer> unknown = source.groups().stream()
+                .filter(group -> layout.group(group).isEmpty())
+                .toList();
+        if (!unknown.isEmpty()) {
+            String problem = "this cluster lacks " + HostHealth.name(unknown) + "; call createGroup and restore each";
+            throw failure(reports, problem, null);
+        }
+    }
+
+    private static IOException failure(
+            SortedMap<Integer, RestoreReport> reports, String problem, @Nullable Exception cause) {
+        String restored = reports.isEmpty() ? "no group" : HostHealth.name(List.copyOf(reports.keySet()));
+        return new IOException("restored " + restored + ", but " + problem, cause);
+    }
+
+    private List<Integer> stoppedGroups() {
+        return layouts.get().groups().stream()
+                .filter(HostRestores::isStopped)
+                .map(GroupLayout::number)
+                .toList();
+    }
+
+    private static boolean isStopped(GroupLayout group) {
+        return group.state() == GroupLayout.State.STOPPED;
+    }
+
+    private RestoreReport restore(int group, RestoreSource source, BackupListener listener, Duration timeout)
+            throws IOException, InterruptedException {
+        Path path = source.pathOf(group, new Backup.ListenerObserver(listener));
+        RestoreReport report =
+                new GroupRestore(host, plans, group, attempts.incrementAndGet(), timeout, listener).run(path);
+        if (report.uncertainSlots() > 0) {
+            listener.warning("the slots after " + report.certainSlot() + " come from votes. They may hold commands that"
+                    + " were never acknowledged, and lack acknowledged ones");
+        }
+        return report;
+    }
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import io.paxos.transport.RestartHazard;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * A running {@link PaxosNode} or {@link PaxosHost}, as monitoring and operations see it. Code that takes this type,
+ * such as a health check or a backup job, works with one log and with groups. Thread-safe.
+ */
+public sealed interface PaxosServer extends AutoCloseable permits PaxosNode, PaxosHost {
+    /** Returns the cluster's name. */
+    ClusterId cluster();
+
+    /** Returns the id of this node or host. */
+    NodeId node();
+
+    /** Returns liveness, readiness and their reasons. Contacts no other member. */
+    NodeHealth health();
+
+    /** Returns the readiness of {@link #health}. */
+    boolean isReady();
+
+    /**
+     * Waits until commands are likely to succeed.
+     *
+     * @throws NoLeaderException after the timeout or an interrupt. The message states what is missing
+     * @throws NodeClosedException if the server was closed
+     * @throws NodeFailedException if the server has failed
+     */
+    void awaitReady(Duration timeout);
+
+    /** Returns the problems of the transport and the endpoints that would take effect at a restart. Never blocks. */
+    Set<RestartHazard> restartHazards();
+
+    /** Returns the metrics. The first call starts their measurement. */
+    ServerMetrics metrics();
+
+    /**
+     * Writes a backup that includes every command that was acknowledged before the call. Blocks. See
+     * {@link PaxosNode#backup} and {@link PaxosHost#backup}.
+     *
+     * @param target a file for a node, and a directory for a host
+     * @throws IOException unless everything that this server votes for has a new backup
+     */
+    BackupReport backup(Path target) throws IOException, InterruptedException;
+
+    /** Waits until the server was closed or has failed, and returns the reason. */
+    NodeEnd awaitEnd() throws InterruptedException;
+
+    /** Returns whether the server has failed, and a restart would fail again or do harm. */
+    boolean needsOperator();
+
+    /** Stops the leader tasks, transfers leadership and ends the server. Further calls have no effect. */
+    @Override
+    void close();
+}

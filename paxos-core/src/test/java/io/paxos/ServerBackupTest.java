@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Eventually.TIMEOUT;
+import static io.paxos.Eventually.eventually;
+import static io.paxos.GroupCounters.increment;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.journal.JournalInspection;
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import io.paxos.testing.TestCluster;
+import io.paxos.testing.TestHostCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Backups of running nodes and hosts, and restores from them. */
+@Timeout(120)
+class ServerBackupTest {
+    private static final BackupListener LISTENER = new BackupListener() {};
+
+    @TempDir
+    Path root;
+
+    private static StateMachine machine(String kind) {
+        StateMachine sums = new SumStore.InMemory();
+        return switch (kind) {
+            case "store" -> new SumStore();
+            case "memory" -> sums;
+            default -> entry -> sums.apply(entry); // hides its snapshots
+        };
+    }
+
+    private static long add(PaxosNode node, int amount) {
+        return SumStore.sumOf(node.submitAndWait(new byte[amount], TIMEOUT));
+    }
+
+    private static void assertRefused(String part, Executable call) {
+        String message = assertThrows(IOException.class, call).getMessage();
+        assertTrue(message.contains(part), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"memory", "store", "without snapshots"})
+    void theBackupOfAFollowerHoldsEveryAcknowledgedCommand(String kind) throws Exception {
+        Path file = root.resolve("backup");
+        try (var cluster = TestCluster.of(3, () -> machine(kind))) {
+            PaxosNode leader = cluster.leader();
+            PaxosServer follower = cluster.node(leader.node().number() % 3 + 1);
+            add(leader, 3);
+            follower.backup(file);
+            add(leader, 4);
+
+            BackupReport report = follower.backup(file);
+
+            assertEquals(new BackupReport(Map.of(file, Backup.verify(file)), List.of(), List.of()), report);
+        }
+        Path restored = root.resolve("restored");
+        Backup.restore(file, restored, new ClusterId("restored"), new NodeId(1));
+        try (var cluster = TestCluster.builder(() -> machine(kind))
+                .voters(1)
+                .configure(node -> node.cluster("restored").directory(restored))
+                .start()) {
+            assertEquals(8, add(cluster.leader(), 1));
+        }
+    }
+
+    @Test
+    void aBadTargetAndAStoppedNodeAreRefused() {
+        try (var cluster = TestCluster.of(1, () -> machine("memory"))) {
+            PaxosNode node = cluster.leader();
+            assertRefused("is not a regular file", () -> node.backup(root));
+            assertRefused(
+                    "is in the node's directory",
+                    () -> node.backup(cluster.directory(1).resolve("backup")));
+            assertEquals(0, node.status().snapshotSlot());
+
+            node.close();
+            assertRefused("n1 cannot confirm that it is up to date", () -> node.backup(root.resolve("backup")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"memory", "store"})
+    void theBackupsOfAllHostsRestoreANewCluster(String kind) throws Exception {
+        Path backups = root.resolve("backups");
+        try (var old = TestHostCluster.of(2, 2, group -> machine(kind))) {
+            old.move(1, 1);
+            old.move(2, 2);
+            add(old.replica(1).node(), 10);
+            add(old.replica(2).node(), 20);
+
+            BackupReport report = old.host(1).backup(backups);
+
+            Path file = backups.resolve("group-1-n1.backup");
+            assertEquals(new BackupReport(Map.of(file, Backup.verify(file)), List.of(1), List.of(2)), report);
+            assertEquals("1 file with group 1, without group 2", report.toString());
+            assertEquals(report, Backup.verifyGroups(backups));
+
+            try (var next = TestHostCluster.builder(group -> machine(kind))
+                    .hosts(1)
+                    .configure(host -> host.cluster("next").restoring(true))
+                    .start()) {
+                PaxosHost<?> host = next.host(1);
+                assertRefused(
+                        "restored group 1, but " + backups + " lacks group 2",
+                        () -> host.restoreStoppedGroups(backups, LISTENER, TIMEOUT));
+                assertRefused("holds backups of the cluster test", () -> host.backup(backups));
+
+                assertEquals(List.of(2), old.host(2).backup(backups).coveredGroups());
+                assertEquals(List.of(), Backup.verifyGroups(backups).lackingGroups());
+                assertEquals(
+                        Set.of(2),
+                        host.restoreStoppedGroups(backups, LISTENER, TIMEOUT).keySet());
+
+                assertEquals(11, add(next.replica(1).node(), 1));
+                assertEquals(21, add(next.replica(2).node(), 1));
+                assertThrows(
+                        IllegalArgumentException.class, () -> host.restoreStoppedGroups(backups, LISTENER, TIMEOUT));
+            }
+        }
+    }
+
+    @Test
+    void aFailedGroupFailsTheBackupAfterTheOthersAreWritten() throws Exception {
+        Path backups = root.resolve("backups");
+        try (var hosts = new GroupCounters().on(root.resolve("hosts"), 1, 2).start()) {
+            PaxosHost<?> host = hosts.host(1);
+            assertEquals(1, increment(hosts, 2));
+            var unused = hosts.replica(1).node().execute(GroupCounters.THROW);
+            eventually("the failure", () -> host.failedGroups().containsKey(1));
+
+            assertRefused("but none of group 1. Group 1: group 1 has stopped on n1", () -> host.backup(backups));
+            assertRefused(
+                    "is in the host's directory",
+                    () -> host.backup(hosts.directory(1).resolve("inside")));
+
+            assertEquals(List.of(1), Backup.verifyGroups(backups).lackingGroups());
+            assertEquals(2, increment(hosts, 2));
+            host.restoreGroup(2, backups, LISTENER, TIMEOUT);
+            assertEquals(2, increment(hosts, 2));
+
+            host.close();
+            assertRefused("n1 has stopped", () -> host.backup(backups));
+        }
+    }
+
+    @Test
+    void aCutOffHostRefusesABackupButItsFilesCanBeCopiedAndInspected() throws Exception {
+        Path backups = root.resolve("backups");
+        try (var hosts = new GroupCounters()
+                .on(root.resolve("hosts"), 3, 2)
+                .configure(host -> host.eachReplica(replica -> replica.submitTimeout(Duration.ofMillis(300))))
+                .start()) {
+            PaxosHost<?> host = hosts.host(1);
+            Path directory = hosts.directory(1);
+            assertEquals(Set.of(1, 2), host.snapshot().keySet());
+            assertTrue(host.snapshot().get(2).join() > 0);
+            hosts.isolate(host);
+
+            assertRefused("none of groups 1-2. Group 1: n1 cannot confirm", () -> host.backup(backups));
+            assertRefused("holds no backups of groups", () -> Backup.verifyGroups(backups));
+            assertRefused("has it open", () -> PaxosHost.settle(directory));
+            assertRefused("is not the directory of a host", () -> PaxosHost.settle(root));
+
+            hosts.kill(host);
+            PaxosHost.settle(directory);
+            assertEquals(
+                    "2 files with groups 1-2",
+                    Backup.copyGroups(directory, backups).toString());
+            assertEquals(Set.of(0, 1, 2), PaxosHost.logDirectories(directory).keySet());
+            for (Path log : PaxosHost.logDirectories(directory).values()) {
+                assertEquals(
+                        JournalInspection.Verdict.SOUND,
+                        JournalInspection.of(log).verdict());
+            }
+        }
+    }
+}
