@@ -50,7 +50,6 @@ class ApiPageTest {
                 }
 
                 public static int countAfterRestore(Path home) throws Exception {
-                    Path directory = home.resolve("oldn3");
                     Path file = home.resolve("backup");
                     try (PaxosNode first = start(home, "old", "n1", "n1", "n2", "n3");
                             PaxosNode second = start(home, "old", "n2", "n1", "n2", "n3");

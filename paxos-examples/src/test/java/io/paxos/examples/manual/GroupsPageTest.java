@@ -24,6 +24,7 @@ class GroupsPageTest {
                 final class Orders implements StateMachine {
                     public byte[] apply(Entry entry) { return entry.command(); }
                     long total() { return 0; }
+                    static AutoCloseable startExpiry(PaxosHost<Orders> host, int group) { return () -> {}; }
 
                     static void run(byte[] command) throws Exception {
                         %s

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.PaxosServer;
+import io.paxos.StateMachine;
+import io.paxos.model.Entry;
+import io.paxos.testing.TestHostCluster;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.HttpAnswer;
 import java.io.File;
@@ -24,6 +28,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 
 /** Compiles the service of {@code docs/spring-boot.md}, runs its failover test, and uses it as a process. */
 class SpringBootPageIT {
@@ -33,7 +40,7 @@ class SpringBootPageIT {
             File.pathSeparator,
             SnippetCompiler.CLASS_PATH,
             SnippetCompiler.classPath(
-                    "(?!.*(redis|spring-data|spring-boot-(data|health|netty))).*/(spring|tomcat|jackson|jakarta|"
+                    "(?!.*(redis|spring-data|spring-boot-(data|netty))).*/(spring|tomcat|jackson|jakarta|"
                             + "jspecify|commons-logging|micrometer-(observation|commons)|logback|junit-jupiter-api|"
                             + "apiguardian|opentest4j)[^/]*\\.jar"));
 
@@ -70,6 +77,26 @@ class SpringBootPageIT {
     @Tag("thorough")
     void theSimulationPasses() throws Exception {
         runTestOfThePage("stockCanBeReplicated");
+    }
+
+    @Test
+    void theHealthBeanFollowsAHost() throws Exception {
+        try (var loader = new URLClassLoader(
+                        new URL[] {project.toUri().toURL()}, getClass().getClassLoader());
+                var cluster = TestHostCluster.<StateMachine>of(1, 1, group -> Entry::command)) {
+            var health = (HealthIndicator) loader.loadClass("shop.PaxosHealth")
+                    .getConstructor(PaxosServer.class)
+                    .newInstance(cluster.host(1));
+            assertEquals(Status.UP, health.health().getStatus());
+
+            cluster.stop(cluster.host(1));
+
+            assertEquals(
+                    Health.down()
+                            .withDetail("reasons", List.of("the host was closed"))
+                            .build(),
+                    health.health());
+        }
     }
 
     private void runTestOfThePage(String method) throws Exception {
