@@ -5,15 +5,18 @@ import io.paxos.driver.DriverStatus;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementSettings;
 import io.paxos.protocol.ReplicaStatus;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Judges the health of a host. A failed group adds a reason, but leaves the host ready for its other groups. */
@@ -26,6 +29,9 @@ final class HostHealth {
 
     /** Asking all replicas takes long. So their reasons are reused for one second per this many groups. */
     private static final int GROUPS_PER_REUSE_SECOND = 2_000;
+
+    private static final Pattern SILENT_VOTERS =
+            Pattern.compile("(; )?voters \\[[^\\]]*]" + Pattern.quote(MemberChecks.SILENT_ADVICE));
 
     private record RecentReasons(List<String> reasons, long untilNanos) {}
 
@@ -59,7 +65,6 @@ final class HostHealth {
             if (!isReady && host.readiness.hasLoaded()) {
                 reasons.add("no group can serve commands on this host");
             }
-            host.placementNode.health(COMMAND).reasons().forEach(reason -> reasons.add("placement: " + reason));
             addHosts(placement, reasons);
         }
         List<String> ofGroups = new ArrayList<>(host.problems().values());
@@ -94,14 +99,22 @@ final class HostHealth {
     }
 
     private void addHosts(Placement placement, List<String> reasons) {
-        if (placement.settings() == null && placementStatus().ready()) {
-            reasons.add("the groups are planned once all of the cluster's first hosts run");
-        }
         List<NodeId> silent = placement.hosts().keySet().stream()
                 .filter(node -> !host.isReachable(node) && !placement.isAbandoned(node))
                 .toList();
+        for (String reason : host.placementNode.health(COMMAND).reasons()) {
+            // The reason about the silent hosts names the placement's voters too.
+            String rest =
+                    silent.isEmpty() ? reason : SILENT_VOTERS.matcher(reason).replaceAll("");
+            if (!rest.isEmpty()) {
+                reasons.add("placement: " + rest);
+            }
+        }
+        if (placement.settings() == null && placementStatus().ready()) {
+            reasons.add("the groups are planned once all of the cluster's first hosts run");
+        }
         if (!silent.isEmpty()) {
-            reasons.add("hosts " + silent + " cannot be reached: start them, or run host drain");
+            reasons.add("hosts " + silent + " cannot be reached: " + adviceFor(silent, placement));
         }
         ClusterLayout layout = layouts.get();
         layout.capacityWaits().entrySet().stream()
@@ -117,6 +130,20 @@ final class HostHealth {
             reasons.add(name(held) + ": the move waits for the holds that group list names");
         }
         reasons.addAll(layout.zoneWarnings());
+    }
+
+    /** A drain needs the placement's leader, and enough other hosts for the replicas. */
+    private String adviceFor(Collection<NodeId> absent, Placement placement) {
+        PlacementSettings settings = placement.settings();
+        if (settings == null || host.placementNode.leader().isEmpty()) {
+            return "start them, or check the network";
+        }
+        long remaining = placement.servingHosts().stream()
+                .filter(other -> !absent.contains(other.node()))
+                .count();
+        return remaining >= settings.replicas()
+                ? "start them, or run host drain"
+                : "start them, or run host replace with a new host";
     }
 
     private List<String> recentReasonsOfGroups(Placement placement) {
@@ -154,11 +181,11 @@ final class HostHealth {
         return groupsByReason;
     }
 
-    private static List<String> reasonsInPlacement(Placement placement, GroupRecord group) {
+    private List<String> reasonsInPlacement(Placement placement, GroupRecord group) {
         return switch (group.phase()) {
             case FOUNDING ->
-                List.of("waiting for the first start on " + group.unreportedHosts()
-                        + "; start them, or run host drain");
+                List.of("waiting for the first start on " + group.unreportedHosts() + "; "
+                        + adviceFor(group.unreportedHosts(), placement));
             case STOPPED, RESTORING -> List.of("stopped for a restore; run group restore");
             case RUNNING ->
                 group.replicas().keySet().stream()

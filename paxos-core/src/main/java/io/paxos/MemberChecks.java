@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** Compares the configured members with the stored membership and with the transport. Thread-safe. */
 record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
 
+    /** Follows the list of the voters that do not answer. */
+    static final String SILENT_ADVICE = " cannot be reached: start them, or check the network";
+
     static MemberChecks of(NodeConfiguration configuration) {
         return new MemberChecks(configuration.node(), configuration.settings().plan(), configuration.transport());
     }
@@ -70,7 +73,7 @@ record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
             sentences.add("voters " + failingTls + " cannot be reached, because TLS fails");
         }
         if (!silent.isEmpty()) {
-            sentences.add("voters " + silent + " cannot be reached: start them, or check the network");
+            sentences.add("voters " + silent + SILENT_ADVICE);
         }
         return sentences;
     }
