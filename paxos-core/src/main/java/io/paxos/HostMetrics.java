@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -37,6 +38,7 @@ public final class HostMetrics implements ServerMetrics {
     private final List<Metric> ofHost;
     private final List<Metric> ofOtherGroups;
     private final HostCounts counts;
+    private final MeasuredCapacity<?> sizes;
     private final RecentFigures recent;
     private final ReplicaMetrics placement;
     private final Map<PaxosNode, ReplicaMetrics> replicas = new ConcurrentHashMap<>();
@@ -50,6 +52,7 @@ public final class HostMetrics implements ServerMetrics {
     private HostMetrics(PaxosHost<?> host, HostRuntime<?> runtime) {
         this.runtime = runtime;
         this.counts = new HostCounts(runtime.placementNode);
+        this.sizes = new MeasuredCapacity<>(runtime);
         this.recent = new RecentFigures(counts::total);
         this.placement = new ReplicaMetrics(0, runtime.placementNode);
         List<Metric> models = new ArrayList<>(placement.source.all());
@@ -177,6 +180,16 @@ public final class HostMetrics implements ServerMetrics {
     @Override
     public NodeCounts counts() {
         return counts.total();
+    }
+
+    /**
+     * Returns the size of a replica's state, as {@link HostBuilder#stateBytesMax} measures it. Does not wake the group.
+     *
+     * @return empty if no loaded replica runs here, or if the size is that of a snapshot and there is none
+     */
+    public OptionalLong stateBytes(int group) {
+        OptionalLong bytes = sizes.stateBytes(group);
+        return runtime.configuration.stateBytes == null && bytes.orElse(0) == 0 ? OptionalLong.empty() : bytes;
     }
 
     /**

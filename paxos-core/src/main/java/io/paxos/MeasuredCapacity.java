@@ -8,12 +8,12 @@ import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Measures the replicas and the volume of a running host. Only the agent's thread uses it. */
+/** Measures the replicas and the volume of a running host. Thread-safe. */
 final class MeasuredCapacity<M extends StateMachine> implements CapacitySource {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
 
     private final HostRuntime<M> host;
-    private boolean hasWarned;
+    private volatile boolean hasWarned;
 
     MeasuredCapacity(HostRuntime<M> host) {
         this.host = host;

@@ -33,6 +33,7 @@ final class AdminRoutes implements HttpConnection.Routes {
 
     private final AdminSettings settings;
     private final ChangeRoutes changes;
+    private final GroupMeter groups = new GroupMeter();
     private final ReplyThread probes = new ReplyThread("paxos-admin-probes");
     private final ReplyThread pages = new ReplyThread("paxos-admin-pages");
     private final ReplyThread listings = new ReplyThread("paxos-admin-members");
@@ -41,7 +42,14 @@ final class AdminRoutes implements HttpConnection.Routes {
     AdminRoutes(AdminSettings settings) {
         this.settings = settings;
         this.changes = new ChangeRoutes(settings.secret());
-        pages.everySecond(() -> Optional.ofNullable(attached.get()).ifPresent(AdminSubject::sample));
+        pages.everySecond(() -> Optional.ofNullable(attached.get()).ifPresent(this::sample));
+    }
+
+    private void sample(AdminSubject subject) {
+        subject.sample();
+        if (subject instanceof AttachedHost attachedHost) {
+            groups.onSecond(attachedHost.host());
+        }
     }
 
     void attach(PaxosServer server) {
@@ -84,7 +92,7 @@ final class AdminRoutes implements HttpConnection.Routes {
             case "/info" -> render("text/plain", () -> info(current).text());
             case "/members", "/hosts", "/groups" -> listings.begin(() -> ChangeRoutes.list(path, current));
             default ->
-                path.equals("/") || (current instanceof AttachedHost && GroupGrid.isPathOfRange(path))
+                path.equals("/") || (current instanceof AttachedHost && HostSections.isPathOfGroups(path))
                         ? render("text/html", () -> page(path, current))
                         : HttpReply.text("404 Not Found", PATHS).now();
         };
@@ -93,9 +101,13 @@ final class AdminRoutes implements HttpConnection.Routes {
     private String page(String path, @Nullable AdminSubject current) {
         InfoFields fields = InfoFields.parse(info(current).text());
         StatusPage page = new StatusPage(fields, current == null ? new ActivityHistory() : current.history(), settings);
-        return current instanceof AttachedHost attachedHost
-                ? page.html(new HostSections(LayoutReport.of(attachedHost.host()), fields, path), Instant.now())
-                : page.html(Instant.now());
+        if (!(current instanceof AttachedHost attachedHost)) {
+            return page.html(Instant.now());
+        }
+        PaxosHost<?> host = attachedHost.host();
+        List<String> reasons = settings.health(current).reasons();
+        return page.html(
+                new HostSections(LayoutReport.of(host), fields, reasons, groups.measure(host), path), Instant.now());
     }
 
     private static HttpReply probe(String name, ServerHealth health, Predicate<ServerHealth> test) {

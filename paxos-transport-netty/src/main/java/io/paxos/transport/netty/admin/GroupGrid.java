@@ -27,8 +27,10 @@ import java.util.stream.Stream;
  * to their groups. Each state has its own symbol, so the table needs no colours.
  */
 final class GroupGrid {
+    /** Up to this many groups get a column each. */
+    static final int SINGLE_COLUMNS_MAX = 64;
+
     private static final Pattern RANGE = Pattern.compile("/groups-(\\d{1,7})-(\\d{1,7})");
-    private static final int SINGLE_COLUMNS_MAX = 64;
     private static final int SHARED_COLUMNS = 16;
     private static final int UPRIGHT_DIGITS_MAX = 60;
 
@@ -70,20 +72,24 @@ final class GroupGrid {
     private final boolean sharesColumns;
     private final List<GridColumn> columns = new ArrayList<>();
 
-    /** @param path a {@linkplain #linkTo link} selects groups. Any other path shows all of them */
     GroupGrid(LayoutReport report, String path) {
-        Matcher range = RANGE.matcher(path);
-        int first = range.matches() ? Integer.parseInt(range.group(1)) : 0;
-        int last = range.matches() ? Integer.parseInt(range.group(2)) : Integer.MAX_VALUE;
         this.report = report;
-        this.shown = report.groups().stream()
-                .filter(group -> group.number() >= first && group.number() <= last)
-                .toList();
+        this.shown = select(report, path);
         this.sharesColumns = shown.size() > SINGLE_COLUMNS_MAX;
         int width = sharesColumns ? (shown.size() + SHARED_COLUMNS - 1) / SHARED_COLUMNS : 1;
         for (int start = 0; start < shown.size(); start += width) {
             columns.add(columnOf(shown.subList(start, Math.min(start + width, shown.size()))));
         }
+    }
+
+    /** Returns the groups of a {@linkplain #linkTo link}, or all groups for any other path. */
+    static List<GroupLayout> select(LayoutReport report, String path) {
+        Matcher range = RANGE.matcher(path);
+        int first = range.matches() ? Integer.parseInt(range.group(1)) : 0;
+        int last = range.matches() ? Integer.parseInt(range.group(2)) : Integer.MAX_VALUE;
+        return report.groups().stream()
+                .filter(group -> group.number() >= first && group.number() <= last)
+                .toList();
     }
 
     static boolean isPathOfRange(String path) {
@@ -128,7 +134,7 @@ final class GroupGrid {
                 * Integer.toString(shown.get(shown.size() - 1).number()).length();
         String style = sharesColumns ? "shared" : digits > UPRIGHT_DIGITS_MAX ? "dense" : "single";
         StringBuilder html = new StringBuilder(legend() + "<div class=scroll><table class=\"groups " + style + "\">");
-        html.append("<tr><th>Host<th class=number>Leads<th class=number>Holds");
+        html.append("<tr><th>Host<th class=number>Leads<th class=number>Replicas");
         columns.forEach(column -> html.append("<th scope=col class=group>").append(heading(column)));
         html.append("\n<tr class=leaderless><th scope=row colspan=3>Without a leader");
         for (GridColumn column : columns) {
@@ -190,7 +196,9 @@ final class GroupGrid {
                 .collect(Collectors.joining(
                         " ",
                         "<p class=\"note marks\">"
-                                + (sharesColumns ? "<span><b>2</b>/6 leads 2 and holds 6 of these groups</span> " : ""),
-                        (sharesColumns ? "" : " <span><u>7</u> pinned group</span>") + "</p>"));
+                                + (sharesColumns
+                                        ? "<span><b>2</b>/6: the host leads 2 of its 6 groups in the range</span> "
+                                        : ""),
+                        (sharesColumns ? "" : " <span><u>underlined</u> groups are pinned</span>") + "</p>"));
     }
 }

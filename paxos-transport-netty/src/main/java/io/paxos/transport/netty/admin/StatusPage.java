@@ -103,9 +103,12 @@ final class StatusPage {
                 : banner("warn", "Ready, with warnings", problems);
     }
 
+    /** Several details get a line each. */
     static String banner(String style, String title, List<String> details) {
-        return "<div class=\"banner full " + style + "\"><b>" + title + "</b> <span>"
-                + escape(String.join("; ", details)) + "</span></div>\n";
+        String text = details.size() > 1
+                ? details.stream().map(StatusPage::escape).collect(Collectors.joining("<li>", "<ul><li>", "</ul>"))
+                : "<span>" + escape(String.join("", details)) + "</span>";
+        return "<div class=\"banner full " + style + "\"><b>" + title + "</b> " + text + "</div>\n";
     }
 
     private String tiles() {

@@ -29,7 +29,7 @@ class HostSectionsTest {
         return Arrays.stream(numbers).mapToObj(NodeId::new).toList();
     }
 
-    private static GroupLayout group(int number, List<NodeId> voters, List<NodeId> target, List<NodeId> lost) {
+    static GroupLayout group(int number, List<NodeId> voters, List<NodeId> target, List<NodeId> lost) {
         List<NodeId> replicas = Stream.concat(voters.stream(), target.stream())
                 .distinct()
                 .sorted()
@@ -41,7 +41,7 @@ class HostSectionsTest {
                 0,
                 state,
                 FoundingId.NONE,
-                voters,
+                voters.stream().sorted().toList(),
                 replicas,
                 lost,
                 target,
@@ -77,7 +77,9 @@ class HostSectionsTest {
     static HostSections sections(LayoutReport report, String path) {
         return new HostSections(
                 report,
-                InfoFields.parse("live:yes\nready:yes\nreasons:" + MARKUP + "\npeer_n1:address=" + MARKUP),
+                InfoFields.parse("live:yes\nready:yes\npeer_n1:address=" + MARKUP),
+                List.of(MARKUP, MARKUP),
+                SampleCluster.figuresOf(report),
                 path);
     }
 
@@ -104,6 +106,76 @@ class HostSectionsTest {
                         "|n4 zone-1 draining|0|1||↗|",
                         "|n5 zone-2 unreachable|0|1|||○"),
                 rows(report(5, 3), "/"));
+    }
+
+    private static void assertShows(String html, String... texts) {
+        String plain = SampleCluster.textOf(html);
+        Stream.of(texts).forEach(text -> assertTrue(plain.contains(text), () -> text + " is missing in " + plain));
+    }
+
+    @Test
+    void healthyClusterStatesWhatItSurvives() {
+        String html = new SampleCluster("a b c", 12).sections("/").html();
+        assertShows(
+                html,
+                "Ready This host serves",
+                "12 of 12 have a leader Host failures tolerated 1 any one zone may fail");
+        assertFalse(html.contains("One more failure"));
+        assertShows(html, "|Host|Leads|Replicas|", "underlined groups are pinned");
+        assertShows(new SampleCluster("a b c", 12).sections("/").addresses(), "|Votes on the placement|");
+        assertShows(new SampleCluster("a a a", 12).sections("/").html(), "tolerated 1 zone a must not fail");
+    }
+
+    @Test
+    void lastSpareVoterIsNotCalm() {
+        assertShows(
+                new SampleCluster("a b c", 6, 3).sections("/").html(),
+                "Ready, but one more host failure can stop all 6 groups",
+                "6 of 6 have a leader, but 6 have no spare voter",
+                "tolerated 0 2 of the zones must not fail",
+                "|n1, n2, zone a or zone b|all 6 groups, and the placement",
+                "|1|running, no spare voter|");
+    }
+
+    @Test
+    void zoneWithAMajorityIsNamedWithItsGroups() {
+        assertShows(
+                new SampleCluster("a a b c d", 5).sections("/").html(),
+                "tolerated 1 zone a must not fail",
+                "|zone a|2 groups: 1, 5 Placement");
+    }
+
+    @Test
+    void stoppedGroupIsNoRiskAndALostVoteIsOne() {
+        LayoutReport report = report(5, 3);
+        FailureRisks risks = new FailureRisks(report, InfoFields.parse("member_n2:role=voter,vote=lost"));
+        assertEquals(List.of(FailureRisks.PLACEMENT, 1), risks.fragile());
+        assertEquals("{n1=[0], n2=[1], n3=[0, 1], n4=[0]}", risks.byHost().toString());
+    }
+
+    @Test
+    void hostThatIsCutOffClaimsNothingAboutTheOthers() {
+        String html = new SampleCluster("a b c", 6, 2, 3).sections("/").html();
+        assertShows(html, "n1 may be cut off", "0 of 6 have a leader that n1 can confirm", "tolerated unknown");
+        assertFalse(html.contains("One more failure"));
+    }
+
+    @Test
+    void tableShowsFiguresOnlyOfOwnReplicas() {
+        assertShows(
+                new SampleCluster("a b c d", 4).sections("/").html(),
+                "|1|running|n1 a n2 b n3 c |0|7 on n2|37.0 MiB|919",
+                "|2|running|n2 b n3 c n4 d |no replica on n1",
+                "|3|running|n1 a n3 c n4 d |0|-|111.0 MiB|757");
+    }
+
+    @Test
+    void manyGroupsAreRankedByEachFigure() {
+        SampleCluster cluster = new SampleCluster("a b c", 1_000);
+        assertShows(cluster.sections("/").html(), "most writes", "Writes/s |321|", "12 of 1,000 groups");
+        assertShows(cluster.sections("/groups-by-size").html(), "largest size", "Writes/s |1000|");
+        assertShows(cluster.sections("/groups-by-lag").html(), "largest lag", "Writes/s |970|");
+        assertShows(cluster.sections("/groups-64-126").html(), "Writes/s |64|", "|126|running|");
     }
 
     @Test

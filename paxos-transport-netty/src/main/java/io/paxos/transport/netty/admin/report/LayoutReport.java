@@ -5,6 +5,7 @@ import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
 import io.paxos.PaxosHost;
+import io.paxos.PaxosNode;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,11 +46,14 @@ public record LayoutReport(
                 .filter(node -> !host.isReachable(node))
                 .collect(Collectors.toUnmodifiableSet());
         Map<Integer, String> failed = host.failedGroups();
+        // PaxosHost.group would count as a request, which changes the order in which replicas start.
+        Map<Integer, PaxosNode> running = new HashMap<>();
+        host.groups().forEach(local -> running.put(local.number(), local.node()));
         List<GroupLayout> groups = new ArrayList<>();
         for (GroupLayout group : layout.groups()) {
-            Optional<NodeId> leader = host.group(group.number())
+            Optional<NodeId> leader = Optional.ofNullable(running.get(group.number()))
                     .filter(local -> group.voters().contains(host.node()))
-                    .map(local -> local.node().leader())
+                    .map(PaxosNode::leader)
                     .orElse(group.leader());
             groups.add(withLeader(group, leader));
         }

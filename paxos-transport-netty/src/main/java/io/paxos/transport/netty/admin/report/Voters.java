@@ -21,7 +21,8 @@ public record Voters(InfoFields node) {
         return all().stream().filter(id -> node.reaches(id) && !hasLostVote(id)).toList();
     }
 
-    private boolean hasLostVote(String id) {
+    /** Returns whether the voter runs on a new directory. */
+    public boolean hasLostVote(String id) {
         return id.equals(node.text("node"))
                 ? isWithoutVote()
                 : node.parts("member_" + id).text("vote").equals("lost");
