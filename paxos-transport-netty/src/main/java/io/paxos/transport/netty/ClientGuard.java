@@ -4,7 +4,8 @@ package io.paxos.transport.netty;
 import java.util.Optional;
 
 /**
- * Decides which clients an endpoint serves, and with which right. Each user name has sessions of its own.
+ * Decides which clients an endpoint serves, and with which right. Each user name has sessions of its own. The right
+ * covers all groups of a host, unless a {@link GroupGuard} limits it.
  * <pre>{@code
  * builder.guard(login -> accounts.matches(login.user(), login.password())
  *         ? Optional.of(ClientRight.WRITE)

@@ -8,6 +8,7 @@ import io.paxos.model.NodeId;
 import io.paxos.session.SessionTable;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.GroupGuard;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.endpoint.EndpointGuard;
 import io.paxos.transport.netty.client.endpoint.EndpointLimits;
@@ -56,6 +57,7 @@ public final class NettyClientEndpointBuilder {
     private boolean logReads;
     private boolean tlsOptional;
     private @Nullable ClientGuard guard;
+    private @Nullable GroupGuard groupGuard;
     private int userSessionsMax = SessionQuota.SESSIONS_DEFAULT;
     private @Nullable Sockets sockets;
     private @Nullable EventLoopGroup eventLoopGroup;
@@ -144,6 +146,12 @@ public final class NettyClientEndpointBuilder {
     public NettyClientEndpointBuilder guard(ClientGuard guard) {
         this.guard = Objects.requireNonNull(guard, "guard");
         return this;
+    }
+
+    /** Like {@link #guard(ClientGuard)}, with a second guard for the right in each group. Needs {@link #gateways}. */
+    public NettyClientEndpointBuilder guard(ClientGuard guard, GroupGuard groupGuard) {
+        this.groupGuard = Objects.requireNonNull(groupGuard, "groupGuard");
+        return guard(guard);
     }
 
     /**
@@ -290,6 +298,10 @@ public final class NettyClientEndpointBuilder {
             throw new IllegalArgumentException(
                     "gateway: missing; call gateway(node.clients()) or gateways(host.clients())");
         }
+        if (groupGuard != null && host == null) {
+            throw new IllegalArgumentException(
+                    "guard: a node has no groups; omit the GroupGuard, or call gateways(host.clients())");
+        }
         EndpointLimits limits = new EndpointLimits(
                 connectionsMax,
                 sessionsMax,
@@ -312,7 +324,7 @@ public final class NettyClientEndpointBuilder {
                         tlsReloadMillis);
         EventLoopGroup loops = sockets == null ? SharedLoops.unwrap(eventLoopGroup) : eventLoopGroup;
         Sockets selected = sockets != null ? sockets : NativeSockets.suits(loops) ? Sockets.preferred() : Sockets.NIO;
-        EndpointGuard logins = guard == null ? null : new EndpointGuard(guard, node, userSessionsMax);
+        EndpointGuard logins = guard == null ? null : new EndpointGuard(guard, groupGuard, node, userSessionsMax);
         return new NettyClientEndpoint(
                 bind, node, host, limits, addresses, logReads, logins, tls, tlsOptional, selected, loops);
     }

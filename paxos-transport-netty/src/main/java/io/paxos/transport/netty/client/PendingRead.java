@@ -6,6 +6,7 @@ import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.client.wire.GroupDenial;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -128,11 +129,10 @@ final class PendingRead implements Call, Runnable {
     }
 
     static RemoteReadException failureOf(ReadAnswer answer) {
-        if (answer.slot() < 0) {
-            return RemoteReadException.permanent(new String(answer.bytes(), StandardCharsets.US_ASCII));
-        }
-        return new RemoteReadException(
-                answer.status().refusal(), new String(answer.bytes(), StandardCharsets.US_ASCII));
+        String text = new String(answer.bytes(), StandardCharsets.US_ASCII);
+        return answer.slot() < 0 || GroupDenial.matches(text)
+                ? RemoteReadException.permanent(text)
+                : new RemoteReadException(answer.status().refusal(), text);
     }
 
     private static Optional<Duration> ageOf(ReadAnswer answer) {

@@ -42,7 +42,7 @@ public final class RemoteReadException extends PaxosException {
         return false;
     }
 
-    /** Returns false if the query is too large, the state machine has thrown, or no node serves its log. */
+    /** Returns false if the query is too large, the state machine has thrown, or the log or a right is missing. */
     @Override
     public boolean isTransient() {
         return isTransient;

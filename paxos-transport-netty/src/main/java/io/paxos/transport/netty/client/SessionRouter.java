@@ -6,13 +6,16 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionUser;
 import io.paxos.session.client.ClientSession;
+import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.RetryBackoff;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.FramePacker;
+import io.paxos.transport.netty.client.wire.GroupDenial;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +40,11 @@ final class SessionRouter implements ClientSession.Port {
 
     /** Whether the home knows the session. A host closes a connection that detaches a session outside any group. */
     private boolean isAttached;
+
+    /** Why a host denies commands in this group, or null. It holds until that link closes or the leader changes. */
+    private @Nullable String denial;
+
+    private int denyingLink = NONE;
 
     /** Creates the session. The caller keeps the connections and the selector up to date. */
     SessionRouter(
@@ -69,6 +77,9 @@ final class SessionRouter implements ClientSession.Port {
 
     /** Selects the home node. Queues all commands that are ready to send on the connection to that node. */
     void flush(long nowMillis) {
+        if (denial != null) {
+            session.refuseQueued(new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, denial));
+        }
         int next = selector.choose(home, nowMillis);
         if (next != home) {
             LOG.debug("{}: the session moves to {}", settings.name(), next == NONE ? "no node" : links.get(next));
@@ -99,6 +110,9 @@ final class SessionRouter implements ClientSession.Port {
     }
 
     void onClosed(int link) {
+        if (link == denyingLink) {
+            denial = null;
+        }
         if (link == home) {
             session.onHomeLost();
             unsentCommands.clear();
@@ -108,6 +122,7 @@ final class SessionRouter implements ClientSession.Port {
     }
 
     void onLeaderChanged(int link, NodeId leader, long nowMillis) {
+        denial = null;
         // After a leader change, the session must resend its commands. If the client is connected to the new leader,
         // the session moves there and resends anyway. Resend here only if the session stays at its home.
         boolean willMove = !leader.equals(links.get(link).node()) && selector.isOpenTo(leader);
@@ -133,6 +148,10 @@ final class SessionRouter implements ClientSession.Port {
                     rejected.session(), rejected.sequence(), rejected.neverForwarded(), rejected.text(), nowMillis);
         } else if (message instanceof ClientMessage.Ended ended) {
             session.onEnded(ended.session(), ended.text());
+            if (GroupDenial.matches(ended.text())) {
+                denial = ended.text();
+                denyingLink = link;
+            }
         }
     }
 

@@ -420,6 +420,11 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         frames.add(group, message);
     }
 
+    /** Sends the added messages, outside the handling of requests and updates. */
+    void flush() {
+        frames.flush(context.channel());
+    }
+
     /** Writes a message. The callback runs once the socket has accepted it, or the connection has failed. */
     void sendNow(int group, ClientMessage message, Runnable onSent) {
         try {

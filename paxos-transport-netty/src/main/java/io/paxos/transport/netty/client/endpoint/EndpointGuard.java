@@ -5,32 +5,41 @@ import io.paxos.ClientGateway;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientLogin;
 import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.GroupGuard;
 import io.paxos.transport.netty.connect.EventLoops;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Runs the application's {@link ClientGuard} outside the event loops. Thread-safe. */
+/** Runs the application's {@link ClientGuard} and {@link GroupGuard} outside the event loops. Thread-safe. */
 public final class EndpointGuard {
 
     private static final int THREADS_MAX = 4;
     private static final int IDLE_SECONDS = 2;
 
     private final ClientGuard guard;
+    private final @Nullable GroupGuard groupGuard;
     private final int userSessionsMax;
     private final ThreadPoolExecutor pool;
     private final AtomicLong generation = new AtomicLong();
 
     /** Creates no thread yet. */
-    public EndpointGuard(ClientGuard guard, ClientGateway gateway, int userSessionsMax) {
+    public EndpointGuard(
+            ClientGuard guard, @Nullable GroupGuard groupGuard, ClientGateway gateway, int userSessionsMax) {
         this.guard = guard;
+        this.groupGuard = groupGuard;
         this.userSessionsMax = userSessionsMax;
-        // A connection queues one task at a time, and closing it removes the task. That bounds the queue.
+        // A connection queues at most two tasks, and closing it removes them. That bounds the queue.
         this.pool = new ThreadPoolExecutor(
                 THREADS_MAX,
                 THREADS_MAX,
@@ -54,13 +63,33 @@ public final class EndpointGuard {
         generation.incrementAndGet();
     }
 
+    boolean checksGroups() {
+        return groupGuard != null;
+    }
+
     /** Asks the guard. Cancelling the future removes a check that has not started. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the stage only removes the task
     CompletableFuture<Optional<ClientRight>> check(ClientLogin login) {
-        CompletableFuture<Optional<ClientRight>> verdict = new CompletableFuture<>();
+        return run(() -> Objects.requireNonNull(guard.check(login), "the guard returned null"));
+    }
+
+    /** Like {@link #check}, for the right in each of these groups. */
+    CompletableFuture<Map<Integer, Optional<ClientRight>>> checkGroups(ClientLogin login, Set<Integer> groups) {
+        GroupGuard asked = Objects.requireNonNull(groupGuard);
+        return run(() -> {
+            Map<Integer, Optional<ClientRight>> rights = new HashMap<>();
+            for (int group : groups) {
+                rights.put(group, Objects.requireNonNull(asked.check(login, group), "the group guard returned null"));
+            }
+            return rights;
+        });
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the stage only removes the task
+    private <T> CompletableFuture<T> run(Supplier<T> check) {
+        CompletableFuture<T> verdict = new CompletableFuture<>();
         Runnable task = () -> {
             try {
-                verdict.complete(Objects.requireNonNull(guard.check(login), "the guard returned null"));
+                verdict.complete(check.get());
             } catch (Throwable thrown) { // errors too, or an open connection would keep its right
                 verdict.completeExceptionally(thrown);
             }
@@ -70,9 +99,10 @@ public final class EndpointGuard {
         } catch (RejectedExecutionException closed) {
             verdict.cancel(false);
         }
-        verdict.exceptionally(failure -> {
-            pool.remove(task);
-            return Optional.empty();
+        verdict.whenComplete((result, failure) -> {
+            if (failure != null) {
+                pool.remove(task);
+            }
         });
         return verdict;
     }

@@ -89,7 +89,7 @@ final class EndpointLog {
     }
 
     private @Nullable ServedLog logOrRefuse(long id) {
-        String denial = node.login().denialOf("the log", ClientRight.ADMIN);
+        String denial = node.denialOf("the log", ClientRight.ADMIN);
         if (denial != null) {
             node.enqueue(Page.failed(id, LogStatus.DISABLED, denial));
             return null;

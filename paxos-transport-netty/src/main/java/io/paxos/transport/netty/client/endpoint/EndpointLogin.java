@@ -10,6 +10,7 @@ import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Login;
 import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
 import io.paxos.transport.netty.client.wire.ClientMessage.Refusal;
+import io.paxos.transport.netty.client.wire.GroupDenial;
 import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.RateLimitedLog;
@@ -41,6 +42,9 @@ final class EndpointLogin {
     private SessionUser user = SessionUser.DEFAULT;
     private @Nullable CompletableFuture<Optional<ClientRight>> pendingCheck;
     private long checkedGeneration;
+
+    /** Null if the right covers all groups. */
+    private @Nullable GroupVerdicts groups;
 
     /** @param onRefused sends the refusal, and closes the connection */
     EndpointLogin(EndpointContext endpoint, Channel channel, Consumer<Refusal> onRefused) {
@@ -79,14 +83,21 @@ final class EndpointLogin {
         if (guard != null && pendingCheck == null && checkedGeneration != guard.generation()) {
             ask(guard, () -> {});
         }
+        if (groups != null) {
+            groups.checkIfDue();
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the stage only passes the verdict on
     private void ask(EndpointGuard guard, Runnable onAccepted) {
         checkedGeneration = guard.generation();
         String password = message == null ? "" : new String(message.password(), StandardCharsets.UTF_8);
-        CompletableFuture<Optional<ClientRight>> check =
-                guard.check(new ClientLogin(userName(), password, channel.remoteAddress(), certificates()));
+        ClientLogin login = new ClientLogin(userName(), password, channel.remoteAddress(), certificates());
+        if (groups == null && guard.checksGroups()) {
+            groups = new GroupVerdicts(
+                    guard, login, channel, this::onRightChanged, failure -> onGuardFailed(failure, password));
+        }
+        CompletableFuture<Optional<ClientRight>> check = guard.check(login);
         pendingCheck = check;
         check.whenComplete((verdict, failure) -> EventLoops.executeUnlessShutDown(channel.eventLoop(), () -> {
             pendingCheck = null;
@@ -106,12 +117,16 @@ final class EndpointLogin {
             onRefused.accept(new Refusal(
                     Reason.LOGIN, message == null ? "this node needs a login" : "no such user, or wrong password"));
         } else if (right != null && right != verdict.get()) {
-            onRefused.accept(new Refusal(Reason.CLOSING, "the right of the user has changed"));
+            onRightChanged();
         } else {
             right = verdict.get();
             onAccepted.run();
             recheck();
         }
+    }
+
+    private void onRightChanged() {
+        onRefused.accept(new Refusal(Reason.CLOSING, "the right of the user has changed"));
     }
 
     private void onGuardFailed(Throwable failure, String password) {
@@ -142,6 +157,24 @@ final class EndpointLogin {
         if (pendingCheck != null) {
             pendingCheck.cancel(false);
         }
+        if (groups != null) {
+            groups.cancel();
+        }
+    }
+
+    /** Returns whether the right in the group is known. Otherwise asks the guard, and runs the action afterwards. */
+    boolean checkGroup(int group, Runnable onKnown) {
+        if (groups == null || groups.knows(group)) {
+            return true;
+        }
+        groups.request(group, onKnown);
+        return false;
+    }
+
+    void forgetGroup(int group) {
+        if (groups != null) {
+            groups.forget(group);
+        }
     }
 
     private String userName() {
@@ -159,7 +192,16 @@ final class EndpointLogin {
 
     /** Returns why the client may not make a request, or null if it may. */
     @Nullable
-    String denialOf(String request, ClientRight needed) {
-        return right().includes(needed) ? null : ClientMessage.LoggedIn.denial(userName(), right(), request, needed);
+    String denialOf(int group, String request, ClientRight needed) {
+        if (!right().includes(needed)) {
+            return ClientMessage.LoggedIn.denial(userName(), right(), request, needed);
+        }
+        if (groups == null) {
+            return null;
+        }
+        Optional<ClientRight> inGroup = groups.rightIn(group);
+        return inGroup.isPresent() && inGroup.get().includes(needed)
+                ? null
+                : GroupDenial.text(userName(), group, inGroup, request, needed);
     }
 }

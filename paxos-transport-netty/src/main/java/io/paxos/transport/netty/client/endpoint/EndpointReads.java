@@ -186,6 +186,11 @@ final class EndpointReads {
         listener.accept(new GroupResult(answers, List.of(), bytesOf(group)));
     }
 
+    /** Uses a status that clients of all releases take as final. */
+    static ReadAnswer denial(long id, String text) {
+        return refusal(id, ReadRefusal.THREW, text);
+    }
+
     static ReadAnswer refusal(long id, ReadRefusal refusal, String detail) {
         return new ReadAnswer(id, ReadStatus.of(refusal), 0, -1, detail.getBytes(StandardCharsets.US_ASCII));
     }

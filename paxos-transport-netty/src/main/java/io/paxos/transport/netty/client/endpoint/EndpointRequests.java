@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client.endpoint;
 
 import io.netty.channel.Channel;
 import io.paxos.ReadRefusal;
+import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessageKind;
@@ -109,6 +110,11 @@ final class EndpointRequests implements ConnectionRequests {
 
     /** A client repeats unanswered reads, so a stalled group would otherwise stop the shared connection. */
     private void submitReads(List<ClientMessage.ReadRequest> requests) {
+        String denial = node.denialOf("a read", ClientRight.READ);
+        if (denial != null) {
+            requests.forEach(read -> node.enqueue(EndpointReads.denial(read.id(), denial)));
+            return;
+        }
         int free = node.isShared() ? endpoint.limits().readsMax() - reads.unansweredCount() : Integer.MAX_VALUE;
         if (requests.size() <= free) {
             reads.submit(requests);

@@ -69,7 +69,7 @@ final class EndpointSessions {
         if (sessions.size() >= endpoint.limits().sessionsMax()) {
             return "more than " + endpoint.limits().sessionsMax() + " sessions";
         }
-        String denial = node.login().denialOf("a command", ClientRight.WRITE);
+        String denial = node.denialOf("a command", ClientRight.WRITE);
         if (denial != null) {
             node.enqueue(new ClientMessage.Ended(id, denial));
             return null;

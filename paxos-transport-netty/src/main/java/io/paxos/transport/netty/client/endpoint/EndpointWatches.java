@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client.endpoint;
 import io.netty.channel.Channel;
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
+import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
@@ -79,6 +80,11 @@ final class EndpointWatches {
     /** Adds a watch for the next {@link #resume}, or refuses it. Replaces a watch with the same id. */
     void add(long id, byte[] query) {
         remove(id);
+        String denial = node.denialOf("a watch", ClientRight.READ);
+        if (denial != null) {
+            node.enqueue(EndpointReads.denial(id, denial));
+            return;
+        }
         int watchesMax = ClientMessage.Subscribe.WATCHES_MAX;
         int bytesMax = endpoint.limits().frameBytesMax();
         if (watches.size() >= watchesMax || queryBytes + query.length > bytesMax) {

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * joined ── the replica ends, or is removed from its group ──▶ not joined; the client gets NotHosted
  * </pre>
  *
+ * <p>A join waits for the client's right in the group. Each request is checked against that right.
+ *
  * <p>Requests of a group that is not joined are dropped, because they may cross the {@link NotHosted}. So a command
  * reaches only the log that its client has named. Runs on the event loop.
  */
@@ -104,7 +106,7 @@ final class HostRequests implements ConnectionRequests {
         } else if (currentNumber == 0) {
             connection.onViolation(ClientMessageKind.of(message) + " without a group, but this cluster has groups");
         } else if (message instanceof Join join) {
-            join(join.founding());
+            join(currentNumber, join.founding());
         } else if (group != null) {
             if (!group.hasNewRequests) {
                 group.hasNewRequests = true;
@@ -117,9 +119,9 @@ final class HostRequests implements ConnectionRequests {
         }
     }
 
-    private void join(FoundingId founding) {
-        ServedNode replica = host.replica(currentNumber);
-        JoinedGroup group = current;
+    private void join(int number, FoundingId founding) {
+        ServedNode replica = host.replica(number);
+        JoinedGroup group = groups.get(number);
         if (group != null && (group.node.node() != replica || !group.founding.equals(founding))) {
             drop(group);
             group = null;
@@ -127,26 +129,39 @@ final class HostRequests implements ConnectionRequests {
         if (replica == null
                 || founding.isNone()
                 || !founding.equals(replica.gateway().founding())) {
-            connection.send(currentNumber, new NotHosted(founding));
+            connection.send(number, new NotHosted(founding));
             return;
         }
         if (group == null) {
-            NodeChannel node = new NodeChannel(connection, currentNumber, replica);
+            if (!connection.login().checkGroup(number, () -> resumeJoin(number, founding))) {
+                return;
+            }
+            NodeChannel node = new NodeChannel(connection, number, replica);
             group = new JoinedGroup(
                     node, new EndpointRequests(endpoint, node, channel, memory, this::keptBytes), founding);
             group.requests.onWelcome();
-            groups.put(currentNumber, group);
-            current = group;
+            groups.put(number, group);
+            current = groups.get(currentNumber);
         }
         if (!endIfNotServing(group)) {
             ClientGateway gateway = replica.gateway();
             connection.send(
-                    currentNumber,
+                    number,
                     new Joined(
                             founding,
                             endpoint.readsMax(gateway),
                             endpoint.commandBytesMax(gateway),
                             gateway.leader().orElse(NodeId.NONE)));
+        }
+    }
+
+    private void resumeJoin(int number, FoundingId founding) {
+        if (connection.isServing()) {
+            join(number, founding);
+            if (!groups.containsKey(number)) {
+                connection.login().forgetGroup(number);
+            }
+            connection.flush();
         }
     }
 
@@ -162,6 +177,7 @@ final class HostRequests implements ConnectionRequests {
     private void drop(JoinedGroup group) {
         groups.remove(group.node.group());
         readers.remove(group);
+        connection.login().forgetGroup(group.node.group());
         current = groups.get(currentNumber);
         group.node.close();
         group.stopWatching.forEach(Runnable::run);

@@ -2,7 +2,9 @@
 package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.ClientGateway;
+import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.wire.ClientMessage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a connection that serves one node. A connection to a host has one for each joined group. It marks all
@@ -47,6 +49,12 @@ final class NodeChannel {
 
     EndpointLogin login() {
         return connection.login();
+    }
+
+    /** Returns why the client may not make a request to this node, or null if it may. */
+    @Nullable
+    String denialOf(String request, ClientRight needed) {
+        return login().denialOf(group, request, needed);
     }
 
     boolean isServing() {
